@@ -14,6 +14,15 @@ public sealed class StyleTests
     }
 
     [Test]
+    public void Sources_ThatRentBytes_UseThePoolThatTestsCheck() => Complain(
+    [
+        .. Repository.FilesBelow("src", "*.cs")
+            .Where(path => !path.EndsWith("/BytePool.cs", StringComparison.Ordinal)
+                && Repository.ReadText(path).Contains("ArrayPool<byte>.Shared", StringComparison.Ordinal))
+            .Select(path => $"{path}: use BytePool, with which tests notice memory that is used after its return"),
+    ]);
+
+    [Test]
     public void Scripts_AllFiles_PromiseNothingWithoutAnIssue()
     {
         IEnumerable<string> files = Repository.FilesBelow("eng", "*.sh")

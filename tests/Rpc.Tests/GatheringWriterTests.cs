@@ -49,6 +49,22 @@ public sealed class GatheringWriterTests
         Assert.That(stream.Writes, Is.Empty);
     }
 
+    [Test]
+    public async Task GetMemory_AgainWhileALargerWriteIsSent_IsTheSameMemory()
+    {
+        using var stream = new SlowStream();
+        var writer = new GatheringWriter(stream);
+        await WriteAsync(writer, "small");
+        await stream.Begun.WaitAsync(TimeLimit);
+        await WriteAsync(writer, new string('a', 40_000));
+
+        Memory<byte> first = writer.GetMemory();
+        stream.Go.SetResult();
+        Assert.That(() => stream.Writes.Count, Is.EqualTo(2).After(5000, 5));
+
+        Assert.That(writer.GetMemory().Equals(first), Is.True);
+    }
+
     private static ValueTask<FlushResult> WriteAsync(GatheringWriter writer, string text)
     {
         writer.Write(System.Text.Encoding.ASCII.GetBytes(text));

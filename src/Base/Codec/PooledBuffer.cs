@@ -141,7 +141,7 @@ public class PooledBuffer : IBufferWriter<byte>
     private void Replace(int length)
     {
         byte[] other = length <= PooledBytesMax
-            ? ArrayPool<byte>.Shared.Rent(length)
+            ? BytePool.Rent(length)
             : LargeArrays.Rent(length);
         Written.CopyTo(other);
         Return(_bytes);
@@ -156,7 +156,7 @@ public class PooledBuffer : IBufferWriter<byte>
         }
         else if (bytes.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(bytes);
+            BytePool.Return(bytes);
         }
     }
 }

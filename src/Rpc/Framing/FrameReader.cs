@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using Keelson.Base.Codec;
 
 namespace Keelson.Rpc.Framing;
 
@@ -68,7 +69,7 @@ internal sealed class FrameReader
 
         if (_rented is not null)
         {
-            ArrayPool<byte>.Shared.Return(_rented);
+            BytePool.Return(_rented);
             _rented = null;
         }
 
@@ -148,7 +149,7 @@ internal sealed class FrameReader
             return FrameOutcome.Message;
         }
 
-        _rented = ArrayPool<byte>.Shared.Rent((int)body.Length);
+        _rented = BytePool.Rent((int)body.Length);
         body.CopyTo(_rented);
         Message = _rented.AsMemory(0, (int)body.Length);
         _pipe!.AdvanceTo(body.End);

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Keelson.Base.Codec;
 
 namespace Keelson.Rpc.Framing;
 
@@ -13,7 +14,7 @@ internal static class Gunzip
     public static RpcStatus Expand(
         in ReadOnlySequence<byte> compressed, int lengthMax, out byte[]? rented, out int length)
     {
-        byte[] output = ArrayPool<byte>.Shared.Rent(FirstBytes);
+        byte[] output = BytePool.Rent(FirstBytes);
         length = 0;
         RpcStatus status = default;
         try
@@ -36,7 +37,7 @@ internal static class Gunzip
 
         if (!status.IsOK)
         {
-            ArrayPool<byte>.Shared.Return(output);
+            BytePool.Return(output);
             length = 0;
         }
 
@@ -46,9 +47,9 @@ internal static class Gunzip
 
     private static byte[] Grow(byte[] full)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(full.Length * 2);
+        byte[] larger = BytePool.Rent(full.Length * 2);
         full.CopyTo(larger, 0);
-        ArrayPool<byte>.Shared.Return(full);
+        BytePool.Return(full);
         return larger;
     }
 }

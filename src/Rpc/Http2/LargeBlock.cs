@@ -1,3 +1,4 @@
+using Keelson.Base.Codec;
 using Keelson.Rpc.Server.Connections;
 
 namespace Keelson.Rpc.Http2;
@@ -11,7 +12,7 @@ internal sealed class LargeBlock : IMemoryOwner<byte>
     public LargeBlock(int size, ConnectionMemory memory)
     {
         _memory = memory;
-        _bytes = ArrayPool<byte>.Shared.Rent(size);
+        _bytes = BytePool.Rent(size);
         memory.HoldArray(_bytes.Length);
     }
 
@@ -22,7 +23,7 @@ internal sealed class LargeBlock : IMemoryOwner<byte>
         if (Interlocked.Exchange(ref _bytes, null) is { } bytes)
         {
             _memory.FreeArray(bytes.Length);
-            ArrayPool<byte>.Shared.Return(bytes);
+            BytePool.Return(bytes);
         }
     }
 }

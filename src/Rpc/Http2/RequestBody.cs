@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Threading.Tasks.Sources;
+using Keelson.Base.Codec;
 using Keelson.Rpc.Server.Connections;
 
 namespace Keelson.Rpc.Http2;
@@ -217,7 +218,7 @@ internal sealed class RequestBody(ConnectionMemory memory) : PipeReader, IValueT
         int length = _end - _start;
         byte[] target = !_isLent && _bytes.Length - length >= count
             ? _bytes
-            : ArrayPool<byte>.Shared.Rent(Math.Max(length + count, Math.Max(2 * length, KeptBytesMax)));
+            : BytePool.Rent(Math.Max(length + count, Math.Max(2 * length, KeptBytesMax)));
         _bytes.AsSpan(_start, length).CopyTo(target);
         if (target != _bytes)
         {
@@ -247,7 +248,7 @@ internal sealed class RequestBody(ConnectionMemory memory) : PipeReader, IValueT
 
         if (_bytes.Length > 0 && !_isLent)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BytePool.Return(_bytes);
         }
 
         _bytes = bytes;

@@ -18,6 +18,7 @@ internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, Conne
     private CancellationTokenRegistration _cancellation;
     private CancellationToken _token;
     private int _isWaiting;
+    private byte[] _discarded = [];
 
     /// <summary>Written, but not sent.</summary>
     public ResponseBlocks Blocks { get; } = new(memory);
@@ -30,11 +31,12 @@ internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, Conne
     {
         Blocks.Clear();
         IsAbandoned = false;
+        _discarded = [];
         _isWaiting = 0;
     }
 
     public override Memory<byte> GetMemory(int sizeHint = 0) =>
-        IsAbandoned ? new byte[Math.Max(sizeHint, 1)] : Blocks.GetMemory(sizeHint);
+        IsAbandoned ? Discarded(sizeHint) : Blocks.GetMemory(sizeHint);
 
     public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
@@ -104,6 +106,11 @@ internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, Conne
     void IValueTaskSource<FlushResult>.OnCompleted(
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _taken.OnCompleted(continuation, state, token, flags);
+
+    /// <summary>Memory for bytes that are never sent. It stays the same while it is large enough.</summary>
+    private byte[] Discarded(int sizeHint) => _discarded.Length >= Math.Max(sizeHint, 1)
+        ? _discarded
+        : _discarded = new byte[Math.Max(sizeHint, BlockPool.BlockBytes)];
 
     private async ValueTask<FlushResult> PrepareAndFlushAsync(CancellationToken cancellationToken)
     {

@@ -1,4 +1,4 @@
-using System.Buffers;
+using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Memory;
 using Keelson.Base.Seams;
@@ -153,13 +153,13 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         }
 
         // Always the same memory: new pages would cost the first scan of a program more than the reading.
-        byte[] run = ArrayPool<byte>.Shared.Rent(stop - start);
+        byte[] run = BytePool.Rent(stop - start);
         if (TryFetch(segment, start, run.AsSpan(0, stop - start)))
         {
             AddRun(segment, index, (entry, last), end, run);
         }
 
-        ArrayPool<byte>.Shared.Return(run);
+        BytePool.Return(run);
         CollectWhenDue();
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
@@ -96,14 +95,14 @@ internal sealed class LeaseApplier(
         long deleted = 0;
         for (int length = leases.SeekFirstKey(id); length >= 0; length = leases.SeekFirstKey(id))
         {
-            byte[] attachment = ArrayPool<byte>.Shared.Rent(LeaseEntry.IdBytes + length);
+            byte[] attachment = BytePool.Rent(LeaseEntry.IdBytes + length);
             Span<byte> bytes = attachment.AsSpan(0, LeaseEntry.IdBytes + length);
             state.Cursor.CopyKey(bytes);
             // Deleting a key detaches it from the lease, so the next seek finds the next key.
             long one = deletes.DeleteOne(bytes[LeaseEntry.IdBytes..], previous: null);
             Invariant.Require(one == 1);
             deleted++;
-            ArrayPool<byte>.Shared.Return(attachment);
+            BytePool.Return(attachment);
         }
 
         return deleted;

@@ -1,5 +1,5 @@
-using System.Buffers;
 using Keelson.Base;
+using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Store.Tree;
 
@@ -72,7 +72,7 @@ internal sealed class LeaseTable(WorkingState state)
             return;
         }
 
-        byte[] attachment = ArrayPool<byte>.Shared.Rent(LeaseEntry.IdBytes + key.Length);
+        byte[] attachment = BytePool.Rent(LeaseEntry.IdBytes + key.Length);
         Span<byte> bytes = attachment.AsSpan(0, LeaseEntry.IdBytes + key.Length);
         key.CopyTo(bytes[LeaseEntry.IdBytes..]);
         if (source.Value != 0)
@@ -88,7 +88,7 @@ internal sealed class LeaseTable(WorkingState state)
             state.LeaseKeys.Insert(bytes, default, default, live: true);
         }
 
-        ArrayPool<byte>.Shared.Return(attachment);
+        BytePool.Return(attachment);
     }
 
     /// <summary>

@@ -60,7 +60,7 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
     private async Task<RpcStatus> SendAsync(BackupStream snapshot, RpcCall call, IMessageWriter responses)
     {
         await using var reader = new ReaderWatch(call, Patience);
-        byte[] piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
+        byte[] piece = BytePool.Rent(PieceBytes);
         try
         {
             while (!store.Stopping.IsCancellationRequested)
@@ -89,7 +89,7 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(piece);
+            BytePool.Return(piece);
         }
     }
 

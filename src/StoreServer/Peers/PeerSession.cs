@@ -1,3 +1,5 @@
+using Keelson.Base.Codec;
+
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>
@@ -76,7 +78,7 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
     private async Task SendAsync(PeerMessage message, CancellationToken cancellationToken)
     {
         int first = PeerFrameLayout.HeaderBytes + message.Bytes;
-        byte[] rented = ArrayPool<byte>.Shared.Rent(Math.Max(BatchBytes, first));
+        byte[] rented = BytePool.Rent(Math.Max(BatchBytes, first));
         try
         {
             message.Write(rented.AsSpan(0, first));
@@ -93,7 +95,7 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(rented);
+            BytePool.Return(rented);
         }
     }
 }

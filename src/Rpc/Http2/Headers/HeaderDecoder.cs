@@ -1,3 +1,5 @@
+using Keelson.Base.Codec;
+
 namespace Keelson.Rpc.Http2.Headers;
 
 /// <summary>Reads the headers of a connection's requests (HPACK, RFC 7541).</summary>
@@ -106,14 +108,14 @@ internal sealed class HeaderDecoder
     {
         const int StackBytesMax = 512;
         int lengthMax = HuffmanCode.DecodedMax(encoded.Length);
-        byte[]? rented = lengthMax > StackBytesMax ? ArrayPool<byte>.Shared.Rent(lengthMax) : null;
+        byte[]? rented = lengthMax > StackBytesMax ? BytePool.Rent(lengthMax) : null;
         Span<byte> text = rented ?? stackalloc byte[StackBytesMax];
         int length = HuffmanCode.Decode(encoded, text);
         Require(length >= 0);
         string result = _texts.Get(text[..length]);
         if (rented is not null)
         {
-            ArrayPool<byte>.Shared.Return(rented);
+            BytePool.Return(rented);
         }
 
         return result;

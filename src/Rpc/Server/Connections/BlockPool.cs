@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Keelson.Base.Codec;
 
 namespace Keelson.Rpc.Server.Connections;
 
@@ -134,6 +135,7 @@ internal sealed class BlockPool : MemoryPool<byte>
             {
                 _holder?.Returned();
                 _holder = null;
+                BytePool.Spoil(_bytes);
                 pool.Return(this);
             }
         }

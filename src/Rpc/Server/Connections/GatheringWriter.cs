@@ -24,12 +24,17 @@ internal sealed class GatheringWriter(Stream stream, ConnectionMemory? memory = 
     private bool _isSending;
     private bool _isBroken;
     private GatheredSend _send;
-    private int _lastWriteBytes = FirstBytes;
+
+    /// <summary>
+    /// How much memory the next write begins with. Only a flush may change it: Kestrel fills memory, asks for it again
+    /// before it advances, and would send whatever another array had in it.
+    /// </summary>
+    private int _expectedBytes = FirstBytes;
 
     public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     public override Memory<byte> GetMemory(int sizeHint = 0) =>
-        _written.GetMemory(_written.Length == 0 ? Math.Max(sizeHint, _lastWriteBytes) : sizeHint);
+        _written.GetMemory(_written.Length == 0 ? Math.Max(sizeHint, _expectedBytes) : sizeHint);
 
     public override void Advance(int bytes) => _written.Advance(bytes);
 
@@ -95,6 +100,7 @@ internal sealed class GatheringWriter(Stream stream, ConnectionMemory? memory = 
                 _written.Clear();
             }
 
+            _expectedBytes = Math.Clamp(_flushed.Length, FirstBytes, UnsentBytesMax);
             return !_isSending && (_isSending = true);
         }
     }
@@ -103,7 +109,6 @@ internal sealed class GatheringWriter(Stream stream, ConnectionMemory? memory = 
     {
         while (TakeFlushed())
         {
-            _lastWriteBytes = Math.Clamp(_sending.Length, FirstBytes, UnsentBytesMax);
             try
             {
                 await SendTakenAsync();
