@@ -27,6 +27,7 @@ public sealed class NodeLinkTests
         pod.Spec.Containers = [new Container { Name = "main" }];
         using var body = new MemoryStream();
         var http = new DefaultHttpContext { Request = { Method = "GET" }, Response = { Body = body } };
+        http.Request.Headers.Connection = "Upgrade";
         RequestInfo info = RequestPath.Read("GET", $"/api/v1/namespaces/default/pods/sloop/{part}", isWatch: false);
         var call = new ApiCall(http, info, UserInfo.Anonymous, new JsonRepresentation())
         {

@@ -74,16 +74,23 @@ internal sealed class TestCluster : IAsyncDisposable
         return await response.Content.ReadAsStringAsync();
     }
 
+    /// <summary>Opens a WebSocket to a path below the pods.</summary>
+    public async Task<ClientWebSocket> OpenAsync(string path, string protocol)
+    {
+        var uri = new Uri($"{_server.Address}/api/v1/namespaces/default/pods/{path}".Replace("https://", "wss://"));
+        var socket = new ClientWebSocket();
+        socket.Options.AddSubProtocol(protocol);
+        using HttpMessageInvoker client = _server.ConnectPlainlyOverHttps();
+        await socket.ConnectAsync(uri, client, CancellationToken.None);
+        return socket;
+    }
+
     /// <summary>Runs a program in a pod's container as kubectl exec does, and returns what it writes.</summary>
     public async Task<string> ExecAsync(string pod, params string[] command)
     {
         string words = string.Join('&', command.Select(static word => $"command={Uri.EscapeDataString(word)}"));
-        var uri = new Uri($"{_server.Address}/api/v1/namespaces/default/pods/{pod}/exec?stdout=true&stderr=true&{words}"
-            .Replace("https://", "wss://"));
-        using var socket = new ClientWebSocket();
-        socket.Options.AddSubProtocol("v4.channel.k8s.io");
-        using HttpMessageInvoker client = _server.ConnectPlainlyOverHttps();
-        await socket.ConnectAsync(uri, client, CancellationToken.None);
+        using ClientWebSocket socket =
+            await OpenAsync($"{pod}/exec?stdout=true&stderr=true&{words}", "v4.channel.k8s.io");
         var output = new StringBuilder();
         byte[] block = new byte[64 * 1024];
         while (true)

@@ -178,8 +178,8 @@ internal sealed class ApiApplication(
 
         HttpRequest request = context.Request;
         // Negotiated before anything is done: a client that cannot read the response would not know whether its write
-        // happened.
-        ApiResult<Representation> representation = info.IsResource
+        // happened. Behind a proxy, the other server chooses the form.
+        ApiResult<Representation> representation = info is { IsResource: true, Subresource: not "proxy" }
             ? dispatcher.Negotiation.Choose(
                 request.Headers.Accept.ToString(), ShapeOf(info), request.Parameter("includeObject"))
             : new JsonRepresentation();

@@ -56,7 +56,8 @@ internal sealed class Dispatcher
             return UnservedPaths.Explain(info);
         }
 
-        if (HttpMethods.IsHead(call.Http.Request.Method) || _verbs.Find(kind, info) is not { } verb)
+        bool isHead = HttpMethods.IsHead(call.Http.Request.Method) && info.Subresource != "proxy";
+        if (isHead || _verbs.Find(kind, info) is not { } verb)
         {
             return kind.Allows(info.Verb) ? StatusErrors.MethodNotAllowed : UnservedPaths.Explain(kind.Description);
         }

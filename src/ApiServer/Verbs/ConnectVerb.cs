@@ -8,14 +8,14 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Verbs;
 
 /// <summary>
-/// Requests that a pod's node answers: logs, exec, attach, port forwarding (kubernetes,
-/// pkg/registry/core/pod/strategy.go: LogLocation, and others). This server does not act as a proxy yet. It reports
-/// that only after all other checks.
+/// Requests that a node answers: logs, exec, attach and port forwarding of its pods, and the proxy to itself
+/// (kubernetes, pkg/registry/core/pod/strategy.go: LogLocation, and others). This server is no proxy to pods and
+/// services yet. It reports that only after all other checks.
 /// </summary>
 internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, NodeLink nodes) : IResourceVerb
 {
-    private static readonly StatusError NoNodes = new(
-        StatusCodes.Status501NotImplemented, "", "this server does not connect to nodes, pods and services yet");
+    private static readonly StatusError NoProxy = new(
+        StatusCodes.Status501NotImplemented, "", "this server is no proxy to pods and services yet");
 
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
@@ -24,7 +24,15 @@ internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, No
             return wrong;
         }
 
-        string name = call.Info.Subresource == "proxy" ? NameIn(call.Info.Name) : call.Info.Name;
+        ProxyTarget? target =
+            call.Info.Subresource == "proxy" ? ProxyTarget.Parse(call.Info.Name) : new("", call.Info.Name, "");
+        if (target is null)
+        {
+            return StatusErrors.BadRequest(
+                $"invalid {kind.Description.Name.ToLowerInvariant()} request \"{call.Info.Name}\"");
+        }
+
+        string name = target.Name;
         byte[] key = ObjectKeys.Of(kind.Description, call.Info.Namespace, name);
         ApiResult<KeyReading> read = await storage.ReadAsync(key, call.Cancellation);
         if (!read.IsOK)
@@ -37,11 +45,16 @@ internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, No
             return StatusErrors.NotFound(kind.Description, name);
         }
 
-        if (kind.Form.Decode(stored.Value.Span, stored.ModRevision) is not Pod pod)
+        return kind.Form.Decode(stored.Value.Span, stored.ModRevision) switch
         {
-            return NoNodes;
-        }
+            Pod pod => await AnswerAsync(pod, call),
+            Node node => nodes.Proxy(node, target, call) ?? Unreachable(name),
+            _ => NoProxy,
+        };
+    }
 
+    private async ValueTask<Answer> AnswerAsync(Pod pod, ApiCall call)
+    {
         if (FaultOf(pod, call.Info.Subresource, call.Query("container")) is { } fault)
         {
             return StatusErrors.BadRequest(fault);
@@ -65,12 +78,12 @@ internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, No
         if (read.Value.Stored is not { } stored)
         {
             // Upstream reports a missing node with the pod's kind.
-            return pod.Spec.NodeName.Length > 0 ? StatusErrors.NotFound(Pod.Definition, pod.Spec.NodeName) : NoNodes;
+            return pod.Spec.NodeName.Length > 0 ? StatusErrors.NotFound(Pod.Definition, pod.Spec.NodeName) : NoProxy;
         }
 
         var node = (Node)nodeForm.Decode(stored.Value.Span, stored.ModRevision);
         return call.Info.Subresource == "proxy"
-            ? NoNodes
+            ? NoProxy
             : await nodes.AskAsync(node, pod, call) ?? Unreachable(pod.Spec.NodeName);
     }
 
@@ -78,14 +91,6 @@ internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, No
         StatusCodes.Status501NotImplemented,
         "",
         $"the node {node} gives no logs and takes no connections; simulated nodes never do");
-
-    /// <summary>The target of a proxy request may have a scheme and a port: "https:web:443".</summary>
-    private static string NameIn(string target) => target.Split(':') switch
-    {
-        [_, var name, _] => name,
-        [var name, _] => name,
-        _ => target,
-    };
 
     private static string? FaultOf(Pod pod, string subresource, string container) => subresource switch
     {

@@ -41,6 +41,18 @@ internal static class ContainerLogOptions
             {
                 Reason = "FieldValueForbidden",
                 Message = "Forbidden: at most one of `sinceTime` or `sinceSeconds` may be specified",
+                Field = "[]",
+            });
+        }
+
+        // The choice of a stream is an alpha feature, and off.
+        if (call.Http.Request.Query.ContainsKey("stream"))
+        {
+            causes.Add(new StatusCause
+            {
+                Reason = "FieldValueForbidden",
+                Message = "Forbidden: may not be specified",
+                Field = "stream",
             });
         }
 

@@ -170,9 +170,12 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         return new Uri((await CallAsync(_runtime.AttachAsync, request, cancellation)).Url);
     }
 
-    public async Task<Uri> PortForwardAsync(string sandboxId, CancellationToken cancellation)
+    public Task<Uri> PortForwardAsync(string sandboxId, CancellationToken cancellation) =>
+        PortForwardAsync(sandboxId, [], cancellation);
+
+    public async Task<Uri> PortForwardAsync(string sandboxId, IReadOnlyList<int> ports, CancellationToken cancellation)
     {
-        var request = new PortForwardRequest { PodSandboxId = sandboxId };
+        var request = new PortForwardRequest { PodSandboxId = sandboxId, Port = { ports } };
         return new Uri((await CallAsync(_runtime.PortForwardAsync, request, cancellation)).Url);
     }
 

@@ -62,6 +62,10 @@ public interface IContainerRuntime
     /// <summary>The same for ports of a pod, which the client names.</summary>
     Task<Uri> PortForwardAsync(string sandboxId, CancellationToken cancellation);
 
+    /// <summary>The same for the channel protocols of WebSocket, in which the client cannot name ports later.</summary>
+    Task<Uri> PortForwardAsync(string sandboxId, IReadOnlyList<int> ports, CancellationToken cancellation) =>
+        PortForwardAsync(sandboxId, cancellation);
+
     /// <summary>Writes on in a new file, because the log of the container was renamed.</summary>
     Task ReopenContainerLogAsync(string id, CancellationToken cancellation);
 

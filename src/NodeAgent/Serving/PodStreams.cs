@@ -12,6 +12,14 @@ namespace Keelson.NodeAgent.Serving;
 /// </summary>
 internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisposable
 {
+    /// <summary>
+    /// A program that ends within this time is not attached to. Its output would be past already; a client that is
+    /// refused reads the log instead. The kubelet takes as long to notice that a container runs.
+    /// </summary>
+    private static readonly TimeSpan ShortLife = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {
         UseProxy = false,
@@ -25,24 +33,58 @@ internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisp
         Pod pod = workers.Find(path[1], path[2]) ?? throw new LogException($"pod \"{path[2]}\" does not exist");
         RuntimePod runtime = await RuntimePod.ReadAsync(agent.Runtime, pod.Metadata.Uid, cancellation);
         IQueryCollection query = http.Request.Query;
-        bool Has(string name) => query[name] == "true" || query[name] == "1";
-        var streams = new StreamOptions(Has("stdin"), Has("stdout"), Has("stderr"), Has("tty"));
         Uri target = path switch
         {
             ["exec", _, _, var container] => await agent.Runtime.ExecAsync(
-                IdOf(runtime, container), [.. query["command"].OfType<string>()], streams, cancellation),
+                Running(runtime, container).Id, [.. query["command"].OfType<string>()], StreamsOf(query), cancellation),
             ["attach", _, _, var container] => await agent.Runtime.AttachAsync(
-                IdOf(runtime, container), streams, cancellation),
+                await WaitForAttachAsync(Running(runtime, container), cancellation), StreamsOf(query), cancellation),
             _ => await agent.Runtime.PortForwardAsync(
-                runtime.ReadySandbox?.Id ?? throw new LogException($"pod \"{path[2]}\" does not run"), cancellation),
+                runtime.ReadySandbox?.Id ?? throw new LogException($"pod \"{path[2]}\" does not run"),
+                PortsOf(query),
+                cancellation),
         };
         await UpgradeRelay.RunAsync(http, _client, target, host: null, cancellation);
     }
 
     public void Dispose() => _client.Dispose();
 
-    private static string IdOf(RuntimePod runtime, string container) =>
+    /// <summary>Under the kubelet's names, or those that API servers of the first releases pass on.</summary>
+    private static StreamOptions StreamsOf(IQueryCollection query)
+    {
+        bool Has(params string[] names) => names.Any(name => query[name] == "true" || query[name] == "1");
+        var streams = new StreamOptions(
+            Has("input", "stdin"), Has("output", "stdout"), Has("error", "stderr") && !Has("tty"), Has("tty"));
+        return streams.HasStdin || streams.HasStdout || streams.HasStderr
+            ? streams
+            : throw new LogException("you must specify at least 1 of stdin, stdout, stderr");
+    }
+
+    private static int[] PortsOf(IQueryCollection query) =>
+    [
+        .. query["port"].ToString().Split(',', StringSplitOptions.RemoveEmptyEntries).Select(static text =>
+            ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) && port > 0
+                ? port
+                : throw new LogException($"unable to parse \"{text}\" as a port")),
+    ];
+
+    private static RuntimeContainer Running(RuntimePod runtime, string container) =>
         runtime.Latest(container) is { IsRunning: true } found
-            ? found.Id
+            ? found
             : throw new LogException($"container not found (\"{container}\")");
+
+    /// <returns>The id of the container, once it has outlived <see cref="ShortLife"/>.</returns>
+    private async Task<string> WaitForAttachAsync(RuntimeContainer container, CancellationToken cancellation)
+    {
+        // The age is a difference of dates, and negative after the clock was set back.
+        TimeSpan age = agent.Time.GetUtcNow() - (container.StartedAt ?? container.CreatedAt);
+        for (age = age < TimeSpan.Zero ? TimeSpan.Zero : age; age < ShortLife; age += LookInterval)
+        {
+            await Task.Delay(LookInterval, agent.Time, cancellation);
+            RuntimePod runtime = await RuntimePod.ReadAsync(agent.Runtime, container.PodUid, cancellation);
+            container = Running(runtime, container.Name);
+        }
+
+        return container.Id;
+    }
 }

@@ -9,6 +9,8 @@ namespace Keelson.Rpc.Server;
 /// </summary>
 public static class UpgradeRelay
 {
+    private const int BlockBytes = 64 * 1024;
+
     /// <summary>Between the protocols' clients and servers; the rest concerns one connection only.</summary>
     private static readonly string[] Headers =
     [
@@ -58,10 +60,28 @@ public static class UpgradeRelay
         await PassAsync(user, server, cancellation);
     }
 
+    /// <summary>A server may close without reading all. What it wrote before still has to reach the user.</summary>
+    private static async Task SendAsync(Stream user, Stream server, CancellationToken cancellation)
+    {
+        byte[] block = new byte[BlockBytes];
+        int count;
+        while ((count = await user.ReadAsync(block, cancellation)) > 0)
+        {
+            try
+            {
+                await server.WriteAsync(block.AsMemory(0, count), cancellation);
+            }
+            catch (IOException)
+            {
+                server = Stream.Null;
+            }
+        }
+    }
+
     private static async Task PassAsync(Stream user, Stream server, CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task[] directions = [user.CopyToAsync(server, ending.Token), server.CopyToAsync(user, ending.Token)];
+        Task[] directions = [SendAsync(user, server, ending.Token), server.CopyToAsync(user, ending.Token)];
         await Task.WhenAny(directions);
         await ending.CancelAsync();
         try

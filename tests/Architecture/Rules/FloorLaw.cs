@@ -17,7 +17,7 @@ internal static class FloorLaw
     private static readonly Floors[] All =
     [
         new("Keelson.ApiServer",
-            ["Certificates", "Logging", "Requests"], ["Storage"], ["Resources"], ["Admission", "Tokens"],
+            ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"], ["Admission", "Tokens"],
             ["Hub", "Registry", "Representations"], ["Discovery", "Verbs"], ["Access", "OpenApi"], ["Metrics"],
             ["Edge"], [Floors.Top]),
         new("Keelson.Controllers",

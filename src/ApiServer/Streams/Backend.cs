@@ -1,0 +1,40 @@
+using System.Net;
+
+namespace Keelson.ApiServer.Streams;
+
+/// <summary>Another server that answers a client's request.</summary>
+/// <param name="Client">Connects to it.</param>
+/// <param name="Target">The request's URL there.</param>
+/// <param name="Host">Its name, if the target has only its address.</param>
+internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Host)
+{
+    /// <summary>Names the protocols that are spoken within SPDY.</summary>
+    public const string ProtocolHeader = "X-Stream-Protocol-Version";
+
+    /// <summary>Refusals are short; a server cannot fill the memory with one.</summary>
+    private const int RefusalCharactersMax = 50_000;
+
+    public HttpRequestMessage CreateRequest(HttpMethod method) => new(method, Target) { Headers = { Host = Host } };
+
+    /// <summary>If the server agrees, the content of the response is the connection.</summary>
+    /// <exception cref="HttpRequestException">The server cannot be reached.</exception>
+    public async Task<HttpResponseMessage> AskForSpdyAsync(
+        IEnumerable<string> protocols, CancellationToken cancellation)
+    {
+        using HttpRequestMessage request = CreateRequest(HttpMethod.Post);
+        request.Headers.TryAddWithoutValidation("Connection", "Upgrade");
+        request.Headers.TryAddWithoutValidation("Upgrade", "SPDY/3.1");
+        request.Headers.TryAddWithoutValidation(ProtocolHeader, protocols);
+        return await Client.SendAsync(request, cancellation);
+    }
+
+    public static bool HasAgreed(HttpResponseMessage response) =>
+        response.StatusCode == HttpStatusCode.SwitchingProtocols;
+
+    public static async Task<string> ReadRefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
+    {
+        using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(cancellation));
+        char[] text = new char[RefusalCharactersMax];
+        return new string(text, 0, await reader.ReadBlockAsync(text, cancellation));
+    }
+}
