@@ -11,8 +11,11 @@ public sealed class ApiClient(IApiConnection connection)
 {
     public IApiConnection Connection { get; } = connection;
 
+    /// <summary>The namespace of the configuration's context, or of the pod. Each call still names its own.</summary>
+    public string DefaultNamespace { get; init; } = "default";
+
     /// <summary>A client of the server that a configuration names, as kubectl finds it.</summary>
-    /// <param name="path">Null for the files in KUBECONFIG, or else ~/.kube/config.</param>
+    /// <param name="path">Null for the files in KUBECONFIG, or else ~/.kube/config, or else the pod's account.</param>
     /// <param name="context">Null for the current one.</param>
     /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
     public static ApiClient FromKubeconfig(string? path = null, string? context = null) =>
@@ -152,7 +155,10 @@ public sealed class ApiClient(IApiConnection connection)
     }
 
     private static ApiClient Connect(ServerAccess access) =>
-        new(ServerConnector.Connect(access, UserAgent.Default, TimeProvider.System));
+        new(ServerConnector.Connect(access, UserAgent.Default, TimeProvider.System))
+        {
+            DefaultNamespace = access.Namespace.Length > 0 ? access.Namespace : "default",
+        };
 
     private static ListRequest RequestOf<T>(string space, ListOptions? options)
         where T : IDescribedKind => new(T.Definition) { Namespace = space, Options = options ?? new ListOptions() };

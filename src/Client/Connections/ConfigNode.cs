@@ -1,33 +1,59 @@
+using System.Text.Json;
 using SharpYaml;
 using SharpYaml.Events;
 
 namespace Keelson.Client.Connections;
 
-/// <summary>A value of a YAML document: a text, fields or items.</summary>
+/// <summary>
+/// A value of a YAML document: a text, fields or items. Asking for another form than it has is an error, since a
+/// setting that is taken for missing may leave a program with more rights than it should have.
+/// </summary>
 internal sealed class ConfigNode
 {
     private const int DepthMax = 32;
 
     private static readonly ConfigNode Missing = new();
 
-    private readonly Dictionary<string, ConfigNode> _fields = new(StringComparer.Ordinal);
-    private readonly List<ConfigNode> _items = [];
+    private readonly Dictionary<string, ConfigNode>? _fields;
+    private readonly List<ConfigNode>? _items;
+    private readonly Scalar? _scalar;
+    private readonly int _line;
 
-    private ConfigNode()
+    private ConfigNode(
+        ParsingEvent? start = null, Dictionary<string, ConfigNode>? fields = null, List<ConfigNode>? items = null)
     {
+        _scalar = start as Scalar;
+        _line = (start?.Start.Line ?? 0) + 1;
+        _fields = fields;
+        _items = items;
     }
 
-    /// <summary>Empty if the value is missing, or no text.</summary>
-    public string Text { get; private init; } = "";
+    public bool IsMissing => this == Missing;
 
-    public bool IsTrue => Text is "true" or "True" or "TRUE";
+    /// <summary>Empty if the value is missing.</summary>
+    /// <exception cref="FormatException">It has another form; the message says where.</exception>
+    public string Text => IsMissing ? "" : _scalar?.Value ?? throw Mismatch("a text");
 
-    public bool HasFields => _fields.Count > 0;
+    /// <inheritdoc cref="Text"/>
+    public IReadOnlyList<ConfigNode> Items => IsMissing ? [] : _items ?? throw Mismatch("a list");
 
-    public IReadOnlyList<ConfigNode> Items => _items;
+    /// <inheritdoc cref="Text"/>
+    public IReadOnlyDictionary<string, ConfigNode> Fields => IsMissing ? [] : _fields ?? throw Mismatch("fields");
+
+    /// <summary>False if the value is missing.</summary>
+    /// <exception cref="FormatException">It has another form; the message says where.</exception>
+    public bool IsTrue => !IsMissing && (Truth ?? throw Mismatch("true or false"));
+
+    /// <summary>With the words of YAML 1.1, which kubectl reads.</summary>
+    private bool? Truth => _scalar?.Value.ToUpperInvariant() switch
+    {
+        "TRUE" or "YES" or "Y" or "ON" => true,
+        "FALSE" or "NO" or "N" or "OFF" => false,
+        _ => null,
+    };
 
     /// <summary>A field; one without a value if there is none.</summary>
-    public ConfigNode this[string name] => _fields.GetValueOrDefault(name, Missing);
+    public ConfigNode this[string name] => Fields.GetValueOrDefault(name, Missing);
 
     /// <exception cref="FormatException">The text is no YAML; the message says where.</exception>
     public static ConfigNode Parse(string yaml)
@@ -36,7 +62,7 @@ internal sealed class ConfigNode
         {
             var reader = new EventReader(Parser.CreateParser(new StringReader(yaml)));
             reader.Expect<StreamStart>();
-            return reader.Allow<DocumentStart>() is null ? Missing : Read(reader, depth: 0);
+            return reader.Allow<DocumentStart>() is null ? Missing : Read(reader, anchors: [], depth: 0);
         }
         catch (YamlException exception)
         {
@@ -44,37 +70,126 @@ internal sealed class ConfigNode
         }
     }
 
-    private static ConfigNode Read(EventReader reader, int depth)
+    /// <exception cref="FormatException">Aliases make it larger than a program's environment can be.</exception>
+    public void WriteTo(Utf8JsonWriter json)
+    {
+        const int BytesMax = 128 * 1024;
+        if (json.BytesCommitted + json.BytesPending > BytesMax)
+        {
+            throw Mismatch($"at most {BytesMax} bytes");
+        }
+
+        if (_fields is not null)
+        {
+            json.WriteStartObject();
+            foreach ((string name, ConfigNode value) in _fields)
+            {
+                json.WritePropertyName(name);
+                value.WriteTo(json);
+            }
+
+            json.WriteEndObject();
+        }
+        else if (_items is not null)
+        {
+            json.WriteStartArray();
+            _items.ForEach(item => item.WriteTo(json));
+            json.WriteEndArray();
+        }
+        else
+        {
+            WriteScalarTo(json);
+        }
+    }
+
+    private static ConfigNode Read(EventReader reader, Dictionary<string, ConfigNode> anchors, int depth)
     {
         if (depth > DepthMax)
         {
             throw new FormatException("yaml: exceeded max depth");
         }
 
-        if (reader.Allow<Scalar>() is { } scalar)
+        if (reader.Allow<AnchorAlias>() is { } alias)
         {
-            bool isNull = scalar.IsPlainImplicit && scalar.Value is "null" or "~";
-            return isNull ? Missing : new ConfigNode { Text = scalar.Value };
+            return anchors.GetValueOrDefault(alias.Value)
+                ?? throw new FormatException($"yaml: unknown anchor '{alias.Value}' referenced");
         }
 
-        var node = new ConfigNode();
-        if (reader.Allow<SequenceStart>() is not null)
+        NodeEvent start = reader.Expect<NodeEvent>();
+        ConfigNode node = start switch
         {
-            while (reader.Allow<SequenceEnd>() is null)
-            {
-                node._items.Add(Read(reader, depth + 1));
-            }
-
-            return node;
-        }
-
-        reader.Expect<MappingStart>();
-        while (reader.Allow<MappingEnd>() is null)
+            Scalar { Style: ScalarStyle.Plain, Value: "null" or "~" or "" } => Missing,
+            Scalar => new ConfigNode(start),
+            SequenceStart => new ConfigNode(start, items: ReadItems(reader, anchors, depth + 1)),
+            _ => new ConfigNode(start, fields: ReadFields(reader, anchors, depth + 1)),
+        };
+        if (!string.IsNullOrEmpty(start.Anchor))
         {
-            string name = reader.Expect<Scalar>().Value;
-            node._fields[name] = Read(reader, depth + 1);
+            anchors[start.Anchor] = node;
         }
 
         return node;
+    }
+
+    private static List<ConfigNode> ReadItems(EventReader reader, Dictionary<string, ConfigNode> anchors, int depth)
+    {
+        List<ConfigNode> items = [];
+        while (reader.Allow<SequenceEnd>() is null)
+        {
+            items.Add(Read(reader, anchors, depth));
+        }
+
+        return items;
+    }
+
+    private static Dictionary<string, ConfigNode> ReadFields(
+        EventReader reader, Dictionary<string, ConfigNode> anchors, int depth)
+    {
+        Dictionary<string, ConfigNode> fields = [];
+        while (reader.Allow<MappingEnd>() is null)
+        {
+            string name = reader.Expect<Scalar>().Value;
+            fields[name] = Read(reader, anchors, depth);
+        }
+
+        // YAML's merge key: the fields of other values, unless this one has them itself.
+        if (fields.Remove("<<", out ConfigNode? merged))
+        {
+            List<ConfigNode> others = merged._items ?? [merged];
+            foreach ((string name, ConfigNode value) in others.SelectMany(static other => other.Fields))
+            {
+                fields.TryAdd(name, value);
+            }
+        }
+
+        return fields;
+    }
+
+    private void WriteScalarTo(Utf8JsonWriter json)
+    {
+        bool isPlain = _scalar?.Style == ScalarStyle.Plain;
+        if (IsMissing)
+        {
+            json.WriteNullValue();
+        }
+        else if (isPlain && Truth is { } truth)
+        {
+            json.WriteBooleanValue(truth);
+        }
+        else if (isPlain && decimal.TryParse(Text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal value))
+        {
+            json.WriteNumberValue(value);
+        }
+        else
+        {
+            json.WriteStringValue(Text);
+        }
+    }
+
+    /// <summary>Without the value, which may be a secret.</summary>
+    private FormatException Mismatch(string expected)
+    {
+        string found = _fields is not null ? "fields" : _items is not null ? "a list" : "a text";
+        return new FormatException($"yaml: line {_line}: expected {expected}, found {found}");
     }
 }

@@ -6,13 +6,31 @@ internal static class ConfigurationFiles
     /// <summary>Where a node puts what its pods need to reach the API server.</summary>
     public const string ServiceAccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-    /// <param name="path">Null for the files in KUBECONFIG, or else ~/.kube/config, as kubectl does.</param>
+    /// <param name="path">
+    /// Null for the files in KUBECONFIG, or else ~/.kube/config, or else the pod's service account, as kubectl does.
+    /// </param>
     /// <param name="context">Null for the current one.</param>
     /// <exception cref="FormatException">A file has a mistake, or there is none.</exception>
-    public static ServerAccess ReadKubeconfig(string? path, string? context)
+    public static ServerAccess ReadKubeconfig(string? path, string? context) =>
+        ReadKubeconfig(path, context, Environment.GetEnvironmentVariable, ServiceAccountFolder);
+
+    /// <summary>The same with the given variables and folder of a service account.</summary>
+    public static ServerAccess ReadKubeconfig(
+        string? path, string? context, Func<string, string?> environment, string folder)
     {
+        if (path is "")
+        {
+            throw new FormatException("the path of the kubeconfig is empty: name a file, or none for the usual ones");
+        }
+
+        List<string> files = path is null ? [.. FindDefaults(environment("KUBECONFIG"))] : [path];
+        if (files is [] && string.IsNullOrEmpty(context) && IsInPod(environment, folder))
+        {
+            return ReadInCluster(environment, folder);
+        }
+
         var config = new Kubeconfig();
-        foreach (string file in path is null ? FindDefaults() : [path])
+        foreach (string file in files)
         {
             try
             {
@@ -41,17 +59,23 @@ internal static class ConfigurationFiles
                 + "KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined");
         }
 
+        string space = Path.Combine(folder, "namespace");
         return new ServerAccess
         {
             Server = new UriBuilder(Uri.UriSchemeHttps, host, int.Parse(port, CultureInfo.InvariantCulture)).Uri,
-            Authorities = File.ReadAllText(Path.Combine(folder, "ca.crt")),
+            Namespace = File.Exists(space) ? File.ReadAllText(space).Trim() : "",
+            Authorities = PemSource.Read(Path.Combine(folder, "ca.crt")),
             TokenFile = Path.Combine(folder, "token"),
         };
     }
 
-    private static IEnumerable<string> FindDefaults()
+    private static bool IsInPod(Func<string, string?> environment, string folder) =>
+        !string.IsNullOrEmpty(environment("KUBERNETES_SERVICE_HOST"))
+        && !string.IsNullOrEmpty(environment("KUBERNETES_SERVICE_PORT"))
+        && File.Exists(Path.Combine(folder, "token"));
+
+    private static IEnumerable<string> FindDefaults(string? listed)
     {
-        string? listed = Environment.GetEnvironmentVariable("KUBECONFIG");
         string own = Path.Combine(
             Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".kube", "config");
         return (string.IsNullOrEmpty(listed) ? [own] : listed.Split(':', StringSplitOptions.RemoveEmptyEntries))

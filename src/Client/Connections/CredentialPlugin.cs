@@ -11,4 +11,10 @@ internal sealed record CredentialPlugin(string Command, string ApiVersion)
 
     /// <summary>Tells people how to get the program if it is missing.</summary>
     public string InstallHint { get; init; } = "";
+
+    /// <summary>Whether it gets the terminal: "Never", "IfAvailable" or "Always".</summary>
+    public string InteractiveMode { get; init; } = "IfAvailable";
+
+    /// <summary>What it is told of the cluster, as JSON; empty if it does not ask for that.</summary>
+    public string Cluster { get; init; } = "";
 }

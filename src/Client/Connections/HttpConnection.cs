@@ -9,15 +9,17 @@ namespace Keelson.Client.Connections;
 
 /// <summary>An API server that is reached over HTTP/2, with JSON.</summary>
 /// <param name="http">Sends requests, with the user's credentials.</param>
-/// <param name="address">The server's, without a path.</param>
+/// <param name="address">The server's. A path in it comes before that of each request.</param>
 /// <param name="userAgent">Names the program in the server's logs and in managed fields.</param>
 public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string userAgent) : IApiConnection
 {
     private const string Json = "application/json";
 
+    private readonly string _root = address.GetLeftPart(UriPartial.Path).TrimEnd('/');
+
     /// <summary>Connects to a server that may be busy: a request is sent again when the server asks for that.</summary>
     /// <param name="handler">Sends requests, with the user's credentials.</param>
-    /// <param name="address">The server's, without a path.</param>
+    /// <param name="address">The server's. A path in it comes before that of each request.</param>
     /// <param name="userAgent">Names the program in the server's logs and in managed fields.</param>
     /// <param name="time">For the pauses.</param>
     public static HttpConnection Over(
@@ -166,7 +168,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
 
     private HttpRequestMessage Create(HttpMethod method, string path, string form)
     {
-        var message = new HttpRequestMessage(method, new Uri(address, path))
+        var message = new HttpRequestMessage(method, new Uri($"{_root}/{path.TrimStart('/')}"))
         {
             Version = HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionOrLower,

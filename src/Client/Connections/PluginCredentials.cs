@@ -1,7 +1,4 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Net.Http.Headers;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 
 namespace Keelson.Client.Connections;
@@ -16,8 +13,8 @@ internal sealed class PluginCredentials(CredentialPlugin plugin, TimeProvider ti
     private Task<Credentials>? _current;
     private volatile Credentials? _last;
 
-    /// <summary>The certificate of the last run; null if the program gave none.</summary>
-    public X509Certificate2? Certificate { get; private set; }
+    /// <summary>The certificate of the last run and its key, as PEM; empty if the program gave none.</summary>
+    public (string Certificate, string Key) Identity => _last?.Identity ?? ("", "");
 
     public async ValueTask<AuthenticationHeaderValue?> GetAsync(CancellationToken cancellation)
     {
@@ -56,70 +53,55 @@ internal sealed class PluginCredentials(CredentialPlugin plugin, TimeProvider ti
 
     private async Task<Credentials> RunAsync()
     {
-        using Process process = StartProcess();
-        string output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
-        {
-            throw new HttpRequestException(
-                $"getting credentials: exec: executable {plugin.Command} failed with exit code {process.ExitCode}");
-        }
-
-        return _last = Read(output);
-    }
-
-    private Process StartProcess()
-    {
-        var start = new ProcessStartInfo(plugin.Command, plugin.Arguments) { RedirectStandardOutput = true };
-        foreach ((string name, string value) in plugin.Environment)
-        {
-            start.Environment[name] = value;
-        }
-
-        start.Environment["KUBERNETES_EXEC_INFO"] =
-            $$$"""{"kind":"ExecCredential","apiVersion":"{{{plugin.ApiVersion}}}","spec":{"interactive":false}}""";
-        try
-        {
-            return Process.Start(start)!;
-        }
-        catch (Win32Exception exception)
-        {
-            string hint = plugin.InstallHint.Length > 0 ? $"\n\n{plugin.InstallHint}" : "";
-            throw new HttpRequestException(
-                $"getting credentials: exec: executable {plugin.Command} not found{hint}", exception);
-        }
-    }
-
-    private Credentials Read(string output)
-    {
+        string output = await PluginProcess.RunAsync(plugin);
         try
         {
             using var document = JsonDocument.Parse(output);
-            JsonElement status = document.RootElement.GetProperty("status");
-            string certificate = TextOf(status, "clientCertificateData");
-            if (certificate.Length > 0)
-            {
-                Certificate = X509Certificate2.CreateFromPem(certificate, TextOf(status, "clientKeyData"));
-            }
-
-            string token = TextOf(status, "token");
-            string expiration = TextOf(status, "expirationTimestamp");
-            return new Credentials(
-                token.Length == 0 ? null : new AuthenticationHeaderValue("Bearer", token),
-                expiration.Length == 0
-                    ? DateTimeOffset.MaxValue
-                    : DateTimeOffset.Parse(expiration, CultureInfo.InvariantCulture));
+            return _last = Read(document.RootElement);
         }
-        catch (Exception exception) when (exception is JsonException or KeyNotFoundException or FormatException)
+        catch (Exception exception) when (
+            exception is JsonException or KeyNotFoundException or FormatException or InvalidOperationException)
         {
             throw new HttpRequestException($"getting credentials: decoding stdout: {exception.Message}", exception);
         }
     }
 
+    private Credentials Read(JsonElement answer)
+    {
+        string version = TextOf(answer, "apiVersion");
+        if (version.Length > 0 && version != plugin.ApiVersion)
+        {
+            throw new FormatException(
+                $"exec plugin is configured to use API version {plugin.ApiVersion}, plugin returned version {version}");
+        }
+
+        JsonElement status = answer.GetProperty("status");
+        string token = TextOf(status, "token");
+        string certificate = TextOf(status, "clientCertificateData");
+        string key = TextOf(status, "clientKeyData");
+        if (certificate.Length + key.Length > 0)
+        {
+            TlsIdentity.ReadCertificate(certificate, key).Dispose();
+        }
+        else if (token.Length == 0)
+        {
+            throw new FormatException("exec plugin didn't return a token or cert/key pair");
+        }
+
+        string expiration = TextOf(status, "expirationTimestamp");
+        return new Credentials(
+            token.Length == 0 ? null : FixedCredentials.Bearer(token),
+            (certificate, key),
+            expiration.Length == 0
+                ? DateTimeOffset.MaxValue
+                : DateTimeOffset.Parse(expiration, CultureInfo.InvariantCulture));
+    }
+
     private static string TextOf(JsonElement element, string name) =>
         element.TryGetProperty(name, out JsonElement value) ? value.GetString() ?? "" : "";
 
-    private sealed record Credentials(AuthenticationHeaderValue? Token, DateTimeOffset Expiration)
+    private sealed record Credentials(
+        AuthenticationHeaderValue? Token, (string Certificate, string Key) Identity, DateTimeOffset Expiration)
     {
         public bool IsRefused { get; set; }
     }

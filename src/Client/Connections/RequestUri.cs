@@ -6,8 +6,15 @@ namespace Keelson.Client.Connections;
 /// <summary>Where requests go: path and query.</summary>
 internal static class RequestUri
 {
+    /// <exception cref="ApiException">The path would be that of other objects than the request means.</exception>
     public static string Of(ApiRequest request)
     {
+        // Without a name a deletion would be that of all objects in the namespace.
+        if (request is { Name.Length: 0, Verb: not (ApiVerb.Create or ApiVerb.DeleteCollection) })
+        {
+            throw Refusal("resource name may not be empty");
+        }
+
         var uri = new UriText(request.Kind, request.Namespace);
         uri.Segment(request.Name);
         uri.Segment(request.Subresource);
@@ -47,6 +54,10 @@ internal static class RequestUri
         uri.Parameter("sendInitialEvents", options.SendInitialEvents is { } sends ? sends ? "true" : "false" : "");
     }
 
+    /// <summary>What client-go refuses before it sends (rest/request.go), as a server would refuse it.</summary>
+    private static ApiException Refusal(string message) =>
+        new(new Status { Code = 400, Reason = "BadRequest", Message = message });
+
     private sealed class UriText
     {
         private readonly StringBuilder _text = new();
@@ -69,6 +80,11 @@ internal static class RequestUri
         /// <summary>Nothing if the text is empty.</summary>
         public void Segment(string text)
         {
+            if (text is "." or "..")
+            {
+                throw Refusal($"invalid resource name \"{text}\": may not be '{text}'");
+            }
+
             if (text.Length > 0)
             {
                 _text.Append('/').Append(Uri.EscapeDataString(text));

@@ -1,12 +1,15 @@
 namespace Keelson.Client.Connections;
 
-/// <summary>Where a server is, how to trust it, and how to be somebody there. Certificates and keys are PEM.</summary>
+/// <summary>Where a server is, how to trust it, and how to be somebody there.</summary>
 internal sealed record ServerAccess
 {
     public required Uri Server { get; init; }
 
+    /// <summary>Where the user usually works; empty if nobody said.</summary>
+    public string Namespace { get; init; } = "";
+
     /// <summary>Certificates that the server's has to descend from; empty for those that the machine trusts.</summary>
-    public string Authorities { get; init; } = "";
+    public PemSource Authorities { get; init; } = PemSource.None;
 
     /// <summary>Whoever answers is taken for the server.</summary>
     public bool SkipsVerification { get; init; }
@@ -16,9 +19,9 @@ internal sealed record ServerAccess
 
     public Uri? Proxy { get; init; }
 
-    public string Certificate { get; init; } = "";
+    public PemSource Certificate { get; init; } = PemSource.None;
 
-    public string Key { get; init; } = "";
+    public PemSource Key { get; init; } = PemSource.None;
 
     public string Token { get; init; } = "";
 
@@ -30,4 +33,11 @@ internal sealed record ServerAccess
     public string Password { get; init; } = "";
 
     public CredentialPlugin? Plugin { get; init; }
+
+    /// <summary>The headers that name whom the user acts as; none if that is the user.</summary>
+    public IReadOnlyList<(string Name, string[] Values)> Impersonation { get; init; } = [];
+
+    /// <summary>Whether there is something that proves who the user is, without running a program.</summary>
+    public bool HasOwnCredentials =>
+        Token.Length + TokenFile.Length + UserName.Length + Password.Length + Certificate.Text.Length > 0;
 }

@@ -1,7 +1,5 @@
-using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
+using System.Net.Sockets;
 using System.Text;
 
 namespace Keelson.Client.Connections;
@@ -18,78 +16,75 @@ internal static class ServerConnector
     /// <param name="silence">
     /// After this time without a word from the server it is asked whether it is there, and has half as long to answer.
     /// </param>
+    /// <exception cref="FormatException">A certificate, a key or a token is not what it should be.</exception>
     public static HttpConnection Connect(
         ServerAccess access, string userAgent, TimeProvider time, TimeSpan? silence = null)
     {
-        TimeSpan pingAfter = silence ?? UsualSilence;
         IUserCredentials credentials = CredentialsOf(access, time);
-        var handler = new SocketsHttpHandler
-        {
-            SslOptions = TlsOf(access, credentials as PluginCredentials),
-            // Each watch takes a stream, and servers allow about a hundred on a connection.
-            EnableMultipleHttp2Connections = true,
-            ConnectTimeout = pingAfter,
-            KeepAlivePingDelay = pingAfter,
-            KeepAlivePingTimeout = pingAfter / 2,
-            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-            AllowAutoRedirect = false,
-            UseCookies = false,
-        };
-        if (access.Proxy is not null)
-        {
-            handler.Proxy = new WebProxy(access.Proxy);
-        }
-
-        var known = new CredentialHandler(credentials, new DialingHandler(handler));
+        var renewing = new RenewingHandler(
+            access, credentials as PluginCredentials, time, tls => CreatePool(access, tls, silence ?? UsualSilence));
+        var known = new CredentialHandler(credentials, new AccessHeaders(access, new DialingHandler(renewing)));
         return HttpConnection.Over(known, access.Server, userAgent, time);
     }
 
+    /// <summary>A plugin runs only for a user who has nothing else (client-go, plugin/pkg/client/auth/exec).</summary>
     private static IUserCredentials CredentialsOf(ServerAccess access, TimeProvider time) => access switch
     {
-        { Plugin: { } plugin } => new PluginCredentials(plugin, time),
-        { TokenFile.Length: > 0 } => new TokenFile(access.TokenFile, time),
-        { Token.Length: > 0 } => new FixedCredentials(new AuthenticationHeaderValue("Bearer", access.Token)),
-        { UserName.Length: > 0 } => new FixedCredentials(new AuthenticationHeaderValue(
+        { Plugin: { } plugin, HasOwnCredentials: false } => new PluginCredentials(plugin, time),
+        { TokenFile.Length: > 0 } => new TokenFile(access.TokenFile, time, fallback: access.Token),
+        { Token.Length: > 0 } => new FixedCredentials(FixedCredentials.Bearer(access.Token)),
+        { UserName.Length: > 0 } or { Password.Length: > 0 } => new FixedCredentials(new AuthenticationHeaderValue(
             "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{access.UserName}:{access.Password}")))),
         _ => new FixedCredentials(null),
     };
 
-    private static SslClientAuthenticationOptions TlsOf(ServerAccess access, PluginCredentials? plugin)
+    private static SocketsHttpHandler CreatePool(ServerAccess access, TlsIdentity tls, TimeSpan silence)
     {
-        var options = new SslClientAuthenticationOptions();
-        if (access.ServerName.Length > 0)
+        var handler = new SocketsHttpHandler
         {
-            options.TargetHost = access.ServerName;
-        }
-
+            SslOptions = tls.CreateOptions(),
+            // Each watch takes a stream, and servers allow about a hundred on a connection.
+            EnableMultipleHttp2Connections = true,
+            ConnectCallback = (context, cancellation) => DialAsync(context, silence, cancellation),
+            ConnectTimeout = silence,
+            KeepAlivePingDelay = silence,
+            KeepAlivePingTimeout = silence / 2,
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
+            // The names of users and groups need not be ASCII.
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
+            AllowAutoRedirect = false,
+            UseCookies = false,
+        };
         if (access.SkipsVerification)
         {
-            options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-        }
-        else if (access.Authorities.Length > 0)
-        {
-            options.CertificateChainPolicy = Trust(access.Authorities);
+            handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
         }
 
-        X509Certificate2? own = access.Certificate.Length > 0
-            ? X509Certificate2.CreateFromPem(access.Certificate, access.Key)
-            : null;
-        if (own is not null || plugin is not null)
-        {
-            options.LocalCertificateSelectionCallback = (_, _, _, _, _) => (plugin?.Certificate ?? own)!;
-        }
-
-        return options;
+        ProxyChoice.Apply(access, handler);
+        return handler;
     }
 
-    private static X509ChainPolicy Trust(string authorities)
+    /// <summary>HTTP/1.1 has no pings: there the kernel finds out that a server is gone.</summary>
+    private static async ValueTask<Stream> DialAsync(
+        SocketsHttpConnectionContext context, TimeSpan silence, CancellationToken cancellation)
     {
-        var policy = new X509ChainPolicy
+        const int Probes = 3;
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
         {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-        };
-        policy.CustomTrustStore.ImportFromPem(authorities);
-        return policy;
+            int seconds = (int)silence.TotalSeconds;
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, Math.Max(1, seconds));
+            socket.SetSocketOption(
+                SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / 2 / Probes));
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, Probes);
+            await socket.ConnectAsync(context.DnsEndPoint, cancellation);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 }

@@ -25,6 +25,33 @@ public sealed class ConnectionTests
         Assert.That(found.Status.Phase, Is.EqualTo("Active"));
     }
 
+    [TestCase("as: guest", false)]
+    [TestCase("as: guest, as-groups: [crew, 'system:masters', cooks]", true)]
+    [TestCase("as: guest, as-groups: ['crew, system:masters']", false)]
+    public async Task Administrator_AsAnotherUser_HasThatUsersRights(string fields, bool isAllowed)
+    {
+        string path = $"{_server.KubeconfigPath}.{Guid.NewGuid()}";
+        string own = await File.ReadAllTextAsync(_server.KubeconfigPath);
+        await File.WriteAllTextAsync(
+            path, own.Replace("client-key-data:", $"<<: {{{fields}}}\n    client-key-data:", StringComparison.Ordinal));
+        Exception? fault = await VirtualThread.CatchAsync(ApiClient.FromKubeconfig(path).ListAsync<Secret>());
+        Assert.That(fault?.Message, isAllowed ? Is.Null : Does.Contain("User \"guest\" cannot list"));
+    }
+
+    [TestCase("")]
+    [TestCase(".")]
+    [TestCase("..")]
+    public async Task Deletion_WithoutAProperName_DeletesNothingElse(string name)
+    {
+        var client = ApiClient.FromKubeconfig(_server.KubeconfigPath);
+        string space = $"names-{name.Length}";
+        await client.CreateAsync(new Namespace { Metadata = { Name = space } });
+        await client.CreateAsync(new ConfigMap { Metadata = { Namespace = space, Name = "kept" } });
+        Exception? fault = await VirtualThread.CatchAsync(client.DeleteAsync<ConfigMap>(space, name));
+        Assert.That((fault as ApiException)?.Reason, Is.EqualTo("BadRequest"));
+        Assert.That(await client.FindAsync<ConfigMap>(space, "kept"), Is.Not.Null);
+    }
+
     [Test]
     public async Task Environment_NamesTheConfiguration_AsForKubectl()
     {

@@ -46,6 +46,20 @@ public sealed class CredentialTests
     }
 
     [Test]
+    public async Task TokenFile_MissingOrEmpty_LeavesTheTokenBefore()
+    {
+        string path = Path.Combine(_folder, "token");
+        var server = new Answers { Status = HttpStatusCode.Unauthorized };
+        using HttpMessageInvoker client = Connect(new TokenFile(path, _time, fallback: "first"), server);
+        await SendAsync(client);
+        await File.WriteAllTextAsync(path, "one");
+        await SendAsync(client);
+        await File.WriteAllTextAsync(path, "");
+        await SendAsync(client);
+        Assert.That(server.Credentials, Is.EqualTo(new[] { "Bearer first", "Bearer one", "Bearer one" }));
+    }
+
+    [Test]
     public async Task Plugin_RunsOnce_UntilItsCredentialsExpireOrAreRefused()
     {
         // It counts its runs in a file; what it gives is good for an hour.
@@ -75,6 +89,10 @@ public sealed class CredentialTests
     [TestCase("exit 3", "getting credentials: exec: executable sh failed with exit code 3")]
     [TestCase("echo hello", "getting credentials: decoding stdout:")]
     [TestCase("echo {}", "getting credentials: decoding stdout:")]
+    [TestCase("echo []", "getting credentials: decoding stdout:")]
+    [TestCase("""echo '{"status":{}}'""", "getting credentials: decoding stdout: exec plugin didn't return a token")]
+    [TestCase("""echo '{"status":{"clientKeyData":"a"}}'""", "getting credentials: decoding stdout: expected a client")]
+    [TestCase("""echo '{"apiVersion":"v2"}'""", "getting credentials: decoding stdout: exec plugin is configured")]
     public async Task PluginThatFails_IsAnError_AndIsRunAgain(string script, string message)
     {
         var plugin = new CredentialPlugin("sh", "client.authentication.k8s.io/v1") { Arguments = ["-c", script] };

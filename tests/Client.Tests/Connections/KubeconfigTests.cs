@@ -106,10 +106,11 @@ public sealed class KubeconfigTests
             current-context: a
             contexts: [{name: a, context: {cluster: a, user: a}}]
             clusters: [{name: a, cluster: {server: "https://127.0.0.1", certificate-authority: ca.pem}}]
-            users: [{name: a, user: {client-certificate: ann.pem, client-certificate-data: {{{data}}}, tokenFile: t}}]
+            users: [{name: a, user: {client-certificate: ann.pem, client-certificate-data: {{{data}}}, tokenFile: t,
+              client-key: ann.pem}}]
             """);
         Assert.That(
-            (access.Authorities, access.Certificate, access.TokenFile),
+            (access.Authorities.Text, access.Certificate.Text, access.TokenFile),
             Is.EqualTo(("authorities", "from the data", Path.Combine(_folder, "t"))));
     }
 
@@ -133,11 +134,82 @@ public sealed class KubeconfigTests
         };
         ServerAccess access = ConfigurationFiles.ReadInCluster(environment.GetValueOrDefault, _folder);
         Assert.That(
-            (access.Server.AbsoluteUri, access.Authorities, access.TokenFile),
+            (access.Server.AbsoluteUri, access.Authorities.Text, access.TokenFile),
             Is.EqualTo(("https://[::1]:25001/", "authorities", Path.Combine(_folder, "token"))));
         Assert.That(
             () => ConfigurationFiles.ReadInCluster(static _ => null, _folder),
             Throws.InvalidOperationException.With.Message.Contains("must be defined"));
+    }
+
+    [Test]
+    public void Pod_WithoutAKubeconfig_IsItsServiceAccount()
+    {
+        foreach (string name in new[] { "ca.crt", "token", "namespace" })
+        {
+            File.WriteAllText(Path.Combine(_folder, name), $"its-{name}");
+        }
+
+        var environment = new Dictionary<string, string>
+        {
+            ["KUBECONFIG"] = Path.Combine(_folder, "missing"),
+            ["KUBERNETES_SERVICE_HOST"] = "127.0.0.1",
+            ["KUBERNETES_SERVICE_PORT"] = "25001",
+        };
+        ServerAccess access = ConfigurationFiles.ReadKubeconfig(null, null, environment.GetValueOrDefault, _folder);
+        Assert.That((access.Server.Port, access.Namespace), Is.EqualTo((25001, "its-namespace")));
+    }
+
+    [Test]
+    public void AnchorsAndMergeKeys_AreFollowed()
+    {
+        ServerAccess access = Read("""
+            current-context: a
+            contexts: [{name: a, context: {cluster: a, user: a}}]
+            clusters: [{name: a, cluster: {server: "https://127.0.0.1", insecure-skip-tls-verify: yes}}]
+            users:
+            - {name: b, user: &common {token: theirs, as: guest}}
+            - {name: a, user: {<<: *common, token: own}}
+            """);
+        Assert.That(
+            (access.Token, access.Impersonation[0].Values[0], access.SkipsVerification),
+            Is.EqualTo(("own", "guest", true)));
+    }
+
+    [TestCase("server: 'localhost:6443'", "", "such as https://host:6443")]
+    [TestCase("server: 'https://ann:secret@localhost'", "", "has a user")]
+    [TestCase("server: 'http://far.invalid'", "token: a", "unencrypted")]
+    [TestCase("proxy-url: 'ftp://localhost'", "", "socks5://")]
+    [TestCase("tls-server-name: 'a b'", "", "takes a host's name")]
+    [TestCase("insecure-skip-tls-verify: true, certificate-authority-data: YQ==", "", "remove one of them")]
+    [TestCase("insecure-skip-tls-verify: maybe", "", "line 3: expected true or false")]
+    [TestCase("certificate-authority-data: '?'", "", "certificate-authority-data is no base64")]
+    [TestCase("certificate-authority-data: YQ==", "", "has no line -----BEGIN CERTIFICATE-----")]
+    [TestCase("", "client-certificate-data: YQ==", "needs client-key")]
+    [TestCase("", "client-certificate-data: YQ==, client-key-data: YQ==", "expected a client certificate")]
+    [TestCase("", "auth-provider: {name: oidc}", "auth-provider \"oidc\" is not supported")]
+    [TestCase("", "token: a, username: b", "both a token and a username")]
+    [TestCase("", "token: \"a\\nb\"", "more than one line")]
+    [TestCase("", "as-groups: [a]", "need the name of a user")]
+    [TestCase("", "as: [a]", "line 4: expected a text, found a list")]
+    [TestCase("", "as: a, as-groups: b", "line 4: expected a list, found a text")]
+    [TestCase("", "as: ' '", "names of one line")]
+    [TestCase("", "as: a, as-groups: [\"b\\r\\nc: d\"]", "names of one line")]
+    [TestCase("", "exec: {}", "needs a command")]
+    [TestCase("", "exec: {command: a, apiVersion: v1}", "not \"v1\"")]
+    [TestCase("", "exec: {command: a, apiVersion: client.authentication.k8s.io/v1, interactiveMode: No}", "not \"No\"")]
+    [TestCase("", "exec: {command: a, apiVersion: client.authentication.k8s.io/v1, env: [{value: a}]}", "a name")]
+    [TestCase("", "token: a}}, {name: a, user: {token: b", "duplicate name \"a\"")]
+    public void WhatCannotBeHonoured_IsRefused(string cluster, string user, string message)
+    {
+        string text = $$$"""
+            current-context: a
+            contexts: [{name: a, context: {cluster: a, user: a}}]
+            clusters: [{name: a, cluster: {server: "https://localhost", {{{cluster}}} }}]
+            users: [{name: a, user: { {{{user}}} }}]
+            """;
+        Assert.That(
+            () => ServerConnector.Connect(Read(text), "tests", TimeProvider.System),
+            Throws.TypeOf<FormatException>().With.Message.Contains(message));
     }
 
     private ServerAccess Read(string text, string context = "")

@@ -1,0 +1,33 @@
+using System.Net;
+
+namespace Keelson.Client.Connections;
+
+/// <summary>Adds to each request whom the user acts as, and under which name the server is asked for.</summary>
+internal sealed class AccessHeaders(ServerAccess access, HttpMessageHandler inner) : DelegatingHandler(inner)
+{
+    /// <summary>.NET takes the name that it sends and checks in the handshake from this header alone.</summary>
+    private readonly string? _host = access.ServerName.Length > 0 && access.Server.Scheme == Uri.UriSchemeHttps
+        ? new UriBuilder(access.Server) { Host = access.ServerName }.Uri.Authority
+        : null;
+
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        request.Headers.Host = _host;
+        foreach ((string name, string[] values) in access.Impersonation)
+        {
+            // .NET joins the values of a header with commas, and API servers take that for one value. Only in
+            // HTTP/1.1 can each get a line of its own. UserEntry has refused values that have line breaks themselves.
+            if (values.Length > 1)
+            {
+                request.Version = HttpVersion.Version11;
+            }
+
+            // It is there already when a request is sent again.
+            request.Headers.Remove(name);
+            request.Headers.TryAddWithoutValidation(name, string.Join($"\r\n{name}: ", values));
+        }
+
+        return base.SendAsync(request, cancellationToken);
+    }
+}

@@ -1,0 +1,60 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Keelson.Client.Connections;
+
+/// <summary>Whom a connection trusts, and whom it is made as. All is PEM, and empty for none.</summary>
+internal sealed record TlsIdentity(string Authorities, string Certificate, string Key)
+{
+    /// <exception cref="FormatException">They are no certificate and its key.</exception>
+    public static X509Certificate2 ReadCertificate(string certificate, string key)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(certificate, key);
+        }
+        catch (Exception exception) when (exception is CryptographicException or ArgumentException)
+        {
+            throw new FormatException(
+                $"expected a client certificate and its RSA or ECDSA key, as PEM: {exception.Message}", exception);
+        }
+    }
+
+    /// <exception cref="FormatException">A part is not what it should be.</exception>
+    public SslClientAuthenticationOptions CreateOptions() => new()
+    {
+        CertificateChainPolicy = Authorities.Length > 0 ? Trust(ReadAll(Authorities, "certificate authority")) : null,
+        // With those behind the first one, which lead the server to its authority.
+        ClientCertificateContext = Certificate.Length > 0
+            ? SslStreamCertificateContext.Create(
+                ReadCertificate(Certificate, Key), ReadAll(Certificate, "client certificate"), offline: true)
+            : null,
+    };
+
+    private static X509ChainPolicy Trust(X509Certificate2Collection authorities)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
+        policy.CustomTrustStore.AddRange(authorities);
+        return policy;
+    }
+
+    private static X509Certificate2Collection ReadAll(string pem, string what)
+    {
+        X509Certificate2Collection all = [];
+        try
+        {
+            all.ImportFromPem(pem);
+        }
+        catch (CryptographicException exception)
+        {
+            throw new FormatException($"the {what} is damaged: {exception.Message}", exception);
+        }
+
+        return all.Count > 0 ? all : throw new FormatException($"the {what} has no line -----BEGIN CERTIFICATE-----");
+    }
+}
