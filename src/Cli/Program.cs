@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Commands;
+using Keelson.Cli.Tools;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli;
@@ -44,7 +45,26 @@ internal static class Program
         };
         ParseResult result = root.Parse(args);
         // System.CommandLine returns 1 for every error; here invalid arguments return 2.
-        return await (result.Errors.Count > 0 ? ReportUsageAsync(result) : result.InvokeAsync(Running));
+        return await (result.Errors.Count > 0 ? ReportUsageAsync(result) : RunAsync(result));
+    }
+
+    private static async Task<int> RunAsync(ParseResult result)
+    {
+        // Otherwise it is --help or --version.
+        bool runsCommand = result.Action == result.CommandResult.Command.Action;
+        if (runsCommand && PathRules.FindEmpty(result) is { } empty)
+        {
+            await Console.Error.WriteLineAsync(empty);
+            return ExitCode.Usage;
+        }
+
+        if (runsCommand && PathRules.FindUnusable(result) is { } unusable)
+        {
+            await Console.Error.WriteLineAsync($"did not start: {unusable}");
+            return ExitCode.Failure;
+        }
+
+        return await result.InvokeAsync(Running);
     }
 
     private static async Task<int> ReportUsageAsync(ParseResult result)

@@ -65,8 +65,7 @@ internal static class ApiServerCommand
             or CryptographicException)
         {
             await Console.Error.WriteLineAsync(
-                $"did not start: {exception.Message.TrimEnd('.')}; "
-                + "--bind-address, --secure-port and --data-dir choose another address and another directory");
+                StartFailure.Describe(exception, "--bind-address and --secure-port choose another address"));
             return ExitCode.Failure;
         }
     }

@@ -126,7 +126,9 @@ internal static class UpCommand
         Func<CertificateFiles, (StoreServerOptions Store, ApiServerOptions Api)> configure, Settings settings)
     {
         bool isReady = false;
-        string? reason = null;
+        // The store logs its own reason.
+        string failure =
+            "did not start: see the reason above; --data-dir and --store-port choose another directory and port";
         int code = ExitCode.Failure;
         try
         {
@@ -150,14 +152,12 @@ internal static class UpCommand
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
             or RuntimeException)
         {
-            reason = exception.Message.TrimEnd('.');
+            failure = StartFailure.Describe(exception, "--api-port chooses another port");
         }
 
         if (!isReady && code != ExitCode.Success)
         {
-            await Console.Error.WriteLineAsync(
-                $"did not start: {reason ?? "see the reason above"}; "
-                + "--api-port, --store-port and --data-dir choose other ports and another directory");
+            await Console.Error.WriteLineAsync(failure);
         }
 
         return code;

@@ -39,6 +39,13 @@ internal static class ToolRunner
     /// <exception cref="IOException">The directory does not exist, or no store is in it.</exception>
     public static void RequireStore(string directory)
     {
+        if (File.Exists(directory))
+        {
+            throw new IOException(
+                $"{directory} is a file: expected a store's data directory; a backup is checked by "
+                + "`keelson store snapshot status`");
+        }
+
         if (!Directory.Exists(directory))
         {
             throw new IOException($"{directory} does not exist");

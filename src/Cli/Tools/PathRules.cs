@@ -1,0 +1,122 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Net.Sockets;
+using Keelson.Cli.ControlPlane;
+
+namespace Keelson.Cli.Tools;
+
+/// <summary>
+/// Checks the paths of a command before anything starts, while it is still known which option named them. An option
+/// means the same in every command that has it, so the rules go by name.
+/// </summary>
+internal static class PathRules
+{
+    private static readonly Dictionary<string, Func<string, string?>> Rules = new()
+    {
+        ["--data-dir"] = FaultOfDirectory,
+        ["--root-dir"] = FaultOfDirectory,
+        ["--container-runtime-endpoint"] = FaultOfRuntime,
+        ["--kubeconfig"] = FaultOfFile,
+        ["--token-auth-file"] = FaultOfFile,
+        ["--root-ca-file"] = FaultOfFile,
+        ["--client-ca-file"] = FaultOfFile,
+        ["--tls-cert-file"] = FaultOfFile,
+        ["--tls-private-key-file"] = FaultOfFile,
+        ["--etcd-cafile"] = FaultOfFile,
+        ["--etcd-certfile"] = FaultOfFile,
+        ["--etcd-keyfile"] = FaultOfFile,
+    };
+
+    /// <summary>The commands say themselves what else is wrong with these.</summary>
+    private static readonly string[] PathArguments = ["data-dir", "file", "source"];
+
+    /// <summary>Empty is how these say "none".</summary>
+    private static readonly string[] MayBeEmpty =
+        ["--container-runtime-endpoint", "--client-ca-file", "--tls-cert-file", "--tls-private-key-file"];
+
+    /// <summary>A path that is empty, as from a shell's variable that is not set; null if there is none.</summary>
+    public static string? FindEmpty(ParseResult flags) => PathsOf(flags)
+        .Where(static path => string.IsNullOrWhiteSpace(path.Value) && !MayBeEmpty.Contains(path.Name))
+        .Select(static path => $"{path.Name} takes a path, and got an empty one: is a variable not set?")
+        .FirstOrDefault();
+
+    /// <summary>A path at which is not what its option needs; null if there is none.</summary>
+    public static string? FindUnusable(ParseResult flags) =>
+        (from path in PathsOf(flags)
+         let fault = path.Value.Length > 0 ? Rules.GetValueOrDefault(path.Name)?.Invoke(path.Value) : null
+         where fault is not null
+         select $"{path.Name} takes {fault}").FirstOrDefault();
+
+    private static IEnumerable<(string Name, string Value)> PathsOf(ParseResult flags)
+    {
+        foreach (SymbolResult given in flags.CommandResult.Children)
+        {
+            if (given is OptionResult option && Rules.ContainsKey(option.Option.Name)
+                && option.GetValueOrDefault<string?>() is { } value)
+            {
+                yield return (option.Option.Name, value);
+            }
+            else if (given is ArgumentResult { Tokens: [var token] } argument
+                && PathArguments.Contains(argument.Argument.Name))
+            {
+                yield return ($"<{argument.Argument.Name}>", token.Value);
+            }
+        }
+    }
+
+    private static string? FaultOfDirectory(string path)
+    {
+        string? nearest = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        while (nearest is not null && !Path.Exists(nearest))
+        {
+            nearest = Path.GetDirectoryName(nearest);
+        }
+
+        return File.Exists(nearest)
+            ? $"a directory, and {nearest} is a file: name a directory, or a path where one can be made"
+            : null;
+    }
+
+    private static string? FaultOfFile(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            return $"a file, and {Path.GetFullPath(path)} is a directory: name the file in it";
+        }
+
+        return File.Exists(path)
+            ? null
+            : $"a file, and this user finds none at {Path.GetFullPath(path)}: correct the path, or create the file";
+    }
+
+    private static string? FaultOfRuntime(string endpoint)
+    {
+        string path = ContainerRuntimes.PathOf(endpoint);
+        string found = Path.Exists(path) ? FaultOfSocket(path) : $"{path} does not exist";
+        return found.Length == 0
+            ? null
+            : $"the socket of a container runtime, and {found}: start the runtime, or name its socket "
+                + $"(usually {string.Join(" or ", ContainerRuntimes.UsualSockets.Take(2))})";
+    }
+
+    /// <summary>Empty if somebody listens.</summary>
+    private static string FaultOfSocket(string path)
+    {
+        try
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            socket.Connect(new UnixDomainSocketEndPoint(path));
+            return "";
+        }
+        catch (SocketException exception)
+        {
+            return exception.SocketErrorCode == SocketError.AccessDenied
+                ? $"this user may not use {path}, which usually only root may"
+                : $"nothing listens at {path}";
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            return $"{path} is longer than the 107 bytes that the path of a socket may have";
+        }
+    }
+}
