@@ -124,6 +124,20 @@ public sealed class PackageTests
         Assert.That(await Shell.RunAsync(program, "dotnet", "out/Program.dll"), Is.EqualTo("under way, revision 3\n"));
     }
 
+    /// <summary>With --source no other place is asked, and the cache is empty.</summary>
+    [TestCase("Keelson.Store")]
+    [TestCase("Keelson.Client")]
+    [TestCase("Keelson.Cluster")]
+    [TestCase("Keelson.Extensions")]
+    public async Task Package_WithTheFolderAsItsOnlySource_IsAdded(string name)
+    {
+        string program = Write($"add-{name}", "None", "Include='Program.cs'");
+        await Shell.RunAsync(
+            program,
+            "dotnet", "add", "package", name, "--version", Version, "--source", Feed, "--package-directory", "cache");
+        Assert.That(await File.ReadAllTextAsync(Path.Combine(program, "Program.csproj")), Does.Contain($"\"{name}\""));
+    }
+
     [Test]
     public async Task Store_FromAGitAddress_RunsItsReadme()
     {
@@ -162,7 +176,8 @@ public sealed class PackageTests
 
     private static IEnumerable<string> PublicTypes(MetadataReader library) =>
         library.TypeDefinitions.Select(library.GetTypeDefinition)
-            .Where(type => IsPublic(library, type))
+            // Not what the compiler makes of extension blocks.
+            .Where(type => IsPublic(library, type) && !library.GetString(type.Name).StartsWith('<'))
             .Select(type => NameOf(library, type));
 
     private static bool IsPublic(MetadataReader library, TypeDefinition type) =>
