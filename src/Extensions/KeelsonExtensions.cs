@@ -123,7 +123,9 @@ public static class KeelsonExtensions
         StoreOptions inner = options.Store.LoggerFactory is null
             ? options.Store with { LoggerFactory = provider.GetService<ILoggerFactory>() }
             : options.Store;
-        return options.InMemory ? KeyValueStore.OpenInMemory(inner) : KeyValueStore.Open(options.Directory, inner);
+        return options.InMemory
+            ? KeyValueStore.OpenInMemory(inner)
+            : KeyValueStore.Open(options.Directory, inner.SurvivingFailure());
     }
 
     private static TimeProvider TimeOf(IServiceProvider provider) =>

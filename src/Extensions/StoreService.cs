@@ -1,4 +1,5 @@
 using Keelson.Store;
+using Keelson.Store.Host.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -17,6 +18,7 @@ internal sealed class StoreService(
 {
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         options.Value.HistoryRetention is { } retention
-            ? new RetentionLoop(store, retention, time ?? TimeProvider.System, logger).RunAsync(stoppingToken)
+            ? new RetentionLoop(store, retention, time ?? TimeProvider.System, new StoreLogger(logger))
+                .RunAsync(stoppingToken)
             : Task.CompletedTask;
 }

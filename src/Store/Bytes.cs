@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json.Serialization;
 
@@ -43,9 +44,11 @@ public readonly struct Bytes : IEquatable<Bytes>
     public static implicit operator Bytes(byte[] bytes) => FromByteArray(bytes);
 
     /// <summary>Null stays null, so that <c>found => isOver ? null : "text"</c> may return it.</summary>
+    [return: NotNullIfNotNull(nameof(text))]
     public static implicit operator Bytes?(string? text) => text is null ? default(Bytes?) : FromString(text);
 
     /// <summary>Null stays null.</summary>
+    [return: NotNullIfNotNull(nameof(bytes))]
     public static implicit operator Bytes?(byte[]? bytes) => bytes is null ? default(Bytes?) : FromByteArray(bytes);
 
     public static bool operator ==(Bytes left, Bytes right) => left.Equals(right);

@@ -10,7 +10,6 @@ using Keelson.Store.Host.Threads;
 using Keelson.Store.Log;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.Store;
 
@@ -32,8 +31,8 @@ namespace Keelson.Store;
 /// with NoSpace, except deletions, revocations and compactions.
 /// </para>
 /// <para>
-/// After a failed write or sync, the store stops, but the program continues. All calls then end with Stopped, and the
-/// inner exception says what failed. Close the store and open it again (see also <see cref="StoreOptions.Failed"/>).
+/// A failed write or sync ends the process, unless <see cref="StoreOptions.Failed"/> is set. Then all calls end with
+/// Stopped, and the inner exception says what failed: close the store and open it again.
 /// Calls after <see cref="DisposeAsync"/> end with an <see cref="ObjectDisposedException"/>.
 /// </para>
 /// <para>
@@ -42,14 +41,14 @@ namespace Keelson.Store;
 /// </para>
 /// </remarks>
 /// <example><code>
-/// await using var store = KeyValueStore.Open("./data");
+/// await using var store = KeyValueStore.Open("./my-store");
 /// await store.PutAsync("greeting", "hello");
 /// Console.WriteLine(store.Get("greeting")?.Value);
 /// </code></example>
 public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDisposable
 {
     private readonly string _directory;
-    private readonly ILogger? _logger;
+    private readonly StoreLogger? _logger;
     private readonly Func<StoreEngine> _current;
     private readonly StoreEngine? _owned;
     private readonly StoreMeter _meter;
@@ -68,7 +67,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         }
 
         _directory = directory;
-        _logger = options.LoggerFactory?.CreateLogger(StoreLog.Category);
+        _logger = StoreLogger.Of(options.UntypedLoggerFactory);
         StoreEngine engine = _owned = open(options with { Failed = exception => Fail(exception, options.Failed) });
         _current = () => engine;
         _meter = new StoreMeter(_current, directory, ProcessMetrics.AreUsed);
@@ -89,7 +88,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         string directory, StoreOptions options, Func<StoreEngine> current, long timeoutMilliseconds)
     {
         _directory = directory;
-        _logger = options.LoggerFactory?.CreateLogger(StoreLog.Category);
+        _logger = StoreLogger.Of(options.UntypedLoggerFactory);
         _current = current;
         _meter = new StoreMeter(current, directory, ProcessMetrics.AreUsed);
         _requestBytesMax = options.OwnRequestBytesMax;
@@ -140,7 +139,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
 
     /// <summary>Opens a store on the caller's disk, which is closed with the store.</summary>
     internal static KeyValueStore Open(IDisk disk, StoreOptions options) =>
-        new("", options, opened => StoreEngine.OpenInside(disk, opened));
+        new("", options.SurvivingFailure(), opened => StoreEngine.OpenInside(disk, opened));
 
     /// <summary>Where the store is, for its logs.</summary>
     private string Place => _directory.Length == 0 ? "memory" : _directory;

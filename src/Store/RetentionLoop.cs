@@ -1,7 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store.Host.Diagnostics;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.Store;
 
@@ -10,14 +9,14 @@ namespace Keelson.Store;
 /// <param name="retention">How long revisions stay readable at least.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Hears of revisions that stay until the next look, and why; null for nobody.</param>
-internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, TimeProvider time, ILogger? logger)
+internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, TimeProvider time, StoreLogger? logger)
 {
     /// <summary>The time that revisions stay readable is kept to an eighth, or to a day.</summary>
     private const int LooksPerPeriod = 8;
 
     /// <summary>Begins on a thread of the pool, which keeps nothing of the caller's context.</summary>
     /// <returns>Cancelled by whoever closes the store.</returns>
-    public static CancellationTokenSource Start(IKeelsonStore store, TimeSpan retention, ILogger? logger)
+    public static CancellationTokenSource Start(IKeelsonStore store, TimeSpan retention, StoreLogger? logger)
     {
         var stopping = new CancellationTokenSource();
         var loop = new RetentionLoop(store, retention, TimeProvider.System, logger);

@@ -13,7 +13,10 @@ public sealed record StoreOptions
 
     private const int RequestBytesDefault = 1_572_864;
 
+    private const string ContinueSwitch = "Keelson.Store.ContinueAfterFailure";
+
     private readonly int? _requestBytesMax;
+    private readonly Action<Exception>? _failed;
 
     /// <summary>
     /// The maximum size of a request in bytes (etcd's --max-request-bytes: 1.5 MiB). If it is not set, the calls of a
@@ -87,15 +90,30 @@ public sealed record StoreOptions
     internal IStoreObserver? Observer { get; init; }
 
     /// <summary>Creates the logger for the opening, closing and failure of the store; null for no logs.</summary>
-    public ILoggerFactory? LoggerFactory { get; init; }
+    public ILoggerFactory? LoggerFactory
+    {
+        get => (ILoggerFactory?)UntypedLoggerFactory;
+        init => UntypedLoggerFactory = value;
+    }
 
     /// <summary>
-    /// Called once with the cause when the store stops: a failed write or sync, damage, or a bug. Every later call ends
-    /// with a <see cref="StoreException"/>, because a store that continued after a failed sync would lose data. A
-    /// program that is useless without its store may exit here. It must not block until the store is closed, because
-    /// that waits for the thread that makes this call.
+    /// Called once with the cause when the store stops: a failed write or sync, damage, or a bug. The default ends the
+    /// process, so that whoever started it starts it again; not so for a store in memory or of
+    /// <c>AddKeelsonStore</c>. With a handler that returns the program goes on, and every later call ends with a
+    /// <see cref="StoreException"/>, because a store that continued after a failed sync would lose data. The handler
+    /// must not block until the store is closed, because that waits for the thread that makes this call.
     /// </summary>
-    public Action<Exception> Failed { get; init; } = static _ => { };
+    public Action<Exception> Failed
+    {
+        get => _failed ?? EndProcess;
+        init => _failed = value;
+    }
+
+    /// <summary>These options for an owner that reports a failure itself, unless there is a handler.</summary>
+    internal StoreOptions SurvivingFailure() => _failed is null ? this with { Failed = static _ => { } } : this;
+
+    /// <summary>Options are copied and read without loading the logging library, which a program may lack.</summary>
+    internal object? UntypedLoggerFactory { get; private init; }
 
     /// <summary>
     /// These options for a process with limited memory. Below 2 GiB the caches are smaller, checkpoints are more
@@ -159,5 +177,13 @@ public sealed record StoreOptions
         }
 
         Tuning.Check();
+    }
+
+    private static void EndProcess(Exception exception)
+    {
+        if (!AppContext.TryGetSwitch(ContinueSwitch, out bool continues) || !continues)
+        {
+            Environment.FailFast($"keelson: the store stopped: {exception.Message}", exception);
+        }
     }
 }

@@ -21,7 +21,7 @@ public static class StoreServiceCollectionExtensions
         services.AddSingleton(provider =>
         {
             var options = new StoreOptions { LoggerFactory = provider.GetService<ILoggerFactory>() };
-            return KeyValueStore.Open(directory, configure?.Invoke(options) ?? options);
+            return KeyValueStore.Open(directory, (configure?.Invoke(options) ?? options).SurvivingFailure());
         });
         return services.AddSingleton<IKeelsonStore>(static provider => provider.GetRequiredService<KeyValueStore>());
     }

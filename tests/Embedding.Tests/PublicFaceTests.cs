@@ -33,7 +33,8 @@ public sealed class PublicFaceTests
     }
 
     private static bool IsShown(Type type) =>
-        type.GetCustomAttribute<EditorBrowsableAttribute>()?.State != EditorBrowsableState.Never;
+        type.GetCustomAttribute<EditorBrowsableAttribute>()?.State != EditorBrowsableState.Never
+        && (type.DeclaringType is null || IsShown(type.DeclaringType));
 
     /// <summary>
     /// Not what the compiler adds to records, and not what overrides or converts something documented.

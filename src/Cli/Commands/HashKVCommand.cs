@@ -25,7 +25,7 @@ internal static class HashKVCommand
     private static async Task<int> RunAsync(string directory, Revision revision)
     {
         ToolRunner.RequireStore(directory);
-        await using KeyValueStore store = KeyValueStore.Open(directory);
+        await using KeyValueStore store = KeyValueStore.Open(directory, new StoreOptions().SurvivingFailure());
         HistoryHash hash = await store.HashAsync(revision);
         await Console.Out.WriteLineAsync(
             $"{hash.Hash}, revision {hash.HashRevision}, compact revision {hash.CompactRevision}");

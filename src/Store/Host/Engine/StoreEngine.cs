@@ -72,7 +72,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     private StoreEngine(StoreOptions options, StoreParts parts, EngineDependencies dependencies)
     {
         IClock clock = dependencies.Clock;
-        _options = options;
+        _options = options.SurvivingFailure();
         _parts = parts;
         _random = dependencies.Random;
         _threads = dependencies.Threads;

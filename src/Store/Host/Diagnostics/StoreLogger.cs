@@ -1,0 +1,29 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Store.Host.Diagnostics;
+
+/// <summary>
+/// Keeps the types of Microsoft.Extensions.Logging out of the code that every store runs. A program that was built
+/// without that library, and got only the newer files of Keelson, must never load it.
+/// </summary>
+internal sealed class StoreLogger(ILogger logger)
+{
+    /// <param name="factory">An <see cref="ILoggerFactory"/>; null if nobody reads logs.</param>
+    public static StoreLogger? Of(object? factory) => factory is null ? null : Create(factory);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public void Opened(string directory, long revision) => logger.Opened(directory, revision);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public void Closed(string directory, long revision) => logger.Closed(directory, revision);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public void Failed(Exception exception, string directory) => logger.Failed(exception, directory);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public void NotCompacted(Exception exception, long revision) => logger.NotCompacted(exception, revision);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static StoreLogger Create(object factory) => new(((ILoggerFactory)factory).CreateLogger(StoreLog.Category));
+}
