@@ -4,7 +4,7 @@ using Keelson.Store;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Primitives;
 
-await using var store = KeyValueStore.Open(args.Length > 0 ? args[0] : "./data");
+await using var store = KeyValueStore.Open(args.Length > 0 ? args[0] : "./my-store");
 await store.PutAsync("config/Greeting/Text", "ahoy");
 
 var settings = new ConfigurationBuilder().AddKeelsonSettings(store).Build();

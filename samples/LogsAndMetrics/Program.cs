@@ -16,6 +16,6 @@ listener.Start();
 
 using var loggers = LoggerFactory.Create(logging => logging.AddSimpleConsole(console => console.SingleLine = true));
 var options = new StoreOptions { LoggerFactory = loggers };
-await using var store = KeyValueStore.Open(args.Length > 0 ? args[0] : "./data", options);
+await using var store = KeyValueStore.Open(args.Length > 0 ? args[0] : "./my-store", options);
 await store.PutAsync("greeting", "hello");
 listener.RecordObservableInstruments();

@@ -2,7 +2,7 @@
 using Keelson.Store;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddKeelsonStore(builder.Configuration["data"] ?? "./data");
+builder.Services.AddKeelsonStore(builder.Configuration["data"] ?? "./my-store");
 var app = builder.Build();
 
 app.MapGet("/ships/{name}", (string name, IKeelsonStore store) =>

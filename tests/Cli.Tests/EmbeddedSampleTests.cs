@@ -37,6 +37,10 @@ public sealed class EmbeddedSampleTests : IDisposable
         Assert.That(sample, Has.Length.LessThan(10));
     }
 
+    [Test]
+    public void Readme_KeepsItsStore_OutOfTheDataOfMakeRun() =>
+        Assert.That(File.ReadAllText(Path.Combine(Root(), "README.md")), Does.Not.Match(@"Open\(""(\./)?data\b"));
+
     private async Task<string> RunAsync()
     {
         using var sample = KeelsonProcess.StartSample("EmbeddedStore", Path.Combine(_directory, "data"));
