@@ -6,7 +6,7 @@ source "$(dirname "$0")/environment.sh"
 
 eng/build.sh
 say "build bench/Api (the first time takes a minute or two)"
-dotnet build bench/Api -c "$configuration" -v q
+dotnet_with_progress build bench/Api -c "$configuration"
 arguments=(--rounds "${ROUNDS:-1}")
 if [ "${STORE:-}" = etcd ]; then
     say "real peers"

@@ -4,7 +4,7 @@
 source "$(dirname "$0")/environment.sh"
 
 say "build bench/Embedded (the first time takes a minute or two)"
-dotnet build bench/Embedded -c "$configuration" -v q
+dotnet_with_progress build bench/Embedded -c "$configuration"
 program=artifacts/bin/Keelson.Bench.Embedded/release
 say "compile the store ahead of time, as in its package"
 eng/ready-to-run.sh "$program"

@@ -3,5 +3,5 @@
 source "$(dirname "$0")/environment.sh"
 
 say "build bench/Micro (the first time takes a minute or two)"
-dotnet build bench/Micro -c "$configuration" -v q
+dotnet_with_progress build bench/Micro -c "$configuration"
 exec dotnet artifacts/bin/Keelson.Bench.Micro/release/Keelson.Bench.Micro.dll "$@"

@@ -3,5 +3,5 @@
 source "$(dirname "$0")/environment.sh"
 
 say "build bench/Scheduler (the first time takes a minute or two)"
-dotnet build bench/Scheduler -c "$configuration" -v q
+dotnet_with_progress build bench/Scheduler -c "$configuration"
 exec dotnet artifacts/bin/Keelson.Bench.Scheduler/release/Keelson.Bench.Scheduler.dll "$@"

@@ -8,7 +8,7 @@ if [ "${1:-}" != raft ]; then
     eng/build.sh
 fi
 say "build bench/Load (the first time takes a minute or two)"
-dotnet build bench/Load -c "$configuration" -v q
+dotnet_with_progress build bench/Load -c "$configuration"
 
 rounds=${2:-5}
 seconds=${3:-5}
@@ -53,8 +53,8 @@ clusters() {
 raft() {
     export DOTNET_TieredPGO=0
     say "build src/Cli and bench/Consensus"
-    dotnet build src/Cli -c "$configuration" -v q
-    dotnet build bench/Consensus -c "$configuration" -v q
+    dotnet_with_progress build src/Cli -c "$configuration"
+    dotnet_with_progress build bench/Consensus -c "$configuration"
     local dotnext=dotnext=artifacts/bin/Keelson.Bench.Consensus/release/Keelson.Bench.Consensus
     local keelson=keelson=artifacts/bin/Keelson.Cli/release/keelson
     local fast="--heartbeat-interval 20 --election-timeout 200"

@@ -30,6 +30,10 @@ fi
 
 # $@: what makes this kind of program
 restore() {
+    with_progress restore_quietly "$@"
+}
+
+restore_quietly() {
     dotnet restore src/Cli "${options[@]}" "$@" -v q >out/restore.log 2>&1
 }
 
@@ -49,13 +53,14 @@ choose_kind() {
     restore || fail "the packages did not restore: $(cat out/restore.log)"
 }
 
-say "publishing to $target (the first time takes a minute or two)"
+say "fetching the packages that are not here yet"
 mkdir -p out
 choose_kind
+say "publishing to $target (the first time takes a few minutes)"
 rm -rf "$target"
-dotnet publish src/Cli --no-restore -c "$configuration" "${options[@]}" "${kind[@]}" \
+dotnet_with_progress publish src/Cli --no-restore -c "$configuration" "${options[@]}" "${kind[@]}" \
     -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false \
-    -p:NativeDebugSymbols=false -p:CopyOutputSymbolsToPublishDirectory=false -o "$target" -v q
+    -p:NativeDebugSymbols=false -p:CopyOutputSymbolsToPublishDirectory=false -o "$target"
 # Those of the libraries come all the same, and a native program has no use for them.
 rm -f "$target"/*.pdb
 say "$target/keelson is built ($(du -h "$target/keelson" | cut -f 1))"

@@ -8,5 +8,5 @@ dotnet restore Store.sln -v q
 say "format"
 format_whitespace --verify-no-changes || fail "run: make format"
 say "build"
-dotnet build Store.sln --no-restore -c "$configuration" -v q
+dotnet_with_progress build Store.sln --no-restore -c "$configuration"
 eng/test.sh --quick

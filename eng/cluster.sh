@@ -50,6 +50,7 @@ ask() {
     exec 3>&- 3<&-
 } 2>/dev/null
 
+told=""
 while true; do
     roles=() terms=() applied=() revisions=()
     newest=0
@@ -69,17 +70,29 @@ while true; do
     done
 
     [ "${#roles[@]}" -gt 0 ] || fail "all members ended: the end of data/cluster/m1.log says why"
+    # The members first: a narrow terminal cuts off the end.
     line=""
+    term=0 revision=0
     for number in 1 2 3; do
         if [ -z "${roles[number]:-}" ]; then
-            line+="m$number ended   "
+            line+="m$number ended, "
             continue
         fi
 
-        line+="m$number (${pids[number - 1]}) ${roles[number]}, term ${terms[number]:-?},"
-        line+=" $((newest - applied[number])) behind, revision ${revisions[number]:-?}   "
+        behind=$((newest - applied[number]))
+        line+="m$number (${pids[number - 1]}) ${roles[number]}"
+        [ "$behind" -eq 0 ] || line+=" $behind behind"
+        line+=", "
+        term=$((terms[number] > term ? terms[number] : term))
+        revision=$((revisions[number] > revision ? revisions[number] : revision))
     done
 
-    if [ -t 1 ]; then printf '\r\033[K%s' "$line"; else printf '%s\n' "$line"; fi
+    line+="term $term, revision $revision"
+    if [ -t 1 ]; then
+        show_status "$line"
+    elif [ "$line" != "$told" ]; then
+        printf '%s\n' "$line"
+    fi
+    told=$line
     sleep 1
 done

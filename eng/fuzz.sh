@@ -4,5 +4,5 @@
 source "$(dirname "$0")/environment.sh"
 
 say "build tests/Fuzz (the first time takes a minute or two)"
-dotnet build tests/Fuzz -c "$configuration" -v q
+dotnet_with_progress build tests/Fuzz -c "$configuration"
 exec dotnet artifacts/bin/Keelson.Fuzz/release/Keelson.Fuzz.dll "${1:-60}" "${2:-all}" "${3:-}"

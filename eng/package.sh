@@ -12,19 +12,19 @@ series=$(sed -n 's|.*<Version>\(.*\)\.[0-9]*</Version>.*|\1|p' Directory.Build.p
 version=$series.$((($(date +%s) - $(date -d 2026-01-01 +%s)) / 60))
 say "NuGet packages $version"
 # Paths of this machine are left out of them, which tests need in their own builds.
-dotnet pack eng/package/packages.slnf -c "$configuration" --artifacts-path out/artifacts/packages \
+dotnet_with_progress pack eng/package/packages.slnf -c "$configuration" --artifacts-path out/artifacts/packages \
     -p:PackageVersion="$version" -p:ContinuousIntegrationBuild=true -p:RunAnalyzers=false \
-    -p:KeelsonReadyFolder="$PWD/out/ready" -o out/package -v q
+    -p:KeelsonReadyFolder="$PWD/out/ready" -o out/package
 eng/build.sh
 mkdir -p "out/package/$rid"
 if [ -e "$(program_folder)/keelson.dll" ]; then
     say "one file with the runtime inside, since there is no native program (takes about two minutes)"
-    dotnet publish src/Cli -c "$configuration" -r "$rid" --self-contained true --artifacts-path out/artifacts/package \
-        -p:KeelsonLockFolder=out/artifacts/package/locks -p:PublishSingleFile=true \
-        -p:IncludeNativeLibrariesForSelfExtract=true -p:EnableCompressionInSingleFile=true \
-        -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false -o "out/package/$rid" -v q
+    dotnet_with_progress publish src/Cli -c "$configuration" -r "$rid" --self-contained true \
+        --artifacts-path out/artifacts/package -p:KeelsonLockFolder=out/artifacts/package/locks \
+        -p:PublishSingleFile=true -p:IncludeNativeLibrariesForSelfExtract=true -p:EnableCompressionInSingleFile=true \
+        -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false -o "out/package/$rid"
 else
     cp "$(program_folder)/keelson" "out/package/$rid/"
 fi
 ls -l out/package out/package/"$rid"/keelson
-say "packages are in out/package"
+say "packages are in out/package, beside those of others that they need"

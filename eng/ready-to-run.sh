@@ -14,8 +14,8 @@ if [ "$rid" = linux-x64 ]; then
     runtime_code+='%3B--instruction-set:x86-64-v3'
 fi
 # Own artifacts and lock files, since a build for one platform restores more.
-dotnet publish src/Store -c "$configuration" -r "$rid" --self-contained false --artifacts-path out/artifacts/ready \
-    -p:KeelsonLockFolder=out/artifacts/ready/locks -p:RunAnalyzers=false -p:PublishReadyToRun=true \
-    -p:ContinuousIntegrationBuild=true \
-    -p:PublishReadyToRunCrossgen2ExtraArgs="$runtime_code" -o "out/artifacts/ready/$rid" -v q
+dotnet_with_progress publish src/Store -c "$configuration" -r "$rid" --self-contained false \
+    --artifacts-path out/artifacts/ready -p:KeelsonLockFolder=out/artifacts/ready/locks -p:RunAnalyzers=false \
+    -p:PublishReadyToRun=true -p:ContinuousIntegrationBuild=true \
+    -p:PublishReadyToRunCrossgen2ExtraArgs="$runtime_code" -o "out/artifacts/ready/$rid"
 cp "out/artifacts/ready/$rid"/Keelson.{Store,Base}.dll "$1/"

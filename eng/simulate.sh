@@ -4,5 +4,5 @@
 source "$(dirname "$0")/environment.sh"
 
 say "build tests/Simulation (the first time takes a minute or two)"
-dotnet build tests/Simulation -c "$configuration" -v q
+dotnet_with_progress build tests/Simulation -c "$configuration"
 exec dotnet artifacts/bin/Keelson.Simulation/release/Keelson.Simulation.dll "${1:-60}" "${2:-all}" "${3:-}" "${4:-}"

@@ -4,6 +4,6 @@
 source "$(dirname "$0")/environment.sh"
 
 say "build tests/Cli.Tests (the first time takes a minute or two)"
-dotnet build tests/Cli.Tests -c "$configuration" -v q
+dotnet_with_progress build tests/Cli.Tests -c "$configuration"
 KEELSON_CONNECTIONS=$1 KEELSON_STREAMS=$2 exec dotnet test tests/Cli.Tests --no-build -c "$configuration" -tl:off \
     --filter "FullyQualifiedName~ManyConnections" --logger "console;verbosity=detailed"

@@ -152,7 +152,7 @@ if ! $quick; then
     run_beside peers eng/peers.sh
     run_beside format format_whitespace --verify-no-changes
     say "build"
-    dotnet build Store.sln -c "$configuration" -v q
+    dotnet_with_progress build Store.sln -c "$configuration"
     build_seconds=$SECONDS
     # What users get is what real clients are to meet. Linking takes two minutes and seldom both processors.
     say "the program, beside the first suites"
