@@ -1,0 +1,42 @@
+using System.Text.RegularExpressions;
+
+namespace Keelson.Package.Tests.Releases;
+
+/// <summary>The routes and metrics of a build's servers, a line each, found by asking them.</summary>
+internal static partial class ServedSurface
+{
+    /// <param name="build">Has the program.</param>
+    /// <param name="known">Lines of earlier releases, whose routes are asked for in any case.</param>
+    public static async Task<(List<string> Routes, List<string> Metrics)> ReadAsync(
+        Build build, IEnumerable<string> known)
+    {
+        using var store = new RunningProgram(
+            build,
+            "store --data-dir @/data --listen-client-urls unix://@/socket --advertise-client-urls unix://@/socket "
+            + "--enable-pprof");
+        using var cluster = new RunningProgram(build, "up --data-dir @ --api-port 0");
+        await store.WaitUntilReadyAsync();
+        await cluster.WaitUntilReadyAsync();
+        using HttpClient etcd = store.Connect("socket");
+        using HttpClient api = ApiRoutes.Connect(Path.Combine(cluster.Folder, "admin.kubeconfig"));
+        List<string> routes = [.. await StoreRoutes.ReadAsync(etcd, known), .. await ApiRoutes.ReadAsync(api)];
+        return (routes, [.. await ReadMetricsAsync("store", etcd), .. await ReadMetricsAsync("apiserver", api)]);
+    }
+
+    private static async Task<IEnumerable<string>> ReadMetricsAsync(string server, HttpClient client)
+    {
+        using HttpResponseMessage answer = await client.GetAsync(new Uri("/metrics", UriKind.Relative));
+        string page = answer.IsSuccessStatusCode ? await answer.Content.ReadAsStringAsync() : "";
+        IEnumerable<string> types = Types().Matches(page).Select(type => $"{server} {type.Groups["type"].Value}");
+        return types.Concat(
+            from sample in Samples().Matches(page)
+            from label in sample.Groups["label"].Captures
+            select $"{server} {sample.Groups["name"].Value} by {label.Value}");
+    }
+
+    [GeneratedRegex("^# TYPE (?<type>.*)$", RegexOptions.Multiline)]
+    private static partial Regex Types();
+
+    [GeneratedRegex("""^(?<name>\w+)\{(?:(?<label>\w+)="[^"]*",?)+\}""", RegexOptions.Multiline)]
+    private static partial Regex Samples();
+}
