@@ -1,5 +1,7 @@
 using Keelson.ApiServer.Representations;
+using Keelson.Objects.CoreV1;
 using Keelson.Objects.Json;
+using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer;
 
@@ -24,5 +26,21 @@ public static class ManifestReader
         {
             json.Release();
         }
+    }
+
+    /// <summary>Reads a pod that no API server will check before it runs.</summary>
+    /// <exception cref="ObjectFormatException">The text describes no pod, or one that breaks the rules.</exception>
+    public static Pod ReadValidPod(ReadOnlySpan<byte> text)
+    {
+        var pod = (Pod)Read(Pod.Definition, text);
+        Pod complete = pod.Clone();
+        complete.Metadata.Namespace = pod.Metadata.Namespace.Length > 0 ? pod.Metadata.Namespace : "default";
+        ObjectDefaults.Apply(complete);
+        string[] faults =
+        [
+            .. KindRules.Check(complete, before: null, Names.FaultsOfSubdomain)
+                .Select(static one => $"{one.Field}: {one.Message}"),
+        ];
+        return faults.Length > 0 ? throw new ObjectFormatException($"invalid pod: {string.Join(", ", faults)}") : pod;
     }
 }

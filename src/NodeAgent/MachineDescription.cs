@@ -1,4 +1,7 @@
 using System.Runtime.InteropServices;
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Isolation;
+using Keelson.NodeAgent.Stats;
 
 namespace Keelson.NodeAgent;
 
@@ -13,14 +16,18 @@ public static class MachineDescription
     /// <param name="addresses">Reachable from the other nodes, the main one first.</param>
     public static NodeDescription Read(IReadOnlyList<string> addresses) => new()
     {
-        Capacity = new Dictionary<string, Quantity>
+        Capacity = new Dictionary<string, Quantity>(ReadHugePages())
         {
             ["cpu"] = Quantity.Of(Environment.ProcessorCount),
-            ["memory"] = Quantity.Of(MemoryInKilobytes() * 1024, QuantityFormat.BinarySI),
+            ["memory"] = Quantity.Of(MachineUsage.ReadMemory()["MemTotal"], QuantityFormat.BinarySI),
             ["ephemeral-storage"] = Quantity.Of(new DriveInfo("/").TotalSize, QuantityFormat.BinarySI),
             ["pods"] = Quantity.Of(PodsMax),
         },
-        Reserved = new Dictionary<string, Quantity> { ["memory"] = ReservedMemory },
+        Reserved = new Dictionary<string, Quantity>
+        {
+            ["memory"] = ReadHugePages().Values.Aggregate(ReservedMemory, Quantity.Add),
+        },
+        Support = ReadSupport(),
         Addresses = addresses,
         System = new NodeSystemInfo
         {
@@ -36,12 +43,36 @@ public static class MachineDescription
         },
     };
 
-    private static long MemoryInKilobytes()
+    private static MachineSupport ReadSupport()
     {
-        // MemTotal:       16384000 kB
-        string line = File.ReadLines("/proc/meminfo")
-            .First(static line => line.StartsWith("MemTotal:", StringComparison.Ordinal));
-        return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
+        const string Groups = PodCgroups.UsualMount;
+        bool isUnified = File.Exists($"{Groups}/cgroup.controllers");
+        // The root of version 2 has no limits, so the group of this process is asked (cgroups(7)).
+        string own = FirstLineOf("/proc/self/cgroup").Split(':', 3)[^1];
+        return new MachineSupport
+        {
+            HasUnifiedCgroups = isUnified,
+            LimitsSwap = File.Exists(
+                isUnified ? $"{Groups}{own}/memory.swap.max" : $"{Groups}/memory/memory.memsw.limit_in_bytes"),
+            HasAppArmor = FirstLineOf("/sys/module/apparmor/parameters/enabled") == "Y",
+            HasSELinux = File.Exists("/sys/fs/selinux/enforce"),
+        };
+    }
+
+    /// <summary>By the names of their resources: "hugepages-2Mi".</summary>
+    private static Dictionary<string, Quantity> ReadHugePages()
+    {
+        const string Sizes = "/sys/kernel/mm/hugepages";
+        Dictionary<string, Quantity> pages = [];
+        foreach (string folder in Directory.Exists(Sizes) ? Directory.GetDirectories(Sizes) : [])
+        {
+            // hugepages-2048kB
+            long size = long.Parse(folder.Split('-')[^1].AsSpan()[..^2], CultureInfo.InvariantCulture) * 1024;
+            _ = long.TryParse(FirstLineOf($"{folder}/nr_hugepages"), CultureInfo.InvariantCulture, out long count);
+            pages[HugePages.ResourceOf(size)] = Quantity.Of(size * count, QuantityFormat.BinarySI);
+        }
+
+        return pages;
     }
 
     /// <summary>Empty if the file cannot be read.</summary>

@@ -1,12 +1,14 @@
 using Keelson.Client.Events;
 using Keelson.NodeAgent.Eviction;
 using Keelson.NodeAgent.Images;
+using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Nodes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Serving;
 using Keelson.NodeAgent.Static;
+using Keelson.NodeAgent.Volumes;
 using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent;
@@ -30,7 +32,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
     private NodeServer? _server;
     private Task _loops = Task.CompletedTask;
 
-    private NodeAgentHost(NodeAgentOptions options, RuntimeVersion version)
+    private NodeAgentHost(NodeAgentOptions options, RuntimeVersion version, RuntimeSupport support)
     {
         _options = options;
         var source = new EventSource { Component = "kubelet", Host = options.NodeName };
@@ -43,6 +45,11 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Runtime = options.Runtime,
             Prober = options.Prober,
             Time = options.Time,
+            Clock = new SteadyClock(options.Time),
+            Machine = options.Node.Support,
+            RuntimeSupport = support,
+            Cgroups = new PodCgroups(options.Settings.CgroupRoot, options.Node.Support, support),
+            UserNamespaces = new UserNamespaces(options.Settings),
             Logger = options.Logger,
             Events = new PodEvents(_events, options.RecordsOnlyWarnings),
             Pressure = new NodePressure(options.Settings.PressureHold),
@@ -62,7 +69,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
         NodeAgentOptions options, CancellationToken cancellation = default)
     {
         RuntimeVersion version = await options.Runtime.VersionAsync(cancellation);
-        var host = new NodeAgentHost(options, version);
+        RuntimeSupport support = await options.Runtime.ReadSupportAsync(cancellation);
+        var host = new NodeAgentHost(options with { Node = WithDiskReserve(options) }, version, support);
         try
         {
             await host.RegisterAsync(version, cancellation);
@@ -91,8 +99,40 @@ public sealed class NodeAgentHost : IAsyncDisposable
         _stop.Dispose();
     }
 
+    /// <summary>
+    /// For after the agent and all its pods have ended: takes their mounts, control groups and logs off the machine.
+    /// Volumes on the disk stay, as after a restart of the machine.
+    /// </summary>
+    /// <exception cref="IOException">Something of a pod is still in use.</exception>
+    public void ReleasePods()
+    {
+        NodeSettings settings = _options.Settings;
+        PodFolder[] folders = settings.KeepsFiles ? [.. PodFolder.All(settings.DataDirectory)] : [];
+        Array.ForEach(folders, static one => one.Unmount());
+        foreach (string uid in folders.Select(static one => one.Uid))
+        {
+            new LogFiles(settings).Remove(uid);
+            _agent.Cgroups.Remove(uid);
+        }
+    }
+
+    /// <summary>Pods cannot have the part of the disk below which they are evicted.</summary>
+    private static NodeDescription WithDiskReserve(NodeAgentOptions options)
+    {
+        Dictionary<string, Quantity> reserved = new(options.Node.Reserved);
+        foreach (EvictionThreshold one in EvictionThreshold.ParseAll(options.Settings.EvictionHard)
+            .Where(static one => one.Signal == EvictionThreshold.NodeDisk))
+        {
+            long capacity = options.Node.Capacity.GetValueOrDefault(EvictionPlan.Disk).Value;
+            reserved.TryAdd(EvictionPlan.Disk, one.Of(capacity));
+        }
+
+        return options.Node with { Reserved = reserved };
+    }
+
     private async Task RegisterAsync(RuntimeVersion version, CancellationToken cancellation)
     {
+        PrepareFiles();
         var images = new ImageCleanup(_agent);
         var eviction = new PodEviction(_agent, _workers, images);
         NodeSystemInfo system = _options.Node.System.Clone();
@@ -121,6 +161,20 @@ public sealed class NodeAgentHost : IAsyncDisposable
             UntilStoppedAsync(FollowRuntimeAsync),
             UntilStoppedAsync(pods.RunAsync),
             UntilStoppedAsync(new LogRotation(_agent, _workers).RunAsync));
+    }
+
+    private void PrepareFiles()
+    {
+        if (!_options.Settings.KeepsFiles)
+        {
+            return;
+        }
+
+        Directory.CreateDirectory(_options.Settings.DataDirectory);
+        if (!Environment.IsPrivilegedProcess)
+        {
+            _agent.Logger.SecretsOnDisk(_options.Settings.DataDirectory);
+        }
     }
 
     private async Task UntilStoppedAsync(Func<CancellationToken, Task> loop)

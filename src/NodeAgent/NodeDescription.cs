@@ -27,4 +27,6 @@ public sealed record NodeDescription
 
     /// <summary>Versions and identity of the system. The agent adds its own and the runtime's.</summary>
     public required NodeSystemInfo System { get; init; }
+
+    public MachineSupport Support { get; init; } = new();
 }

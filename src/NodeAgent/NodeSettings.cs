@@ -10,6 +10,12 @@ public sealed record NodeSettings
 
     public string ClusterDomain { get; init; } = "cluster.local";
 
+    /// <summary>The node's name servers, which pods get unless they ask the cluster's.</summary>
+    public string ResolverFile { get; init; } = "/etc/resolv.conf";
+
+    /// <summary>Kernel settings that pods may set beside the safe ones: names, or beginnings with a star.</summary>
+    public IReadOnlyList<string> AllowedUnsafeSysctls { get; init; } = [];
+
     /// <summary>
     /// Where the files of pods are kept: volumes, /etc/hosts. Empty if containers get none, as simulated ones do.
     /// </summary>
@@ -23,6 +29,9 @@ public sealed record NodeSettings
 
     /// <summary>Where logs of containers go, a folder for each pod; empty for no logs.</summary>
     public string LogDirectory { get; init; } = "";
+
+    /// <summary>Where log collectors find a link to the log of each container; empty for no links.</summary>
+    public string LogLinkDirectory { get; init; } = "";
 
     /// <summary>A log that has so many bytes is closed, and another one begun.</summary>
     public long LogBytesMax { get; init; } = 10 << 20;
@@ -60,4 +69,7 @@ public sealed record NodeSettings
 
     /// <summary>The control group around all pods, "/kubepods" for example; empty for the runtime's own.</summary>
     public string CgroupRoot { get; init; } = "";
+
+    /// <summary>Containers are real, and get files.</summary>
+    internal bool KeepsFiles => DataDirectory.Length > 0;
 }

@@ -35,4 +35,19 @@ public static class PodResources
 
         return sum;
     }
+
+    /// <summary>
+    /// The same for limits. A container without one adds nothing, and the overhead counts only where there is a limit.
+    /// </summary>
+    public static Dictionary<string, Quantity> SumLimits(PodSpec spec)
+    {
+        Dictionary<string, Quantity> sum = PodRequests.Sum(spec, static one => one.Limits);
+        foreach ((string name, Quantity amount) in spec.Resources?.Limits ?? [])
+        {
+            sum[name] = amount;
+        }
+
+        return sum.ToDictionary(
+            static one => one.Key, one => one.Value + (spec.Overhead?.GetValueOrDefault(one.Key) ?? default));
+    }
 }

@@ -64,6 +64,37 @@ internal sealed class TestCluster : IAsyncDisposable
         return await Client.CreateAsync(pod);
     }
 
+    /// <summary>Changes the resources of a running pod's first container.</summary>
+    public Task ResizeAsync(string name, Action<ResourceRequirements> change) =>
+        UpdateAsync(name, "resize", pod => change(pod.Spec.Containers![0].Resources));
+
+    /// <summary>Changes a pod that runs through one of its subresources.</summary>
+    public async Task UpdateAsync(string name, string subresource, Action<Pod> change)
+    {
+        Pod pod = await UntilAsync(name, static pod => pod?.Status.Phase == "Running");
+        change(pod);
+        // Whatever the node has written since.
+        pod.Metadata.ResourceVersion = "";
+        var request = new ApiRequest(ApiVerb.Update, Pod.Definition)
+        {
+            Namespace = "default",
+            Name = name,
+            Subresource = subresource,
+            Body = pod,
+        };
+        await Client.Connection.SendAsync(request, CancellationToken.None);
+    }
+
+    /// <summary>A page of a node, through the API server.</summary>
+    public async Task<string> AskNodeAsync(string node, string path)
+    {
+        using var request = new HttpRequestMessage(
+            HttpMethod.Get, $"{_server.Address}/api/v1/nodes/{node}/proxy{path}");
+        using HttpMessageInvoker client = _server.ConnectPlainly();
+        using HttpResponseMessage response = await client.SendAsync(request, CancellationToken.None);
+        return await response.Content.ReadAsStringAsync();
+    }
+
     /// <summary>What kubectl logs would get.</summary>
     public async Task<string> ReadLogAsync(string pod, string query)
     {

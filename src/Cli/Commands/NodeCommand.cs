@@ -13,12 +13,13 @@ internal static class NodeCommand
     {
         var options = new ClusterOptions();
         var server = new NodeServerFlags();
+        var pods = new NodePodFlags();
         Option<string> runtime = RuntimeEndpoint(ContainerRuntimes.UsualSockets[0]);
         Option<string> name = RoleOptions.Text(
             "--hostname-override", Environment.MachineName.ToLowerInvariant(), "The name of the node.");
         var address = new Option<string?>("--node-ip") { Description = "The address by which other nodes reach it." };
         Option<string> data = RoleOptions.Text(
-            "--root-dir", "./node-data", "The directory for files of pods: volumes and logs.");
+            "--root-dir", "./node-data", "The directory for files of pods, such as their volumes.");
         Option<string> manifests = RoleOptions.Text(
             "--pod-manifest-path", "", "A directory with manifests of pods that run here in any case.");
         Option<string> eviction = RoleOptions.Text(
@@ -35,12 +36,13 @@ internal static class NodeCommand
             runtime, name, address, data, manifests, eviction, images,
         };
         server.AddTo(command);
+        pods.AddTo(command);
         options.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Node", options, flags, async (session, stop) =>
         {
             string node = flags.GetRequiredValue(name);
             await using MachineNode running = await MachineNode.StartAsync(
-                new MachineNodeOptions(node, flags.GetRequiredValue(runtime))
+                pods.Read(flags, new MachineNodeOptions(node, flags.GetRequiredValue(runtime))
                 {
                     // A node may not read the pods of others.
                     Pods = session.Informers.For<Pod>("", new ListOptions { FieldSelector = $"spec.nodeName={node}" }),
@@ -51,7 +53,7 @@ internal static class NodeCommand
                     EvictionHard = flags.GetRequiredValue(eviction),
                     ImageHighPercent = flags.GetRequiredValue(images),
                     Server = own => server.Read(flags, node, own),
-                },
+                }),
                 session.Client,
                 session.Logger);
             session.Informers.Start();

@@ -7,7 +7,6 @@ using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
-using Keelson.Objects.CoreV1;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -53,7 +52,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Prober = node._prober,
                 Node = MachineDescription.Read([address]),
                 Settings = SettingsOf(options),
-                ReadManifest = static text => (Pod)ManifestReader.Read(Pod.Definition, text),
+                ReadManifest = static text => ManifestReader.ReadValidPod(text),
                 Server = options.Server?.Invoke(IPAddress.Parse(address)),
                 Logger = logger,
             });
@@ -73,7 +72,7 @@ internal sealed class MachineNode : IAsyncDisposable
             await _agent.DisposeAsync();
             if (EndsPods)
             {
-                await EndPodsAsync();
+                await EndPodsAsync(_agent);
             }
         }
 
@@ -85,15 +84,32 @@ internal sealed class MachineNode : IAsyncDisposable
     {
         string directory = options.DataDirectory.Length > 0
             ? Path.GetFullPath(Path.Combine(options.DataDirectory, "node")) : "";
+        // Log collectors and tools that watch containers look at these places, which only root can write.
+        bool isRoot = Environment.IsPrivilegedProcess && directory.Length > 0;
+        string logs = options.LogDirectory.Length > 0 ? Path.GetFullPath(options.LogDirectory)
+            : isRoot ? "/var/log/pods"
+            : directory.Length > 0 ? Path.Combine(directory, "logs")
+            : "";
         return new NodeSettings
         {
             DataDirectory = directory,
-            LogDirectory = directory.Length > 0 ? Path.Combine(directory, "logs") : "",
+            LogDirectory = logs,
+            LogLinkDirectory = isRoot ? "/var/log/containers" : "",
+            CgroupRoot = isRoot ? "/kubepods" : "",
+            ResolverFile = options.ResolverFile.Length > 0 ? options.ResolverFile : FindResolverFile(),
+            AllowedUnsafeSysctls = options.AllowedUnsafeSysctls,
             StaticPodDirectory = options.StaticPodDirectory,
             EvictionHard = options.EvictionHard,
             ImageHighPercent = options.ImageHighPercent,
             ImageLowPercent = Math.Min(options.ImageHighPercent, ImageLowPercent),
         };
+    }
+
+    /// <summary>With systemd-resolved, /etc/resolv.conf names a server on loopback, which pods cannot reach.</summary>
+    private static string FindResolverFile()
+    {
+        const string OfResolved = "/run/systemd/resolve/resolv.conf";
+        return File.Exists(OfResolved) ? OfResolved : "/etc/resolv.conf";
     }
 
     /// <summary>The first address by which others can reach the machine.</summary>
@@ -106,7 +122,7 @@ internal sealed class MachineNode : IAsyncDisposable
          where address.Address.AddressFamily == AddressFamily.InterNetwork
          select address.Address.ToString()).FirstOrDefault(IPAddress.Loopback.ToString());
 
-    private async Task EndPodsAsync()
+    private async Task EndPodsAsync(NodeAgentHost agent)
     {
         try
         {
@@ -116,8 +132,9 @@ internal sealed class MachineNode : IAsyncDisposable
                 await _runtime.StopPodSandboxAsync(sandbox.Id, CancellationToken.None);
                 await _runtime.RemovePodSandboxAsync(sandbox.Id, CancellationToken.None);
             }));
+            agent.ReleasePods();
         }
-        catch (RuntimeException exception)
+        catch (Exception exception) when (exception is RuntimeException or IOException)
         {
             // When the machine goes down, the runtime may end first. The store still has to stop in order.
             _logger.LogWarnings([$"pods of this node may go on: {exception.Message}"]);

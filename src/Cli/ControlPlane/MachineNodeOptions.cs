@@ -18,8 +18,17 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>By which the other nodes reach it; null for the machine's first one.</summary>
     public string? Address { get; init; }
 
-    /// <summary>For the files of pods: volumes and logs.</summary>
+    /// <summary>For the files of pods.</summary>
     public string DataDirectory { get; init; } = "";
+
+    /// <summary>For the logs of containers; empty for the usual place.</summary>
+    public string LogDirectory { get; init; } = "";
+
+    /// <summary>The node's name servers; empty for the usual place.</summary>
+    public string ResolverFile { get; init; } = "";
+
+    /// <inheritdoc cref="NodeSettings.AllowedUnsafeSysctls"/>
+    public IReadOnlyList<string> AllowedUnsafeSysctls { get; init; } = [];
 
     /// <summary>For manifests of static pods; empty for none.</summary>
     public string StaticPodDirectory { get; init; } = "";

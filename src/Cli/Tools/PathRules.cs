@@ -15,6 +15,8 @@ internal static class PathRules
     {
         ["--data-dir"] = FaultOfDirectory,
         ["--root-dir"] = FaultOfDirectory,
+        ["--pod-logs-dir"] = FaultOfDirectory,
+        ["--resolv-conf"] = FaultOfFile,
         ["--container-runtime-endpoint"] = FaultOfRuntime,
         ["--kubeconfig"] = FaultOfFile,
         ["--token-auth-file"] = FaultOfFile,
@@ -32,7 +34,10 @@ internal static class PathRules
 
     /// <summary>Empty is how these say "none".</summary>
     private static readonly string[] MayBeEmpty =
-        ["--container-runtime-endpoint", "--client-ca-file", "--tls-cert-file", "--tls-private-key-file"];
+    [
+        "--container-runtime-endpoint", "--client-ca-file", "--tls-cert-file", "--tls-private-key-file",
+        "--pod-logs-dir", "--resolv-conf",
+    ];
 
     /// <summary>A path that is empty, as from a shell's variable that is not set; null if there is none.</summary>
     public static string? FindEmpty(ParseResult flags) => PathsOf(flags)

@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Planning;
 using Keelson.Objects.Selection;
 
 namespace Keelson.NodeAgent.Admission;
@@ -24,6 +25,29 @@ internal static class NodeFit
         FindUnsupported(pod, node) is { } unsupported
             ? [unsupported]
             : [.. FindShortages(pod, node, others), .. FindBrokenRules(pod, isStatic, node, others)];
+
+    /// <summary>Why a pod that runs cannot have its new resources; null if it can.</summary>
+    /// <param name="pod">With the new resources.</param>
+    /// <param name="node">With what pods can have of it.</param>
+    /// <param name="others">Those that the node has taken.</param>
+    public static ResizeDelay? CheckResize(Pod pod, Node node, IReadOnlyCollection<Pod> others)
+    {
+        foreach (string resource in (string[])["memory", "cpu"])
+        {
+            long requested = PodAmounts.Of(resource, pod);
+            long whole = PodResources.Count(resource, node.Status.Allocatable?.GetValueOrDefault(resource) ?? default);
+            if (requested > whole)
+            {
+                return new ResizeDelay(ResizeDelay.Infeasible, string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"Node didn't have enough capacity: {resource}, requested: {requested}, capacity: {whole}"));
+            }
+        }
+
+        return FindShortages(pod, node, others).FirstOrDefault() is { } shortage
+            ? new ResizeDelay(ResizeDelay.Deferred, shortage.Message)
+            : null;
+    }
 
     private static Misfit? FindUnsupported(Pod pod, Node node) =>
         pod.Metadata.Labels?.TryGetValue(SystemLabel, out string? system) == true && system != System

@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Configs;
@@ -18,7 +19,7 @@ internal static class ContainerConfigs
     {
         if (SecuritySettings.RootFaultOf(pod.Spec, container.SecurityContext, image) is { } fault)
         {
-            throw new ConfigException(fault);
+            throw new ConfigException($"{fault} (pod: \"{PodIdentity.Of(pod)}\", container: {container.Name})");
         }
 
         IReadOnlyList<KeyValuePair<string, string>> environment = ContainerEnvironment.Of(pod, container, inputs);
@@ -38,8 +39,8 @@ internal static class ContainerConfigs
             HasStdin = container.Stdin,
             ClosesStdin = container.StdinOnce,
             HasTerminal = container.Tty,
-            Resources = ResourceLimits.Of(pod, container, inputs.Allocatable.GetValueOrDefault("memory").Value),
-            Security = SecuritySettings.Of(pod.Spec, container.SecurityContext ?? new()),
+            Resources = ResourceLimits.Of(pod, container, inputs.Allocatable, inputs.Machine),
+            Security = SecuritySettings.Of(pod, container, image, inputs),
             Labels = LabelsOf(pod, container),
         };
     }
@@ -56,7 +57,8 @@ internal static class ContainerConfigs
 
     private static Dictionary<string, string> LabelsOf(Pod pod, Container container) => new()
     {
-        [ContainerLabels.Type] = TypeOf(pod.Spec, container),
+        [ContainerLabels.Type] = TypeOf(pod, container),
+        [ContainerLabels.Image] = container.Image,
         [ContainerLabels.ContainerName] = container.Name,
         [ContainerLabels.MessagePath] = container.TerminationMessagePath,
         [ContainerLabels.MessagePolicy] = container.TerminationMessagePolicy,
@@ -65,12 +67,16 @@ internal static class ContainerConfigs
         [ContainerLabels.PodUid] = pod.Metadata.Uid,
     };
 
-    private static string TypeOf(PodSpec spec, Container container) =>
-        spec.InitContainers?.Exists(one => one.Name == container.Name) != true ? "main"
-        : container.RestartPolicy == "Always" ? "sidecar"
-        : ContainerLabels.Init;
+    private static string TypeOf(Pod pod, Container container) =>
+        ContainerRules.IsSidecar(container) ? "sidecar"
+        : pod.Spec.InitContainers?.Contains(container) == true ? ContainerLabels.Init
+        : pod.Spec.Containers?.Contains(container) == true && IsOfJob(pod) ? ContainerLabels.Task
+        : "main";
 
-    private static Container Of(EphemeralContainer one) => new()
+    private static bool IsOfJob(Pod pod) =>
+        pod.Metadata.OwnerReferences?.Exists(static one => one is { Kind: "Job", Controller: true }) == true;
+
+    public static Container Of(EphemeralContainer one) => new()
     {
         Name = one.Name,
         Image = one.Image,
@@ -82,6 +88,8 @@ internal static class ContainerConfigs
         VolumeMounts = one.VolumeMounts,
         ImagePullPolicy = one.ImagePullPolicy,
         SecurityContext = one.SecurityContext,
+        TerminationMessagePath = one.TerminationMessagePath,
+        TerminationMessagePolicy = one.TerminationMessagePolicy,
         Stdin = one.Stdin,
         StdinOnce = one.StdinOnce,
         Tty = one.Tty,

@@ -5,23 +5,79 @@ namespace Keelson.NodeAgent.Configs;
 /// <summary>How a pod looks names up (kubernetes, pkg/kubelet/network/dns/dns.go: GetPodDNS).</summary>
 internal static class DnsSettings
 {
-    /// <summary>Null for the node's own settings.</summary>
-    public static DnsConfig? Of(Pod pod, NodeSettings settings)
+    // What the C library reads of resolv.conf.
+    private const int ServersMax = 3;
+    private const int SearchesMax = 32;
+    private const int SearchLineMax = 2048;
+
+    /// <param name="pod">The pod.</param>
+    /// <param name="settings">With the cluster's DNS service.</param>
+    /// <param name="node">How the node itself looks names up.</param>
+    public static DnsConfig Of(Pod pod, NodeSettings settings, DnsConfig node) => Limit(Wanted(pod, settings, node));
+
+    /// <summary>Reasons and messages of events about what the pod does not get.</summary>
+    public static IEnumerable<(string Reason, string Message)> WarningsOf(
+        Pod pod, NodeSettings settings, DnsConfig node)
     {
-        PodSpec spec = pod.Spec;
-        bool asksCluster = settings.ClusterDns.Count > 0
-            && (spec.DnsPolicy == "ClusterFirstWithHostNet" || (spec.DnsPolicy == "ClusterFirst" && !spec.HostNetwork));
-        if (!asksCluster && spec.DnsPolicy != "None" && spec.DnsConfig is null)
+        if (AsksCluster(pod.Spec) && settings.ClusterDns.Count == 0)
         {
-            return null;
+            yield return ("MissingClusterDNS", $"pod: \"{PodIdentity.Of(pod)}\". kubelet does not have ClusterDNS IP "
+                + "configured and cannot create Pod using \"ClusterFirst\" policy. "
+                + "Falling back to \"Default\" policy.");
         }
 
+        DnsConfig wanted = Wanted(pod, settings, node);
+        DnsConfig given = Limit(wanted);
+        if (given.Servers.Count < wanted.Servers.Count)
+        {
+            yield return ("DNSConfigForming", "Nameserver limits were exceeded, some nameservers have been omitted, "
+                + $"the applied nameserver line is: {string.Join(' ', given.Servers)}");
+        }
+
+        if (given.Searches.Count < wanted.Searches.Count)
+        {
+            yield return ("DNSConfigForming", "Search Line limits were exceeded, some search paths have been omitted, "
+                + $"the applied search line is: {string.Join(' ', given.Searches)}");
+        }
+    }
+
+    /// <summary>Reads the lines of a resolv.conf. Of several search lines the last one counts.</summary>
+    public static DnsConfig Parse(IEnumerable<string> lines)
+    {
+        ILookup<string, string[]> all = lines
+            .Select(static line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
+            .Where(static words => words.Length > 1)
+            .ToLookup(static words => words[0], static words => words[1..]);
+        return new DnsConfig(
+            [.. all["nameserver"].Select(static words => words[0])],
+            [.. all["search"].LastOrDefault([]).Select(static one => one.TrimEnd('.')).Except([""])],
+            [.. all["options"].SelectMany(static words => words)]);
+    }
+
+    private static bool AsksCluster(PodSpec spec) =>
+        spec.DnsPolicy == "ClusterFirstWithHostNet" || (spec.DnsPolicy == "ClusterFirst" && !spec.HostNetwork);
+
+    private static DnsConfig Wanted(Pod pod, NodeSettings settings, DnsConfig node)
+    {
         string domain = settings.ClusterDomain;
-        DnsConfig common = !asksCluster ? new DnsConfig([], [], []) : new DnsConfig(
-            settings.ClusterDns,
-            [$"{pod.Metadata.Namespace}.svc.{domain}", $"svc.{domain}", domain],
-            ["ndots:5"]);
-        return spec.DnsConfig is { } own ? Merge(common, own) : common;
+        DnsConfig common = pod.Spec.DnsPolicy == "None" ? new DnsConfig([], [], [])
+            : !AsksCluster(pod.Spec) || settings.ClusterDns.Count == 0 ? node
+            : new DnsConfig(
+                settings.ClusterDns,
+                [$"{pod.Metadata.Namespace}.svc.{domain}", $"svc.{domain}", domain, .. node.Searches],
+                ["ndots:5"]);
+        return Merge(common, pod.Spec.DnsConfig ?? new());
+    }
+
+    private static DnsConfig Limit(DnsConfig wanted)
+    {
+        List<string> searches = [.. wanted.Searches.Take(SearchesMax)];
+        while (string.Join(' ', searches).Length > SearchLineMax)
+        {
+            searches.RemoveAt(searches.Count - 1);
+        }
+
+        return wanted with { Servers = [.. wanted.Servers.Take(ServersMax)], Searches = searches };
     }
 
     private static DnsConfig Merge(DnsConfig common, PodDNSConfig own)

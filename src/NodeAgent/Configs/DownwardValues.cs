@@ -1,3 +1,5 @@
+using Keelson.NodeAgent.Static;
+
 namespace Keelson.NodeAgent.Configs;
 
 /// <summary>
@@ -14,7 +16,7 @@ internal static class DownwardValues
         "metadata.namespace" => pod.Metadata.Namespace,
         "metadata.uid" => pod.Metadata.Uid,
         "metadata.labels" => Lines(pod.Metadata.Labels),
-        "metadata.annotations" => Lines(pod.Metadata.Annotations),
+        "metadata.annotations" => Lines(AnnotationsOf(pod, inputs)),
         "spec.nodeName" => pod.Spec.NodeName,
         "spec.serviceAccountName" => pod.Spec.ServiceAccountName,
         "status.hostIP" => inputs.HostAddresses.FirstOrDefault(""),
@@ -22,7 +24,7 @@ internal static class DownwardValues
         "status.podIP" => inputs.PodAddresses.FirstOrDefault(""),
         "status.podIPs" => string.Join(',', inputs.PodAddresses),
         _ => Entry(path, "metadata.labels", pod.Metadata.Labels)
-            ?? Entry(path, "metadata.annotations", pod.Metadata.Annotations)
+            ?? Entry(path, "metadata.annotations", AnnotationsOf(pod, inputs))
             ?? throw new ConfigException($"unsupported fieldPath: {path}"),
     };
 
@@ -39,7 +41,7 @@ internal static class DownwardValues
         // A container without a limit can use the whole node.
         Quantity amount = kind switch
         {
-            "limits" => container.Resources.Limits?.TryGetValue(resource, out Quantity limit) == true
+            "limits" => ResourceLimits.LimitOf(pod.Spec, container, resource) is { IsZero: false } limit
                 ? limit : inputs.Allocatable.GetValueOrDefault(resource),
             "requests" => container.Resources.Requests?.GetValueOrDefault(resource) ?? default,
             _ => throw new ConfigException($"Unsupported container resource : {selector.Resource}"),
@@ -50,6 +52,15 @@ internal static class DownwardValues
             : (amount.Value, divisor.Value);
         long count = (whole / unit) + (whole % unit > 0 ? 1 : 0);
         return count.ToString(CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>With two that only the node has (kubernetes, pkg/kubelet/config/config.go).</summary>
+    private static Dictionary<string, string> AnnotationsOf(Pod pod, PodInputs inputs)
+    {
+        Dictionary<string, string> all = new(pod.Metadata.Annotations ?? []);
+        all.TryAdd(StaticPodAnnotations.Source, "api");
+        all.TryAdd(StaticPodAnnotations.Seen, inputs.SeenAt.UtcDateTime.ToString("O", CultureInfo.InvariantCulture));
+        return all;
     }
 
     /// <summary>Null if the path is about something else.</summary>

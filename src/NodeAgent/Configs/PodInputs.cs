@@ -1,3 +1,5 @@
+using Keelson.NodeAgent.Runtime;
+
 namespace Keelson.NodeAgent.Configs;
 
 /// <summary>What the configuration of containers depends on, beside the pod's spec.</summary>
@@ -12,8 +14,8 @@ internal sealed record PodInputs
     /// <summary>Those that containers learn of by environment variables.</summary>
     public IReadOnlyList<Service> Services { get; init; } = [];
 
-    /// <summary>Tokens of the pod's service account, by the paths of their files.</summary>
-    public IReadOnlyDictionary<string, string> Tokens { get; init; } = new Dictionary<string, string>();
+    /// <summary>Tokens of the pod's service account, by what they are for.</summary>
+    public IReadOnlyDictionary<TokenPurpose, string> Tokens { get; init; } = new Dictionary<TokenPurpose, string>();
 
     public IReadOnlyList<string> PodAddresses { get; init; } = [];
 
@@ -21,4 +23,18 @@ internal sealed record PodInputs
 
     /// <summary>What a container without limits can use.</summary>
     public IReadOnlyDictionary<string, Quantity> Allocatable { get; init; } = new Dictionary<string, Quantity>();
+
+    /// <summary>When the node first saw the pod.</summary>
+    public DateTimeOffset SeenAt { get; init; }
+
+    public MachineSupport Machine { get; init; } = new();
+
+    /// <summary>Those of the pod's sandbox, and the container whose processes a debugger sees.</summary>
+    public PodNamespaces Namespaces { get; init; } = new();
+
+    /// <summary>What runs the pod's containers.</summary>
+    public HandlerSupport Handler { get; init; } = new("");
+
+    /// <summary>Where the node has seccomp profiles.</summary>
+    public string SeccompFolder { get; init; } = "";
 }

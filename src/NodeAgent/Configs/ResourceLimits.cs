@@ -1,10 +1,12 @@
+using System.Collections.Immutable;
+using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Configs;
 
 /// <summary>
 /// Control group settings from requests and limits (kubernetes, pkg/kubelet/cm/helpers_linux.go and
-/// pkg/kubelet/qos/policy.go).
+/// pkg/kubelet/kuberuntime/kuberuntime_container_linux.go).
 /// </summary>
 internal static class ResourceLimits
 {
@@ -17,34 +19,68 @@ internal static class ResourceLimits
     /// <summary>A million processors. Amounts can be so high that their quota would be no number.</summary>
     private const long CpuMost = 1_000_000_000;
 
-    private const int CriticalPriority = 2_000_000_000;
+    private static readonly Dictionary<string, string> WholeGroup = new() { ["memory.oom.group"] = "1" };
 
-    public static ContainerResources Of(Pod pod, Container container, long memoryCapacity)
+    /// <param name="pod">The pod, whose own limits hold for a container that has none.</param>
+    /// <param name="container">One of its containers.</param>
+    /// <param name="node">What pods can have of the node.</param>
+    /// <param name="machine">What its kernel can enforce.</param>
+    public static ContainerResources Of(
+        Pod pod, Container container, IReadOnlyDictionary<string, Quantity> node, MachineSupport machine)
     {
-        Dictionary<string, Quantity> limits = container.Resources.Limits ?? [];
-        Dictionary<string, Quantity> requests = container.Resources.Requests ?? [];
-        long limit = Math.Min(limits.GetValueOrDefault("cpu").MilliValue, CpuMost);
-        long request = Math.Min(requests.GetValueOrDefault("cpu").MilliValue, CpuMost);
-        return new ContainerResources
+        Quantity cpu = LimitOf(pod.Spec, container, "cpu");
+        long memory = LimitOf(pod.Spec, container, "memory").Value;
+        Quantity request = container.Resources.Requests?.TryGetValue("cpu", out Quantity own) == true ? own : cpu;
+        return Of(request, cpu, memory) with
         {
-            CpuShares = Math.Clamp((request == 0 ? limit : request) * SharesPerCpu / 1000, SharesLeast, SharesMost),
-            CpuQuota = limit == 0 ? 0 : Math.Max(limit * Period / 1000, QuotaLeast),
-            CpuPeriod = Period,
-            MemoryLimit = limits.GetValueOrDefault("memory").Value,
-            OutOfMemoryScore = ScoreOf(pod, requests.GetValueOrDefault("memory").Value, memoryCapacity),
+            // The same limit for both leaves nothing for swap, into which a container would grow beyond its limit.
+            MemoryAndSwapLimit = machine.LimitsSwap ? memory : 0,
+            OutOfMemoryScore = OutOfMemoryScore.Of(pod, container, node.GetValueOrDefault("memory").Value),
+            HugePageLimits = HugePageLimitsOf(pod.Spec, container),
+            // A container that runs out of memory ends as a whole. Version 1 cannot do that, and ends one process.
+            Unified = machine.HasUnifiedCgroups ? WholeGroup : ImmutableDictionary<string, string>.Empty,
         };
     }
 
-    /// <summary>The more of the node's memory a container asked for, the later it is ended.</summary>
-    private static int ScoreOf(Pod pod, long request, long capacity)
+    /// <summary>For the group around all containers. It has a limit if the pod has one, or every container.</summary>
+    public static ContainerResources OfPod(PodSpec spec) => Of(
+        PodResources.SumRequests(spec).GetValueOrDefault("cpu"),
+        LimitOf(spec, "cpu"),
+        LimitOf(spec, "memory").Value);
+
+    /// <summary>What the pod's RuntimeClass takes for itself; null for nothing.</summary>
+    public static ContainerResources? OfOverhead(PodSpec spec) => spec.Overhead is { Count: > 0 } own
+        ? Of(own.GetValueOrDefault("cpu"), own.GetValueOrDefault("cpu"), own.GetValueOrDefault("memory").Value)
+        : null;
+
+    /// <summary>Zero for none.</summary>
+    public static Quantity LimitOf(PodSpec spec, Container container, string resource) =>
+        container.Resources.Limits?.GetValueOrDefault(resource) is { IsZero: false } own
+            ? own
+            : spec.Resources?.Limits?.GetValueOrDefault(resource) ?? default;
+
+    private static Quantity LimitOf(PodSpec spec, string resource) =>
+        ContainerRules.AllOf(spec).Any(one => LimitOf(spec, one, resource).IsZero)
+            ? default
+            : PodResources.SumLimits(spec).GetValueOrDefault(resource);
+
+    private static ContainerResources Of(Quantity cpuRequest, Quantity cpuLimit, long memoryLimit)
     {
-        const int Guaranteed = -997;
-        const int BestEffort = 1000;
-        return pod.Status.QosClass == "Guaranteed" || pod.Spec.Priority >= CriticalPriority ? Guaranteed
-            : pod.Status.QosClass == "BestEffort" ? BestEffort
-            : Math.Clamp(
-                BestEffort - (int)(BestEffort * Share(request, capacity)), BestEffort + Guaranteed, BestEffort - 1);
+        long request = Math.Min(cpuRequest.MilliValue, CpuMost);
+        long limit = Math.Min(cpuLimit.MilliValue, CpuMost);
+        return new ContainerResources
+        {
+            CpuShares = Math.Clamp(request * SharesPerCpu / 1000, SharesLeast, SharesMost),
+            CpuQuota = limit == 0 ? 0 : Math.Max(limit * Period / 1000, QuotaLeast),
+            CpuPeriod = Period,
+            MemoryLimit = memoryLimit,
+        };
     }
 
-    private static double Share(long request, long capacity) => Math.Min(1, request / Math.Max(1.0, capacity));
+    private static Dictionary<string, long> HugePageLimitsOf(PodSpec spec, Container container) =>
+        (container.Resources.Limits ?? []).Keys.Union((spec.Resources?.Limits ?? []).Keys)
+            .Where(static name => HugePages.SizeOf(name) is not null)
+            .ToDictionary(
+                static name => HugePages.KernelNameOf(HugePages.SizeOf(name)!.Value),
+                name => LimitOf(spec, container, name).Value);
 }

@@ -9,24 +9,27 @@ namespace Keelson.NodeAgent.Configs;
 /// </summary>
 internal static class SandboxConfigs
 {
-    private const int HostnameLengthMax = 63;
-
     /// <param name="pod">The pod.</param>
     /// <param name="attempt">How many sandboxes it had before.</param>
     /// <param name="settings">What is the same for all pods of the node.</param>
-    public static PodSandboxConfig Of(Pod pod, int attempt, NodeSettings settings) => new()
+    /// <param name="inputs">What the node has found or chosen for this one.</param>
+    /// <exception cref="ConfigException">The pod cannot have what it asks for.</exception>
+    public static PodSandboxConfig Of(Pod pod, int attempt, NodeSettings settings, SandboxInputs inputs) => new()
     {
         Pod = PodIdentity.Of(pod),
         Attempt = attempt,
-        Hostname = pod.Spec.HostNetwork ? "" : HostnameOf(pod),
-        Namespaces = SecuritySettings.NamespacesOf(pod.Spec),
-        Security = SecuritySettings.OfSandbox(pod.Spec),
-        Dns = DnsSettings.Of(pod, settings),
+        Handler = inputs.Handler,
+        Hostname = pod.Spec.HostNetwork ? "" : PodHostname.ForKernel(pod, settings.ClusterDomain),
+        Namespaces = NamespacesOf(pod, inputs),
+        Security = SecuritySettings.OfSandbox(pod.Spec, NamespacesOf(pod, inputs)),
+        Dns = DnsSettings.Of(pod, settings, inputs.NodeDns),
         PortMappings = pod.Spec.HostNetwork ? [] : PortsOf(pod.Spec),
         LogDirectory = settings.LogDirectory.Length > 0 ? LogFolderOf(pod, settings) : "",
-        CgroupParent = CgroupOf(pod, settings.CgroupRoot),
+        CgroupParent = inputs.CgroupParent,
+        Resources = ResourceLimits.OfPod(pod.Spec),
+        Overhead = ResourceLimits.OfOverhead(pod.Spec),
         Sysctls = (pod.Spec.SecurityContext?.Sysctls ?? [])
-            .ToDictionary(static one => one.Name.Replace('/', '.'), static one => one.Value),
+            .ToDictionary(static one => Sysctls.Normalize(one.Name), static one => one.Value),
         Labels = new Dictionary<string, string>(pod.Metadata.Labels ?? [])
         {
             [ContainerLabels.PodName] = pod.Metadata.Name,
@@ -39,25 +42,14 @@ internal static class SandboxConfigs
     public static string LogFolderOf(Pod pod, NodeSettings settings) =>
         $"{settings.LogDirectory}/{pod.Metadata.Namespace}_{pod.Metadata.Name}_{pod.Metadata.Uid}";
 
-    private static string HostnameOf(Pod pod)
-    {
-        string name = pod.Spec.Hostname.Length > 0 ? pod.Spec.Hostname : pod.Metadata.Name;
-        return name.Length <= HostnameLengthMax ? name : name[..HostnameLengthMax].TrimEnd('-', '.');
-    }
+    private static PodNamespaces NamespacesOf(Pod pod, SandboxInputs inputs) =>
+        SecuritySettings.NamespacesOf(pod.Spec) with { FirstHostUser = inputs.FirstHostUser };
 
     private static List<PortMapping> PortsOf(PodSpec spec) =>
     [
-        .. (spec.Containers ?? []).Concat((spec.InitContainers ?? []).Where(ContainerRules.IsSidecar))
+        .. ContainerRules.LastingOf(spec)
             .SelectMany(static one => one.Ports ?? [])
             .Where(static port => port.HostPort > 0)
             .Select(static port => new PortMapping(port.Protocol, port.ContainerPortValue, port.HostPort, port.HostIP)),
     ];
-
-    /// <summary>Pods of one quality of service are together (pkg/kubelet/cm/pod_container_manager_linux.go).</summary>
-    private static string CgroupOf(Pod pod, string root) => root.Length == 0 ? "" : pod.Status.QosClass switch
-    {
-        "Guaranteed" => $"{root}/pod{pod.Metadata.Uid}",
-        "Burstable" => $"{root}/burstable/pod{pod.Metadata.Uid}",
-        _ => $"{root}/besteffort/pod{pod.Metadata.Uid}",
-    };
 }

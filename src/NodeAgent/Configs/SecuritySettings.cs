@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Configs;
@@ -8,6 +9,9 @@ namespace Keelson.NodeAgent.Configs;
 /// </summary>
 internal static class SecuritySettings
 {
+    private const string Unconfined = "Unconfined";
+    private const string AppArmorAnnotation = "container.apparmor.security.beta.kubernetes.io/";
+
     private static readonly string[] Masked =
     [
         "/proc/asound", "/proc/acpi", "/proc/interrupts", "/proc/kcore", "/proc/keys", "/proc/latency_stats",
@@ -27,35 +31,55 @@ internal static class SecuritySettings
     };
 
     /// <summary>For the sandbox, which has no container of the spec.</summary>
-    public static ContainerSecurity OfSandbox(PodSpec spec) => Of(spec, new SecurityContext()) with
+    public static ContainerSecurity OfSandbox(PodSpec spec, PodNamespaces spaces)
     {
-        IsPrivileged = (spec.InitContainers ?? []).Concat(spec.Containers ?? [])
-            .Any(static one => one.SecurityContext?.Privileged == true),
-        MaskedPaths = [],
-        ReadOnlyPaths = [],
-    };
-
-    public static ContainerSecurity Of(PodSpec spec, SecurityContext own)
-    {
-        PodSecurityContext pod = spec.SecurityContext ?? new();
-        SeccompProfile? seccomp = own.SeccompProfile ?? pod.SeccompProfile;
-        bool isMasked = own.Privileged != true && own.ProcMount != "Unmasked";
-        return new ContainerSecurity
+        ContainerSecurity common = Of(spec, new SecurityContext(), spaces);
+        return common with
         {
-            IsPrivileged = own.Privileged == true,
-            AddedCapabilities = own.Capabilities?.Add ?? [],
-            DroppedCapabilities = own.Capabilities?.Drop ?? [],
-            RunAsUser = own.RunAsUser ?? pod.RunAsUser,
-            RunAsGroup = own.RunAsGroup ?? pod.RunAsGroup,
-            SupplementalGroups = [.. pod.SupplementalGroups ?? [], .. pod.FsGroup is { } group ? [group] : (long[])[]],
-            IsRootReadOnly = own.ReadOnlyRootFilesystem == true,
-            HasNoNewPrivileges = own.AllowPrivilegeEscalation == false,
-            SeccompProfile = seccomp?.LocalhostProfile ?? seccomp?.Type ?? "Unconfined",
-            MaskedPaths = isMasked ? Masked : [],
-            ReadOnlyPaths = isMasked ? ReadOnly : [],
-            Namespaces = NamespacesOf(spec),
+            IsPrivileged = ContainerRules.AllOf(spec).Any(static one => one.SecurityContext?.Privileged == true),
+            // Runtimes refuse a group without a user, and the sandbox's image is theirs.
+            RunAsGroup = common.RunAsUser is null ? null : common.RunAsGroup,
+            // A profile for the pod's programs may forbid what the sandbox's own needs.
+            SeccompProfile = common.SeccompProfile == Unconfined ? Unconfined : "RuntimeDefault",
+            MaskedPaths = [],
+            ReadOnlyPaths = [],
         };
     }
+
+    public static ContainerSecurity Of(Pod pod, Container container, RuntimeImage image, PodInputs inputs)
+    {
+        ContainerSecurity security = Of(pod.Spec, container.SecurityContext ?? new(), inputs.Namespaces);
+        SeccompProfile? seccomp = container.SecurityContext?.SeccompProfile ?? pod.Spec.SecurityContext?.SeccompProfile;
+        // Runtimes refuse a group without a user, so the image's is named.
+        bool lacksUser = security is { RunAsUser: null, RunAsGroup: not null };
+        return security with
+        {
+            RunAsUser = lacksUser && image.UserName.Length == 0 ? image.UserId ?? 0 : security.RunAsUser,
+            RunAsUserName = lacksUser ? image.UserName : "",
+            SeccompProfile = seccomp?.LocalhostProfile is { } file
+                ? Path.Join(inputs.SeccompFolder, file) : security.SeccompProfile,
+            AppArmor = AppArmorOf(pod, container),
+        };
+    }
+
+    /// <summary>
+    /// The container's own profile, the one of the older annotation, or the pod's (kubernetes,
+    /// pkg/security/apparmor/helpers.go: GetProfile).
+    /// </summary>
+    public static AppArmorProfile? AppArmorOf(Pod pod, Container container) =>
+        container.SecurityContext?.AppArmorProfile
+        ?? pod.Metadata.Annotations?.GetValueOrDefault(AppArmorAnnotation + container.Name)?.Split('/', 2) switch
+        {
+            ["runtime", "default"] => new AppArmorProfile { Type = "RuntimeDefault" },
+            ["unconfined"] => new AppArmorProfile { Type = Unconfined },
+            ["localhost", var name] => new AppArmorProfile { Type = "Localhost", LocalhostProfile = name },
+            _ => pod.Spec.SecurityContext?.AppArmorProfile,
+        };
+
+    /// <summary>The user that all containers of a pod run as; null if they differ, or one does not say.</summary>
+    public static long? CommonUserOf(PodSpec spec) => ContainerRules.AllOf(spec)
+        .Select(one => one.SecurityContext?.RunAsUser ?? spec.SecurityContext?.RunAsUser)
+        .Distinct().ToArray() is [var user] ? user : null;
 
     /// <summary>Why a container that must not run as root would; null if it does not.</summary>
     public static string? RootFaultOf(PodSpec spec, SecurityContext? own, RuntimeImage image)
@@ -69,5 +93,28 @@ internal static class SecuritySettings
                     + "cannot verify user is non-root"
             : image.UserId is null or 0 ? "container has runAsNonRoot and image will run as root"
             : null;
+    }
+
+    private static ContainerSecurity Of(PodSpec spec, SecurityContext own, PodNamespaces spaces)
+    {
+        PodSecurityContext pod = spec.SecurityContext ?? new();
+        bool isMasked = own.Privileged != true && own.ProcMount != "Unmasked";
+        return new ContainerSecurity
+        {
+            IsPrivileged = own.Privileged == true,
+            AddedCapabilities = own.Capabilities?.Add ?? [],
+            DroppedCapabilities = own.Capabilities?.Drop ?? [],
+            RunAsUser = own.RunAsUser ?? pod.RunAsUser,
+            RunAsGroup = own.RunAsGroup ?? pod.RunAsGroup,
+            SupplementalGroups = [.. pod.SupplementalGroups ?? [], .. pod.FsGroup is { } group ? [group] : (long[])[]],
+            HasStrictGroups = pod.SupplementalGroupsPolicy == "Strict",
+            IsRootReadOnly = own.ReadOnlyRootFilesystem == true,
+            HasNoNewPrivileges = own.AllowPrivilegeEscalation == false,
+            SeccompProfile = (own.SeccompProfile ?? pod.SeccompProfile)?.Type ?? Unconfined,
+            SELinux = own.SeLinuxOptions ?? pod.SeLinuxOptions,
+            MaskedPaths = isMasked ? Masked : [],
+            ReadOnlyPaths = isMasked ? ReadOnly : [],
+            Namespaces = spaces,
+        };
     }
 }

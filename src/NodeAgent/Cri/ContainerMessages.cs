@@ -29,17 +29,21 @@ internal static class ContainerMessages
         message.Args.Add(config.Args);
         message.Envs.Add(config.Environment.Select(static one =>
             new KeyValue { Key = one.Key, Value = ByteString.CopyFromUtf8(one.Value) }));
-        message.Mounts.Add(config.Mounts.Select(Of));
+        message.Mounts.Add(config.Mounts.Select(one => Of(one, config.Security.Namespaces)));
         message.Labels.Add(config.Labels.ToDictionary());
         message.Annotations.Add(config.Annotations.ToDictionary());
         return message;
     }
 
-    private static Mount Of(ContainerMount mount) => new()
+    private static Mount Of(ContainerMount mount, PodNamespaces spaces) => new()
     {
         HostPath = mount.HostPath,
         ContainerPath = mount.ContainerPath,
         Readonly = mount.IsReadOnly,
+        RecursiveReadOnly = mount.IsRecursivelyReadOnly,
+        SelinuxRelabel = mount.IsRelabelled,
+        UidMappings = { SandboxMessages.MappingsOf(spaces) },
+        GidMappings = { SandboxMessages.MappingsOf(spaces) },
         Propagation = mount.Propagation switch
         {
             "HostToContainer" => MountPropagation.PropagationHostToContainer,
@@ -48,13 +52,20 @@ internal static class ContainerMessages
         },
     };
 
-    private static LinuxContainerResources Of(ContainerResources resources) => new()
+    public static LinuxContainerResources Of(ContainerResources resources) => new()
     {
         CpuShares = resources.CpuShares,
         CpuQuota = resources.CpuQuota,
         CpuPeriod = resources.CpuPeriod,
         MemoryLimitInBytes = resources.MemoryLimit,
+        MemorySwapLimitInBytes = resources.MemoryAndSwapLimit,
         OomScoreAdj = resources.OutOfMemoryScore,
+        Unified = { resources.Unified.ToDictionary() },
+        HugepageLimits =
+        {
+            resources.HugePageLimits.Select(static one =>
+                new HugepageLimit { PageSize = one.Key, Limit = (ulong)one.Value }),
+        },
     };
 
     private static LinuxContainerSecurityContext Of(ContainerSecurity security)
@@ -65,16 +76,32 @@ internal static class ContainerMessages
             NamespaceOptions = SandboxMessages.Of(security.Namespaces),
             Capabilities = new Capability(),
             RunAsUser = SandboxMessages.Number(security.RunAsUser),
+            RunAsUsername = security.RunAsUserName,
+            SupplementalGroupsPolicy = SandboxMessages.GroupsPolicyOf(security),
+            SelinuxOptions = SandboxMessages.Of(security.SELinux),
             RunAsGroup = SandboxMessages.Number(security.RunAsGroup),
             ReadonlyRootfs = security.IsRootReadOnly,
             NoNewPrivs = security.HasNoNewPrivileges,
-            Seccomp = SandboxMessages.Seccomp(security.SeccompProfile),
+            Seccomp = SandboxMessages.ProfileOf(security.SeccompProfile),
         };
         message.Capabilities.AddCapabilities.Add(security.AddedCapabilities);
         message.Capabilities.DropCapabilities.Add(security.DroppedCapabilities);
         message.SupplementalGroups.Add(security.SupplementalGroups);
         message.MaskedPaths.Add(security.MaskedPaths);
         message.ReadonlyPaths.Add(security.ReadOnlyPaths);
+        if (security.AppArmor is { } profile)
+        {
+            (message.Apparmor, message.ApparmorProfile) = Of(profile);
+        }
+
         return message;
     }
+
+    /// <summary>As a message, and as the text that older runtimes read instead.</summary>
+    private static (SecurityProfile Message, string Text) Of(AppArmorProfile profile) => profile.Type switch
+    {
+        "RuntimeDefault" => (SandboxMessages.ProfileOf(profile.Type), "runtime/default"),
+        "Unconfined" => (SandboxMessages.ProfileOf(profile.Type), "unconfined"),
+        _ => (SandboxMessages.LocalProfileOf(profile.LocalhostProfile ?? ""), $"localhost/{profile.LocalhostProfile}"),
+    };
 }

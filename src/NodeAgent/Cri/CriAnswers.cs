@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Keelson.NodeAgent.Cri.Messages;
 using Keelson.NodeAgent.Runtime;
 using Container = Keelson.NodeAgent.Cri.Messages.Container;
@@ -36,6 +37,7 @@ internal static class CriAnswers
         State = Of(message.State),
         CreatedAt = TimeOf(message.CreatedAt),
         ImageRef = message.ImageRef,
+        SpecImage = LabelOf(message.Labels, ContainerLabels.Image),
     };
 
     /// <param name="message">The image.</param>
@@ -44,6 +46,7 @@ internal static class CriAnswers
         new(message.Id, message.Uid?.Value, message.Username)
         {
             Size = (long)message.Size,
+            Names = [.. message.RepoDigests, .. message.RepoTags],
             // containerd 1.6 does not say that it needs this one.
             IsPinned = message.Pinned || message.RepoTags.Contains(sandbox),
         };
@@ -51,8 +54,32 @@ internal static class CriAnswers
     public static ContainerUsage Of(ContainerStats message) => new(
         LabelOf(message.Attributes.Labels, ContainerLabels.PodUid),
         message.Attributes.Metadata.Name,
-        (long)(message.Memory?.WorkingSetBytes?.Value ?? 0),
-        (long)(message.WritableLayer?.UsedBytes?.Value ?? 0));
+        NumberOf(message.Memory?.WorkingSetBytes),
+        NumberOf(message.WritableLayer?.UsedBytes))
+    {
+        Id = message.Attributes.Id,
+        CpuTime = TimeSpan.FromTicks(NumberOf(message.Cpu?.UsageCoreNanoSeconds) / TimeSpan.NanosecondsPerTick),
+        MemoryWithCaches = NumberOf(message.Memory?.UsageBytes),
+        ResidentMemory = NumberOf(message.Memory?.RssBytes),
+        Swap = NumberOf(message.Swap?.SwapUsageBytes),
+        SwapAvailable = NumberOf(message.Swap?.SwapAvailableBytes),
+    };
+
+    /// <param name="status">With its details.</param>
+    /// <param name="driver">Null if the runtime has no call that tells, as containerd before 2.0.</param>
+    public static RuntimeSupport Of(StatusResponse status, CgroupDriver? driver) => new()
+    {
+        Handlers =
+        [
+            .. status.RuntimeHandlers.Select(static one => new HandlerSupport(one.Name)
+            {
+                HasRecursiveReadOnlyMounts = one.Features?.RecursiveReadOnlyMounts == true,
+                HasUserNamespaces = one.Features?.UserNamespaces == true,
+            }),
+        ],
+        HasStrictGroups = status.Features?.SupplementalGroupsPolicy == true,
+        UsesSystemd = driver is null ? UsesSystemd(status.Info) : driver == CgroupDriver.Systemd,
+    };
 
     /// <summary>Empty if the runtime does not say.</summary>
     public static string SandboxImageIn(IDictionary<string, string> info)
@@ -78,6 +105,7 @@ internal static class CriAnswers
         Reason = ReasonOf(message),
         Message = message.Message.Length > 0 && note.Length > 0 ? $"{message.Message}: {note}" : message.Message + note,
         Image = message.Image?.Image ?? "",
+        LogPath = message.LogPath,
         ImageRef = message.ImageRef,
     };
 
@@ -107,6 +135,16 @@ internal static class CriAnswers
         ContainerState.ContainerExited => ContainerRunState.Exited,
         _ => ContainerRunState.Unknown,
     };
+
+    /// <summary>By the options of containerd's default handler.</summary>
+    private static bool UsesSystemd(Google.Protobuf.Collections.MapField<string, string> info)
+    {
+        JsonNode? settings = info.TryGetValue("config", out string? text) ? JsonNode.Parse(text)?["containerd"] : null;
+        string handler = settings?["defaultRuntimeName"]?.ToString() ?? "";
+        return settings?["runtimes"]?[handler]?["options"]?["SystemdCgroup"]?.GetValueKind() == JsonValueKind.True;
+    }
+
+    private static long NumberOf(UInt64Value? number) => long.CreateSaturating(number?.Value ?? 0);
 
     private static DateTimeOffset TimeOf(long nanoseconds) => DateTimeOffset.UnixEpoch.AddTicks(nanoseconds / 100);
 

@@ -49,9 +49,30 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
             + $"{one.Type}=false reason:{one.Reason} message:{one.Message}"));
     }
 
+    public async Task<RuntimeSupport> ReadSupportAsync(CancellationToken cancellation)
+    {
+        StatusResponse status = await CallAsync(
+            _runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation);
+        try
+        {
+            RuntimeConfigResponse config = await CallAsync(
+                _runtime.RuntimeConfigAsync, new RuntimeConfigRequest(), cancellation);
+            return CriAnswers.Of(status, config.Linux?.CgroupDriver);
+        }
+        catch (RuntimeException exception)
+            when (exception.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
+        {
+            return CriAnswers.Of(status, driver: null);
+        }
+    }
+
     public async Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation)
     {
-        var request = new RunPodSandboxRequest { Config = SandboxMessages.Of(config) };
+        var request = new RunPodSandboxRequest
+        {
+            Config = SandboxMessages.Of(config),
+            RuntimeHandler = config.Handler,
+        };
         return (await CallAsync(_runtime.RunPodSandboxAsync, request, cancellation)).PodSandboxId;
     }
 
@@ -96,6 +117,12 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     {
         var request = new StopContainerRequest { ContainerId = id, Timeout = (long)timeout.TotalSeconds };
         return FindAsync(_runtime.StopContainerAsync, request, cancellation);
+    }
+
+    public Task UpdateContainerResourcesAsync(string id, ContainerResources resources, CancellationToken cancellation)
+    {
+        var request = new UpdateContainerResourcesRequest { ContainerId = id, Linux = ContainerMessages.Of(resources) };
+        return CallAsync(_runtime.UpdateContainerResourcesAsync, request, cancellation);
     }
 
     public Task RemoveContainerAsync(string id, CancellationToken cancellation) =>

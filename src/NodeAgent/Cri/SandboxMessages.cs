@@ -25,6 +25,8 @@ internal static class SandboxMessages
             {
                 CgroupParent = config.CgroupParent,
                 SecurityContext = SecurityOf(config),
+                Resources = config.Resources is { } resources ? ContainerMessages.Of(resources) : null,
+                Overhead = config.Overhead is { } overhead ? ContainerMessages.Of(overhead) : null,
             },
         };
         message.Labels.Add(config.Labels.ToDictionary());
@@ -54,18 +56,33 @@ internal static class SandboxMessages
             : spaces.TargetContainerId.Length > 0 ? NamespaceMode.Target
             : NamespaceMode.Container,
         TargetId = spaces.TargetContainerId,
+        UsernsOptions = spaces.FirstHostUser is null ? null : new UserNamespace
+        {
+            Mode = NamespaceMode.Pod,
+            Uids = { MappingsOf(spaces) },
+            Gids = { MappingsOf(spaces) },
+        },
     };
 
-    public static SecurityProfile Seccomp(string profile) => profile switch
+    /// <summary>The same for users and groups; none without a user namespace.</summary>
+    public static IDMapping[] MappingsOf(PodNamespaces spaces) =>
+        spaces.FirstHostUser is { } first ? [new IDMapping { HostId = first, Length = PodNamespaces.UserCount }] : [];
+
+    public static SELinuxOption? Of(SELinuxOptions? label) => label is null ? null
+        : new SELinuxOption { User = label.User, Role = label.Role, Type = label.Type, Level = label.Level };
+
+    public static SupplementalGroupsPolicy GroupsPolicyOf(ContainerSecurity security) =>
+        security.HasStrictGroups ? SupplementalGroupsPolicy.Strict : SupplementalGroupsPolicy.Merge;
+
+    public static SecurityProfile ProfileOf(string profile) => profile switch
     {
         "RuntimeDefault" => new SecurityProfile { ProfileType = SecurityProfile.Types.ProfileType.RuntimeDefault },
         "Unconfined" => new SecurityProfile { ProfileType = SecurityProfile.Types.ProfileType.Unconfined },
-        _ => new SecurityProfile
-        {
-            ProfileType = SecurityProfile.Types.ProfileType.Localhost,
-            LocalhostRef = profile,
-        },
+        _ => LocalProfileOf(profile),
     };
+
+    public static SecurityProfile LocalProfileOf(string name) =>
+        new() { ProfileType = SecurityProfile.Types.ProfileType.Localhost, LocalhostRef = name };
 
     public static Int64Value? Number(long? value) => value is { } number ? new Int64Value { Value = number } : null;
 
@@ -78,7 +95,9 @@ internal static class SandboxMessages
             message.RunAsUser = Number(security.RunAsUser);
             message.RunAsGroup = Number(security.RunAsGroup);
             message.SupplementalGroups.Add(security.SupplementalGroups);
-            message.Seccomp = Seccomp(security.SeccompProfile);
+            message.SupplementalGroupsPolicy = GroupsPolicyOf(security);
+            message.SelinuxOptions = Of(security.SELinux);
+            message.Seccomp = ProfileOf(security.SeccompProfile);
         }
 
         return message;

@@ -17,8 +17,9 @@ internal sealed record EvictionThreshold(string Signal, Quantity? Amount, double
     public static EvictionThreshold[] ParseAll(string text) =>
         [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(Parse)];
 
-    /// <summary>For a node that has so many bytes of the resource.</summary>
-    public Quantity Of(long capacity) => Amount ?? Quantity.Of((long)(capacity * Share), QuantityFormat.BinarySI);
+    /// <summary>For a node that has so many bytes of the resource. Upstream keeps shares in 32 bits.</summary>
+    public Quantity Of(long capacity) =>
+        Amount ?? Quantity.Of((long)(capacity * (double)(float)Share), QuantityFormat.BinarySI);
 
     public bool IsMet(ResourceSignal signal) => signal.Name == Signal && signal.Available < Of(signal.Capacity).Value;
 

@@ -1,5 +1,8 @@
+using System.IO.Enumeration;
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Stats;
 using Keelson.NodeAgent.Volumes;
 using Keelson.NodeAgent.Workers;
 
@@ -27,12 +30,16 @@ internal sealed class NodeResources(AgentContext agent)
         return signals;
     }
 
-    public async Task<IReadOnlyList<PodUsage>> ReadPodsAsync(
+    public async Task<IReadOnlyList<PodUsage>> ReadPodsAsync(IEnumerable<Pod> pods, CancellationToken cancellation) =>
+        [.. (await ReadContainersAsync(pods, cancellation)).Select(AddFiles)];
+
+    /// <summary>Without the files of volumes and logs.</summary>
+    public async Task<IReadOnlyList<PodUsage>> ReadContainersAsync(
         IEnumerable<Pod> pods, CancellationToken cancellation)
     {
         ILookup<string, ContainerUsage> usage =
             (await agent.Runtime.ListUsageAsync(cancellation)).ToLookup(static one => one.PodUid);
-        return [.. pods.Select(pod => new PodUsage(pod, [.. usage[pod.Metadata.Uid]], SizeOfFiles(pod)))];
+        return [.. pods.Select(pod => new PodUsage(pod, [.. usage[pod.Metadata.Uid]]))];
     }
 
     public static ResourceSignal ReadDisk(string signal, string folder)
@@ -43,22 +50,25 @@ internal sealed class NodeResources(AgentContext agent)
 
     private static ResourceSignal ReadMemory()
     {
-        Dictionary<string, long> lines = File.ReadLines("/proc/meminfo")
-            .Select(static line => line.Split([':', ' '], StringSplitOptions.RemoveEmptyEntries))
-            .ToDictionary(static words => words[0], static words => long.Parse(words[1], CultureInfo.InvariantCulture));
-        return new ResourceSignal(
-            EvictionThreshold.Memory, lines["MemAvailable"] * 1024, lines["MemTotal"] * 1024);
+        Dictionary<string, long> lines = MachineUsage.ReadMemory();
+        return new ResourceSignal(EvictionThreshold.Memory, lines["MemAvailable"], lines["MemTotal"]);
     }
 
-    /// <summary>Logs, and volumes that end with the pod unless they are in memory.</summary>
-    private long SizeOfFiles(Pod pod)
+    /// <summary>A file that goes while it is counted has no size.</summary>
+    private static long SizeOf(string folder) => !Directory.Exists(folder) ? 0
+        : new FileSystemEnumerable<long>(folder, static (ref entry) => entry.IsDirectory ? 0 : entry.Length, AllFiles)
+            .Sum();
+
+    private PodUsage AddFiles(PodUsage usage)
     {
-        var folder = new PodFolder(agent.Settings.DataDirectory, pod.Metadata.Uid);
-        IEnumerable<string> places = (pod.Spec.Volumes ?? [])
-            .Where(static one => one.EmptyDir is { Medium: not "Memory" }).Select(one => folder.VolumeOf(one.Name))
-            .Append(SandboxConfigs.LogFolderOf(pod, agent.Settings));
-        return places.Where(Directory.Exists)
-            .SelectMany(static place => new DirectoryInfo(place).EnumerateFiles("*", AllFiles))
-            .Sum(static file => file.Length);
+        var folder = new PodFolder(agent.Settings.DataDirectory, usage.Pod.Metadata.Uid);
+        string logs = SandboxConfigs.LogFolderOf(usage.Pod, agent.Settings);
+        return usage with
+        {
+            Volumes = (usage.Pod.Spec.Volumes ?? []).Where(static one => one.EmptyDir is { Medium: "" })
+                .ToDictionary(static one => one.Name, one => SizeOf(folder.VolumeOf(one.Name))),
+            Logs = ContainerRules.AllOf(usage.Pod.Spec)
+                .ToDictionary(static one => one.Name, one => SizeOf(Path.Combine(logs, one.Name))),
+        };
     }
 }

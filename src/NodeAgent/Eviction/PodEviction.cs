@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Admission;
 using Keelson.NodeAgent.Images;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Planning;
@@ -7,8 +8,8 @@ using Keelson.NodeAgent.Workers;
 namespace Keelson.NodeAgent.Eviction;
 
 /// <summary>
-/// Ends pods, one at a time, while the node is short of memory or disk (kubernetes,
-/// pkg/kubelet/eviction/eviction_manager.go: synchronize).
+/// Ends pods, one at a time, while the node is short of memory or disk, and those that pass their own limits
+/// (kubernetes, pkg/kubelet/eviction/eviction_manager.go: synchronize).
 /// </summary>
 internal sealed class PodEviction(AgentContext agent, PodWorkers workers, ImageCleanup images)
 {
@@ -21,11 +22,15 @@ internal sealed class PodEviction(AgentContext agent, PodWorkers workers, ImageC
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        while (_thresholds.Length > 0)
+        while (agent.Settings.KeepsFiles || _thresholds.Length > 0)
         {
             try
             {
-                await LookAsync(cancellation);
+                await EnforceLimitsAsync(cancellation);
+                if (_thresholds.Length > 0)
+                {
+                    await LookAsync(cancellation);
+                }
             }
             catch (Exception exception) when (exception is RuntimeException or IOException)
             {
@@ -36,11 +41,32 @@ internal sealed class PodEviction(AgentContext agent, PodWorkers workers, ImageC
         }
     }
 
+    /// <summary>Ends the pods that use more of the disk than they have allowed themselves.</summary>
+    private async Task EnforceLimitsAsync(CancellationToken cancellation)
+    {
+        PodWorker[] limited =
+        [
+            .. workers.List().Where(static one => one is { IsAdmitted: true, HasFinished: false, IsBeingEnded: false }
+                && StorageLimits.HasAny(one.Pod.Spec) && !PodImportance.IsCritical(one.Pod)),
+        ];
+        IReadOnlyList<PodUsage> pods = limited.Length == 0 ? []
+            : await _resources.ReadPodsAsync(limited.Select(static one => one.Pod), cancellation);
+        foreach ((PodWorker worker, PodUsage usage) in limited.Zip(pods))
+        {
+            if (StorageLimits.FindExcess(usage) is { } message)
+            {
+                agent.Events.Warning(usage.Pod, "", "Evicted", message);
+                worker.FreeDisk();
+                worker.End(new PodEnding("Evicted", message) { Grace = Grace });
+            }
+        }
+    }
+
     private async Task LookAsync(CancellationToken cancellation)
     {
         (EvictionThreshold Threshold, ResourceSignal Signal)[] met = await FindMetAsync(cancellation);
         agent.Pressure.Observe(
-            met.Select(static one => PressureRules.ConditionOf(one.Signal.Name)), agent.Time.GetUtcNow());
+            met.Select(static one => PressureRules.ConditionOf(one.Signal.Name)), agent.Clock.Now);
         IReadOnlyList<PodWorker> pods = workers.List();
         if (met.Length == 0 || pods.Any(one => one == _ending && !HasMadeRoom(one)))
         {

@@ -30,7 +30,7 @@ internal sealed class ImageCleanup(AgentContext agent)
     /// <returns>How many bytes were freed.</returns>
     public async Task<long> RemoveUnusedAsync(long wanted, CancellationToken cancellation)
     {
-        DateTimeOffset now = agent.Time.GetUtcNow();
+        DateTimeOffset now = agent.Clock.Now;
         IReadOnlyList<RuntimeImage> images = await agent.Runtime.ListImagesAsync(cancellation);
         IReadOnlyList<RuntimeContainer> containers = await agent.Runtime.ListContainersAsync("", cancellation);
         _ages = ImagePlan.Observe(_ages, images, containers.Select(static one => one.ImageRef).ToHashSet(), now);

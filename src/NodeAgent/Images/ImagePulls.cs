@@ -21,13 +21,21 @@ internal sealed class ImagePulls(AgentContext agent)
         ("SignatureValidationFailed", "the signature validation failed"),
     ];
 
-    private DateTimeOffset Now => agent.Time.GetUtcNow();
+    private DateTimeOffset Now => agent.Clock.Now;
 
     /// <returns>The image, or why there is none; and the pause after the next failure.</returns>
     public async Task<(RuntimeImage? Image, StartFault? Fault, Backoff Pull)> EnsureAsync(
         Pod pod, Container container, Backoff pull, CancellationToken cancellation)
     {
         string name = container.Image;
+        // Also if nothing is pulled: a secret that is missing is worth an event before it is needed.
+        IReadOnlyList<Secret> secrets = await ReadSecretsAsync(pod, cancellation);
+        if (ImageNames.FaultOf(name) is { } fault)
+        {
+            agent.Events.Warning(pod, container.Name, "InspectFailed", fault);
+            return (null, new StartFault("InvalidImageName", fault, Now + Backoff.Longest), pull);
+        }
+
         try
         {
             RuntimeImage? present = await agent.Runtime.ImageStatusAsync(name, cancellation);
@@ -45,7 +53,7 @@ internal sealed class ImagePulls(AgentContext agent)
                 return (null, new StartFault("ErrImageNeverPull", message, Now + Backoff.Initial), pull);
             }
 
-            return (await PullAsync(pod, container, cancellation), null, default);
+            return (await PullAsync(pod, container, secrets, cancellation), null, default);
         }
         catch (RuntimeException exception)
         {
@@ -56,10 +64,11 @@ internal sealed class ImagePulls(AgentContext agent)
         }
     }
 
-    private async Task<RuntimeImage> PullAsync(Pod pod, Container container, CancellationToken cancellation)
+    private async Task<RuntimeImage> PullAsync(
+        Pod pod, Container container, IReadOnlyList<Secret> secrets, CancellationToken cancellation)
     {
         string name = container.Image;
-        IReadOnlyList<RegistryLogin> logins = RegistryLogins.Find(name, await ReadSecretsAsync(pod, cancellation));
+        IReadOnlyList<RegistryLogin> logins = RegistryLogins.Find(name, secrets);
         agent.Events.Normal(pod, container.Name, "Pulling", $"Pulling image \"{name}\"");
         long start = agent.Time.GetTimestamp();
         await PullAsync(name, logins, cancellation);

@@ -28,4 +28,13 @@ internal static partial class NodeLogMessages
 
     [LoggerMessage(4004, LogLevel.Warning, "the container runtime's events were interrupted; trying again")]
     public static partial void RuntimeEventsInterrupted(this ILogger logger, string node, string reason);
+
+    [LoggerMessage(4009, LogLevel.Warning, "the control group of a pod could not be given its limits")]
+    public static partial void PodLimitsFailed(this ILogger logger, string pod, string reason);
+
+    [LoggerMessage(4010, LogLevel.Warning, "no link to a container's log could be made: collectors miss it")]
+    public static partial void LogLinkFailed(this ILogger logger, string pod, string reason);
+
+    [LoggerMessage(4011, LogLevel.Warning, "without root, secrets and tokens of pods are kept on the disk")]
+    public static partial void SecretsOnDisk(this ILogger logger, string path);
 }

@@ -1,4 +1,3 @@
-using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Workers;
@@ -8,6 +7,8 @@ namespace Keelson.NodeAgent.Logs;
 /// <summary>Keeps logs of running containers small (kubernetes, pkg/kubelet/logs/container_log_manager.go).</summary>
 internal sealed class LogRotation(AgentContext agent, PodWorkers workers)
 {
+    private readonly LogFiles _files = new(agent.Settings);
+
     public async Task RunAsync(CancellationToken cancellation)
     {
         while (agent.Settings.LogDirectory.Length > 0)
@@ -30,8 +31,13 @@ internal sealed class LogRotation(AgentContext agent, PodWorkers workers)
         {
             if (one.IsRunning && workers.Find(one.PodUid) is { } pod)
             {
-                string path = Path.Combine(
-                    SandboxConfigs.LogFolderOf(pod, agent.Settings), ContainerConfigs.LogPathOf(one.Name, one.Attempt));
+                string path = _files.PathOf(pod, one);
+                if (!File.Exists(path) && await agent.Runtime.ContainerStatusAsync(one, cancellation) is { } status)
+                {
+                    // It was started while the node had its logs elsewhere.
+                    path = _files.PathOf(pod, status);
+                }
+
                 if (File.Exists(path) && new FileInfo(path).Length >= agent.Settings.LogBytesMax)
                 {
                     await RotateAsync(path, one.Id, cancellation);

@@ -1,5 +1,5 @@
 using System.IO.Pipelines;
-using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Workers;
 
@@ -13,11 +13,17 @@ internal sealed class PodLogs(AgentContext agent, PodWorkers workers)
         PodIdentity asked, string container, LogOptions options, PipeWriter output, CancellationToken cancellation)
     {
         Pod pod = workers.Find(asked.Namespace, asked.Name)
-            ?? throw new LogException($"pod \"{asked.Name}\" cannot be found - no logs available");
+            ?? throw new LogException($"pod \"{asked.Name}\" does not exist") { IsNotFound = true };
+        if (!ContainerRules.AllOf(pod.Spec).Any(one => one.Name == container)
+            && pod.Spec.EphemeralContainers?.Exists(one => one.Name == container) != true)
+        {
+            string message = $"container \"{container}\" not found in pod \"{asked.Name}\"";
+            throw new LogException(message) { IsNotFound = true };
+        }
+
         RuntimePod runtime = await RuntimePod.ReadAsync(agent.Runtime, pod.Metadata.Uid, cancellation);
         RuntimeContainer found = Choose(pod, container, options.IsPrevious, runtime);
-        string path = Path.Combine(
-            SandboxConfigs.LogFolderOf(pod, agent.Settings), ContainerConfigs.LogPathOf(container, found.Attempt));
+        string path = new LogFiles(agent.Settings).PathOf(pod, found);
         if (!File.Exists(path))
         {
             throw new LogException($"failed to open log file \"{path}\": no such file or directory");
@@ -35,7 +41,7 @@ internal sealed class PodLogs(AgentContext agent, PodWorkers workers)
     private static RuntimeContainer Choose(Pod pod, string name, bool isPrevious, RuntimePod runtime)
     {
         RuntimeContainer? last = runtime.Latest(name);
-        bool isWaiting = StatusOf(pod, name)?.State.Waiting is not null && last is { IsRunning: false };
+        bool isWaiting = WaitOf(pod, name) is not null && last is { IsRunning: false };
         if (isPrevious)
         {
             return (isWaiting ? last : runtime.Previous(name)) ?? throw new LogException(
@@ -46,7 +52,7 @@ internal sealed class PodLogs(AgentContext agent, PodWorkers workers)
             $"container \"{name}\" in pod \"{pod.Metadata.Name}\" is waiting to start: {ReasonOf(pod, name)}");
     }
 
-    private static string ReasonOf(Pod pod, string name) => StatusOf(pod, name)?.State.Waiting?.Reason switch
+    private static string ReasonOf(Pod pod, string name) => WaitOf(pod, name)?.Reason switch
     {
         null => "no logs yet",
         "ErrImagePull" => "image can't be pulled",
@@ -54,7 +60,6 @@ internal sealed class PodLogs(AgentContext agent, PodWorkers workers)
         var reason => reason,
     };
 
-    private static ContainerStatus? StatusOf(Pod pod, string name) =>
-        (pod.Status.ContainerStatuses ?? []).Concat(pod.Status.InitContainerStatuses ?? [])
-            .FirstOrDefault(one => one.Name == name);
+    private static ContainerStateWaiting? WaitOf(Pod pod, string name) =>
+        ContainerRules.StatusOf(pod.Status, name)?.State.Waiting;
 }

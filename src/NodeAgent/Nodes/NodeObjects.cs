@@ -1,6 +1,7 @@
-using Keelson.Rpc.Server;
 using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Status;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Nodes;
 
@@ -11,6 +12,8 @@ internal static class NodeObjects
 {
     private const string True = "True";
     private const string False = "False";
+    private const int ImagesMax = 50;
+    private const int NamesMax = 5;
 
     public static Node New(string name, NodeDescription description)
     {
@@ -31,6 +34,8 @@ internal static class NodeObjects
         }
 
         Dictionary<string, string> annotations = node.Metadata.Annotations ??= [];
+        // Volumes are attached by a controller, never by the node.
+        isChanged |= Set(annotations, "volumes.kubernetes.io/controller-managed-attach-detach", "true");
         return (description.Fingerprint.Length > 0
             ? Set(annotations, ServingFingerprint.Annotation, description.Fingerprint)
             : annotations.Remove(ServingFingerprint.Annotation)) | isChanged;
@@ -68,6 +73,42 @@ internal static class NodeObjects
         status.Conditions = Conditions(status.Conditions ?? [], fault, pressure, PodStatuses.Seconds(now));
         return status;
     }
+
+    /// <summary>Adds what the runtime has and can do.</summary>
+    public static void AddRuntime(NodeStatus status, RuntimeSupport support, IReadOnlyList<RuntimeImage> images)
+    {
+        status.Features = support.HasStrictGroups ? new NodeFeatures { SupplementalGroupsPolicy = true } : null;
+        status.RuntimeHandlers = support.Handlers.Count == 0 ? null : [.. support.Handlers.Select(Of)];
+        status.Images = images.Count == 0 ? null :
+        [
+            .. images.OrderByDescending(static one => one.Size).ThenBy(static one => one.Id, StringComparer.Ordinal)
+                .Take(ImagesMax)
+                .Select(static one =>
+                    new ContainerImage { Names = [.. one.Names.Take(NamesMax)], SizeBytes = one.Size }),
+        ];
+    }
+
+    /// <summary>Whether a new status tells more than that the node still lives.</summary>
+    public static bool HasNews(NodeStatus known, NodeStatus next) =>
+        !WithoutHeartbeats(known).DeepEquals(WithoutHeartbeats(next));
+
+    private static NodeStatus WithoutHeartbeats(NodeStatus status)
+    {
+        NodeStatus copy = status.Clone();
+        copy.Conditions?.ForEach(static one => one.LastHeartbeatTime = null);
+        copy.Conditions?.Sort(static (one, other) => string.CompareOrdinal(one.Type, other.Type));
+        return copy;
+    }
+
+    private static NodeRuntimeHandler Of(HandlerSupport handler) => new()
+    {
+        Name = handler.Name,
+        Features = new NodeRuntimeHandlerFeatures
+        {
+            RecursiveReadOnlyMounts = handler.HasRecursiveReadOnlyMounts,
+            UserNamespaces = handler.HasUserNamespaces,
+        },
+    };
 
     private static bool Set(Dictionary<string, string> all, string name, string value)
     {

@@ -7,8 +7,8 @@ using Keelson.NodeAgent.Workers;
 namespace Keelson.NodeAgent.Nodes;
 
 /// <summary>
-/// Registers a node and shows that it lives: a Lease every ten seconds, its status when that changes or every five
-/// minutes (kubernetes, pkg/kubelet/apis/config/v1beta1/defaults.go).
+/// Registers a node and shows that it lives: a Lease every ten seconds, and its status every five minutes or when the
+/// API server has another one (kubernetes, pkg/kubelet/apis/config/v1beta1/defaults.go).
 /// </summary>
 internal sealed class NodeReports(AgentContext agent, NodeDescription description)
 {
@@ -16,10 +16,8 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMinutes(5);
 
     private readonly NodeLease _lease = new(agent);
-    private string? _reportedFault;
-    private IReadOnlyList<string> _reportedPressure = [];
+    private IReadOnlyList<RuntimeImage> _images = [];
     private DateTimeOffset _reportedAt;
-    private DateTimeOffset _renewedAt;
 
     /// <summary>Returns when the API server has the node with its status.</summary>
     /// <exception cref="ApiException">The API server refused it.</exception>
@@ -31,7 +29,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
             try
             {
                 node = await CreateAsync(cancellation);
-                await ReportAsync(node, await FaultAsync(cancellation), cancellation);
+                await ReportAsync(node, await StatusOfAsync(node, cancellation), cancellation);
             }
             catch (ApiException exception) when (exception.IsConflict)
             {
@@ -41,7 +39,6 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
 
         await _lease.RenewAsync(node, cancellation);
-        _renewedAt = agent.Time.GetUtcNow();
     }
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -64,49 +61,62 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
     }
 
+    /// <summary>
+    /// The node is read each time, because others change it: after a gap, the controller declares it unreachable. Its
+    /// pods are evicted unless it contradicts soon.
+    /// </summary>
     private async Task BeatAsync(CancellationToken cancellation)
     {
-        DateTimeOffset now = agent.Time.GetUtcNow();
-        string fault = await FaultAsync(cancellation);
-        // After a gap others may have declared the node unreachable.
-        if (fault != _reportedFault || !_reportedPressure.SequenceEqual(agent.Pressure.Conditions)
-            || now - _reportedAt >= StatusPeriod || now - _renewedAt > NodeLease.Duration)
+        if (await agent.Client.FindAsync<Node>("", agent.NodeName, cancellation) is not { } node)
         {
-            Node? node = await agent.Client.FindAsync<Node>("", agent.NodeName, cancellation);
-            if (node is null)
-            {
-                await RegisterAsync(cancellation);
-                return;
-            }
-
-            await ReportAsync(node, fault, cancellation);
+            await RegisterAsync(cancellation);
+            return;
         }
 
-        await _lease.RenewAsync(null, cancellation);
-        _renewedAt = now;
+        agent.Node.Latest = node;
+        await _lease.RenewAsync(node, cancellation);
+        NodeStatus status = await StatusOfAsync(node, cancellation);
+        if (NodeObjects.HasNews(node.Status, status) || agent.Clock.Now - _reportedAt >= StatusPeriod)
+        {
+            await ReportAsync(node, status, cancellation);
+        }
+    }
+
+    private async Task<NodeStatus> StatusOfAsync(Node node, CancellationToken cancellation)
+    {
+        string fault = await AskRuntimeAsync(cancellation);
+        NodeStatus status = NodeObjects.StatusOf(
+            node, description, fault, agent.Pressure.Conditions, agent.Time.GetUtcNow());
+        NodeObjects.AddRuntime(status, agent.RuntimeSupport, _images);
+        return status;
     }
 
     /// <summary>Why pods cannot run; empty if they can.</summary>
-    private async Task<string> FaultAsync(CancellationToken cancellation)
+    private async Task<string> AskRuntimeAsync(CancellationToken cancellation)
     {
+        using var timeout = new CancellationTokenSource(Period, agent.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {
-            return await agent.Runtime.StatusAsync(cancellation);
+            string fault = await agent.Runtime.StatusAsync(either.Token);
+            _images = await agent.Runtime.ListImagesAsync(either.Token);
+            return fault;
         }
         catch (RuntimeException exception)
         {
             return $"container runtime is down: {exception.Message}";
         }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return "container runtime is down: it does not answer";
+        }
     }
 
-    private async Task ReportAsync(Node node, string fault, CancellationToken cancellation)
+    private async Task ReportAsync(Node node, NodeStatus status, CancellationToken cancellation)
     {
-        DateTimeOffset now = agent.Time.GetUtcNow();
-        IReadOnlyList<string> pressure = agent.Pressure.Conditions;
-        NodeStatus status = NodeObjects.StatusOf(node, description, fault, pressure, now);
         agent.Node.Latest = await agent.Client.UpdateStatusAsync(
             new Node { Metadata = node.Metadata, Spec = node.Spec, Status = status }, cancellation);
-        (_reportedFault, _reportedPressure, _reportedAt) = (fault, pressure, now);
+        _reportedAt = agent.Clock.Now;
     }
 
     private async Task<Node> CreateAsync(CancellationToken cancellation)

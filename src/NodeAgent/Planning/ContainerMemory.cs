@@ -15,4 +15,18 @@ internal sealed record ContainerMemory
     public StartFault? Fault { get; init; }
 
     public ProbeVerdicts? Probes { get; init; }
+
+    /// <summary>The image that pauses and fault are about; empty before the first start.</summary>
+    public string Image { get; init; } = "";
+
+    /// <summary>Of the last attempt; null if there is none.</summary>
+    public AppliedSpec? Applied { get; init; }
+
+    /// <summary>What the node has granted the container, whatever the spec asks for since.</summary>
+    public ResourceRequirements? Allocated { get; init; }
+
+    /// <summary>Another image gets a fresh start.</summary>
+    public ContainerMemory For(string image) => Image.Length == 0 || Image == image
+        ? this
+        : this with { Image = image, Crash = default, Pull = default, Fault = null };
 }

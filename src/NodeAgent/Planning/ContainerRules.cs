@@ -11,6 +11,21 @@ internal static class ContainerRules
     /// <summary>An init container that runs beside the main containers.</summary>
     public static bool IsSidecar(Container container) => container.RestartPolicy == Always;
 
+    /// <summary>Init containers, then main ones.</summary>
+    public static IEnumerable<Container> AllOf(PodSpec spec) =>
+        (spec.InitContainers ?? []).Concat(spec.Containers ?? []);
+
+    /// <summary>Sidecars, then main containers: those that run side by side.</summary>
+    public static IEnumerable<Container> LastingOf(PodSpec spec) =>
+        (spec.InitContainers ?? []).Where(IsSidecar).Concat(spec.Containers ?? []);
+
+    /// <summary>What the status says of a container of any sort; null if nothing.</summary>
+    public static ContainerStatus? StatusOf(PodStatus status, string name) =>
+        StatusesIn(status).FirstOrDefault(one => one.Name == name);
+
+    public static IEnumerable<ContainerStatus> StatusesIn(PodStatus status) => (status.InitContainerStatuses ?? [])
+        .Concat(status.ContainerStatuses ?? []).Concat(status.EphemeralContainerStatuses ?? []);
+
     /// <summary>
     /// A container that does not run is to be started (kubernetes, pkg/kubelet/container/helpers.go:
     /// ShouldContainerBeRestarted).

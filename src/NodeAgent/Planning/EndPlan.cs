@@ -8,9 +8,6 @@ namespace Keelson.NodeAgent.Planning;
 /// </summary>
 internal static class EndPlan
 {
-    /// <summary>A container gets this much even if others have used the pod's time up.</summary>
-    private static readonly TimeSpan GraceLeast = TimeSpan.FromSeconds(2);
-
     /// <summary>True if nothing runs any more.</summary>
     public static bool Add(PlanDraft draft, TimeSpan grace)
     {
@@ -20,17 +17,14 @@ internal static class EndPlan
             .. (draft.Situation.Spec.InitContainers ?? [])
                 .Where(ContainerRules.IsSidecar).Select(static one => one.Name),
         ];
-        List<RuntimeContainer> running = [.. runtime.Containers.Where(static one => one.MayRun)];
-        List<RuntimeContainer> main = running.FindAll(one => !sidecars.Contains(one.Name));
-        List<RuntimeContainer> next = main.Count > 0 ? main
-            : [.. running.OrderByDescending(one => sidecars.IndexOf(one.Name)).Take(1)];
-        TimeSpan time = main.Count > 0 ? grace : Remaining(draft.Situation, grace);
-        foreach (RuntimeContainer one in next)
+        RuntimeContainer[] running = [.. runtime.Containers.Where(static one => one.MayRun)];
+        foreach (RuntimeContainer one in running
+            .OrderBy(one => sidecars.Contains(one.Name)).ThenByDescending(one => sidecars.IndexOf(one.Name)))
         {
-            draft.Add(new PodStep.StopContainer(one, time, ""));
+            draft.Add(new PodStep.StopContainer(one, grace, "") { WaitsForTurn = sidecars.Contains(one.Name) });
         }
 
-        if (next.Count > 0)
+        if (running.Length > 0)
         {
             return false;
         }
@@ -41,12 +35,5 @@ internal static class EndPlan
         }
 
         return draft.Steps.Count == 0;
-    }
-
-    /// <summary>Sidecars share the pod's grace period with the containers that ended before them.</summary>
-    private static TimeSpan Remaining(PodSituation now, TimeSpan grace)
-    {
-        TimeSpan left = now.Pod.Metadata.DeletionTimestamp is { } deadline ? deadline - now.Now : grace;
-        return left < GraceLeast ? GraceLeast : left < grace ? left : grace;
     }
 }

@@ -8,6 +8,12 @@ namespace Keelson.NodeAgent.Planning;
 /// </summary>
 internal static class InitPlan
 {
+    /// <summary>An init container has failed, and the pod does not repeat it.</summary>
+    public static bool HasFailed(PodSituation now) => !ContainerRules.RepeatsInit(now.Spec)
+        && (now.Spec.InitContainers ?? []).Exists(one =>
+            !ContainerRules.IsSidecar(one) && now.Runtime.Latest(one.Name) is { HasFailed: true });
+
+    /// <summary>For a pod that has not failed.</summary>
     public static InitProgress Add(PlanDraft draft, RuntimeSandbox sandbox)
     {
         PodSituation now = draft.Situation;
@@ -37,11 +43,6 @@ internal static class InitPlan
             return InitProgress.Done;
         }
 
-        if (last is { HasFailed: true } && !ContainerRules.RepeatsInit(draft.Situation.Spec))
-        {
-            return InitProgress.Failed;
-        }
-
         if (last is not { IsRunning: true })
         {
             draft.Start(container.Name);
@@ -59,14 +60,7 @@ internal static class InitPlan
         }
 
         ProbeVerdicts? probes = draft.Situation.Memory[container.Name].Probes;
-        if (ContainerRules.FailedProbe(last, probes) is { } failed)
-        {
-            Probe? probe = failed == "startup" ? container.StartupProbe : container.LivenessProbe;
-            draft.StopAfter(failed, last, probe, restarts: true);
-            draft.Start(container.Name);
-            return InitProgress.UnderWay;
-        }
-
-        return ContainerRules.HasStarted(container, last, probes) ? InitProgress.Done : InitProgress.UnderWay;
+        return !draft.ReplaceIfUnfit(container, last, restarts: true)
+            && ContainerRules.HasStarted(container, last, probes) ? InitProgress.Done : InitProgress.UnderWay;
     }
 }

@@ -7,7 +7,4 @@ internal enum InitProgress
 
     /// <summary>The main containers may run.</summary>
     Done,
-
-    /// <summary>One has failed, and the pod does not repeat it.</summary>
-    Failed,
 }

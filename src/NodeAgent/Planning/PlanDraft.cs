@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Planning;
@@ -25,15 +26,18 @@ internal sealed class PlanDraft(PodSituation situation)
     public void Start(string name)
     {
         RuntimeContainer? last = Situation.Runtime.Latest(name);
-        ContainerMemory memory = Situation.Memory[name];
-        if (memory.Fault is { } fault && fault.RetryAt > Situation.Now)
+        ContainerMemory memory = Situation.Memory[name].For(ContainerConfigs.Find(Situation.Spec, name).Image);
+        // A start that has left an ended container is a crash like any other.
+        if (memory.Fault is { } fault && fault.RetryAt > Situation.Now
+            && !(last is { State: ContainerRunState.Exited } && last.Id == fault.ContainerId))
         {
             Wait(name, fault);
             return;
         }
 
         DateTimeOffset? ended = Situation.Runtime.Containers
-            .FirstOrDefault(one => one.Name == name && one.State == ContainerRunState.Exited)?.FinishedAt;
+            .FirstOrDefault(one => one.Name == name && one.State == ContainerRunState.Exited)?.FinishedAt is { } at
+                ? Situation.SteadyTimeOf(at) : null;
         if (ended is { } end && memory.Crash.RetryAt(end, Situation.Now) is { } retryAt)
         {
             Wait(name, CrashLoop(name, memory.Crash.Delay, retryAt));
@@ -52,14 +56,40 @@ internal sealed class PlanDraft(PodSituation situation)
         Add(new PodStep.StartContainer(name, last?.Attempt + 1 ?? AttemptsOf(name), crash));
     }
 
-    /// <summary>Stops a container that failed a probe.</summary>
-    public void StopAfter(string failedProbe, RuntimeContainer container, Probe? probe, bool restarts)
+    /// <summary>Stops a running container if its image has changed or it failed a probe. False if it runs on.</summary>
+    /// <param name="container">Its spec.</param>
+    /// <param name="last">Its attempt that runs.</param>
+    /// <param name="restarts">It is started again after a failed probe. With a new image it always is.</param>
+    public bool ReplaceIfUnfit(Container container, RuntimeContainer last, bool restarts)
     {
-        TimeSpan grace = probe?.TerminationGracePeriodSeconds is { } seconds
-            ? Seconds.ToTimeSpan(seconds) : ContainerRules.GraceOf(Situation.Pod);
-        string why = $"Container {container.Name} failed {failedProbe} probe";
-        Add(new PodStep.StopContainer(container, grace, restarts ? $"{why}, will be restarted" : why));
+        if (Situation.AppliedTo(container.Name) is { } applied && applied.Image != container.Image)
+        {
+            Stop(container, $"Container {container.Name} definition changed, will be restarted");
+            Start(container.Name);
+            return true;
+        }
+
+        if (ContainerRules.FailedProbe(last, Situation.Memory[container.Name].Probes) is not { } failed)
+        {
+            return false;
+        }
+
+        Probe? probe = failed == "startup" ? container.StartupProbe : container.LivenessProbe;
+        string why = $"Container {container.Name} failed {failed} probe";
+        Stop(container, restarts ? $"{why}, will be restarted" : why, probe?.TerminationGracePeriodSeconds);
+        if (restarts)
+        {
+            Start(container.Name);
+        }
+
+        return true;
     }
+
+    /// <summary>Stops a running container, with the pod's grace period unless another is given.</summary>
+    public void Stop(Container container, string why, long? graceSeconds = null) => Add(new PodStep.StopContainer(
+        Situation.Runtime.Latest(container.Name)!,
+        graceSeconds is { } seconds ? Seconds.ToTimeSpan(seconds) : ContainerRules.GraceOf(Situation.Pod),
+        why));
 
     private StartFault CrashLoop(string name, TimeSpan delay, DateTimeOffset retryAt) =>
         new(
@@ -82,7 +112,6 @@ internal sealed class PlanDraft(PodSituation situation)
 
     /// <summary>The runtime may have lost containers that the status still tells of.</summary>
     private int AttemptsOf(string name) =>
-        (Situation.Pod.Status.ContainerStatuses ?? []).Concat(Situation.Pod.Status.InitContainerStatuses ?? [])
-            .FirstOrDefault(one => one.Name == name) is { ContainerID.Length: > 0 } before
-                ? before.RestartCount + 1 : 0;
+        ContainerRules.StatusOf(Situation.Pod.Status, name) is { ContainerID.Length: > 0 } before
+            ? before.RestartCount + 1 : 0;
 }

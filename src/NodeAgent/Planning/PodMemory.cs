@@ -24,6 +24,15 @@ internal sealed record PodMemory
     /// <summary>What the pod leaves on the disk goes when it has ended, not when it is deleted.</summary>
     public bool FreesDisk { get; init; }
 
+    /// <summary>What runs the pod's containers can make mounts below a volume read-only too.</summary>
+    public bool HasRecursiveReadOnlyMounts { get; init; }
+
+    public ResizeMemory Resize { get; init; } = new();
+
+    /// <summary>The steady clock's times for those of the wall clock from which durations count.</summary>
+    public ImmutableDictionary<DateTimeOffset, DateTimeOffset> SteadyTimes { get; init; } =
+        ImmutableDictionary<DateTimeOffset, DateTimeOffset>.Empty;
+
     /// <summary>Never null.</summary>
     public ContainerMemory this[string container] => Containers.GetValueOrDefault(container, ContainerMemory.Empty);
 

@@ -9,6 +9,9 @@ namespace Keelson.NodeAgent.Planning;
 /// </summary>
 internal static class PodPlanner
 {
+    /// <summary>Other pods may have made room by then.</summary>
+    private static readonly TimeSpan ResizeRetryDelay = TimeSpan.FromSeconds(2);
+
     public static PodPlan Plan(PodSituation situation)
     {
         var draft = new PlanDraft(situation);
@@ -17,7 +20,7 @@ internal static class PodPlanner
             return End(draft);
         }
 
-        if (situation.KeepsFiles && !VolumePlan.Add(draft))
+        if (!VolumePlan.Add(draft))
         {
             // Containers would start without their files.
         }
@@ -25,16 +28,19 @@ internal static class PodPlanner
         {
             SandboxPlan.Add(draft);
         }
-        else if (InitPlan.Add(draft, sandbox) is var progress && progress == InitProgress.Failed)
+        else if (InitPlan.HasFailed(situation) || MainPlan.IsOver(situation, sandbox))
         {
-            EndPlan.Add(draft, Seconds.ToTimeSpan(situation.Spec.TerminationGracePeriodSeconds ?? 30));
+            // Asked first, because sidecars that have ended would be started again.
+            EndPlan.Add(draft, ContainerRules.GraceOf(situation.Pod));
         }
-        else
+        else if (!ResizePlan.Add(draft))
         {
-            AddContainers(draft, sandbox, isInitialized: progress == InitProgress.Done);
+            AddContainers(draft, sandbox, isInitialized: InitPlan.Add(draft, sandbox) == InitProgress.Done);
             Prune(draft);
         }
 
+        draft.LookAgain(situation.Memory.Resize.Delay?.Reason == ResizeDelay.Deferred
+            ? situation.Now + ResizeRetryDelay : null);
         draft.LookAgain(situation.ActiveUntil);
         return new PodPlan
         {
@@ -44,7 +50,7 @@ internal static class PodPlanner
         };
     }
 
-    private static bool IsEnding(PodSituation now) =>
+    public static bool IsEnding(PodSituation now) =>
         now.IsDeleted || now.Pod.Metadata.DeletionTimestamp is not null || now.HasFinished || now.Ending is not null;
 
     private static PodPlan End(PlanDraft draft)

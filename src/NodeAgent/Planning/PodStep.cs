@@ -30,7 +30,14 @@ internal abstract record PodStep
     /// <param name="Container">A container that may run.</param>
     /// <param name="Grace">How long it may take to end.</param>
     /// <param name="Why">For the event; empty when the whole pod ends.</param>
-    public sealed record StopContainer(RuntimeContainer Container, TimeSpan Grace, string Why) : PodStep;
+    public sealed record StopContainer(RuntimeContainer Container, TimeSpan Grace, string Why) : PodStep
+    {
+        /// <summary>Its preStop hook runs at once, but it is asked to end when those before it have ended.</summary>
+        public bool WaitsForTurn { get; init; }
+    }
+
+    /// <summary>Gives the pod's control group, and these running containers, the resources of the spec.</summary>
+    public sealed record Resize(IReadOnlyList<Container> Containers) : PodStep;
 
     public sealed record RemoveContainer(string Id) : PodStep;
 }

@@ -12,4 +12,7 @@ internal sealed record StartFault(string Reason, string Message, DateTimeOffset 
     public StartFault? Later { get; init; }
 
     public DateTimeOffset LaterFrom { get; init; }
+
+    /// <summary>The container that was made before the start failed; empty if none was.</summary>
+    public string ContainerId { get; init; } = "";
 }

@@ -7,4 +7,7 @@ internal sealed record VolumeMemory(bool AreReady, DateTimeOffset? LookAgainAt)
 {
     /// <summary>The pod's files are gone, as the pod is.</summary>
     public bool AreRemoved { get; init; }
+
+    /// <summary>The pod as its volumes show it; null if they do not.</summary>
+    public Pod? Shown { get; init; }
 }

@@ -16,11 +16,12 @@ internal static class GrpcHealth
         Marshallers.Create(static response => response.ToByteArray(), HealthCheckResponse.Parser.ParseFrom));
 
     public static async Task<ProbeAnswer> ProbeAsync(
-        ProbeTarget target, GRPCAction grpc, CancellationToken cancellation)
+        ProbeTarget target, GRPCAction grpc, int timeoutSeconds, CancellationToken cancellation)
     {
-        string host = target.Address.Contains(':', StringComparison.Ordinal) ? $"[{target.Address}]" : target.Address;
-        string address = string.Create(CultureInfo.InvariantCulture, $"http://{host}:{grpc.Port}");
-        using GrpcChannel channel = GrpcChannel.ForAddress(address);
+        string address = ProbeFaults.AddressOf(target.Address, grpc.Port);
+        // A proxy in the agent's environment is not the way to a pod.
+        using var handler = new SocketsHttpHandler { UseProxy = false };
+        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{address}", new() { HttpHandler = handler });
         try
         {
             HealthCheckResponse response = await channel.CreateCallInvoker().AsyncUnaryCall(
@@ -34,9 +35,17 @@ internal static class GrpcHealth
         }
         catch (RpcException exception) when (!cancellation.IsCancellationRequested)
         {
-            return new ProbeAnswer(false, exception.StatusCode == StatusCode.Unimplemented
-                ? "this server does not implement the grpc health protocol (grpc.health.v1.Health)"
-                : $"error: health rpc probe failed: {exception.Status.Detail}");
+            return new ProbeAnswer(false, exception.Status switch
+            {
+                { StatusCode: StatusCode.Unimplemented } =>
+                    "error: this server does not implement the grpc health protocol (grpc.health.v1.Health): "
+                    + exception.Status.Detail,
+                { StatusCode: StatusCode.Unavailable, DebugException: not null } => string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"timeout: failed to connect service \"{address}\" within {timeoutSeconds}s: "
+                    + $"context deadline exceeded"),
+                _ => $"error: health rpc probe failed: {exception.Status.Detail}",
+            });
         }
         catch (RpcException exception)
         {

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Net;
+using System.Text;
 
 namespace Keelson.NodeAgent.Probes;
 
@@ -7,8 +7,11 @@ namespace Keelson.NodeAgent.Probes;
 [SuppressMessage("Security", "CA5359", Justification = "A probe cannot know the certificate of a container.")]
 internal sealed class HttpGet : IDisposable
 {
-    private const string UserAgent = "kube-probe/1.34";
     private const int RedirectsMax = 10;
+    private const int BodyBytesMax = 10 << 10;
+
+    private static readonly HTTPHeader[] UsualHeaders =
+        [new() { Name = "User-Agent", Value = "kube-probe/1.34" }, new() { Name = "Accept", Value = "*/*" }];
 
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {
@@ -23,79 +26,81 @@ internal sealed class HttpGet : IDisposable
 
     public async Task<ProbeAnswer> ProbeAsync(ProbeTarget target, HTTPGetAction get, CancellationToken cancellation)
     {
-        if (UriOf(target, get) is not { } uri)
+        if (ContainerPorts.Find(target.Container, get.Port) is null)
         {
-            return new ProbeAnswer(false, $"couldn't find port: {get.Port}");
+            return ProbeFaults.NoSuchPort(get.Port);
         }
 
+        var uri = new Uri(UrlOf(target, get));
         try
         {
-            HttpStatusCode status = await SendAsync(uri, get, cancellation);
-            return (int)status is >= 200 and < 400
-                ? new ProbeAnswer(true)
-                : new ProbeAnswer(false, string.Create(
-                    CultureInfo.InvariantCulture, $"HTTP probe failed with statuscode: {(int)status}"))
-                {
-                    WasReached = true,
-                };
+            return await FollowAsync(uri, get, cancellation);
         }
         catch (HttpRequestException exception)
         {
-            return new ProbeAnswer(false, $"Get \"{uri}\": {exception.Message}");
+            return new ProbeAnswer(false, ProbeFaults.OfRequest(uri, exception));
+        }
+        catch (IOException exception)
+        {
+            return new ProbeAnswer(false, exception.Message);
         }
     }
 
     public void Dispose() => _client.Dispose();
 
-    private static Uri? UriOf(ProbeTarget target, HTTPGetAction get)
-    {
-        if (ContainerPorts.Find(target.Container, get.Port) is not { } port)
-        {
-            return null;
-        }
-
-        string scheme = get.Scheme == "HTTPS" ? "https" : "http";
-        string host = get.Host.Length > 0 ? get.Host : target.Address;
-        host = host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
-        string path = get.Path.TrimStart('/');
-        return new Uri(string.Create(CultureInfo.InvariantCulture, $"{scheme}://{host}:{port}/{path}"));
-    }
+    public static string UrlOf(ProbeTarget target, HTTPGetAction get) =>
+        $"{(get.Scheme == "HTTPS" ? "https" : "http")}://{ProbeFaults.AddressOf(target, get.Host, get.Port)}"
+        + $"/{get.Path.TrimStart('/')}";
 
     /// <summary>Follows redirects within the host. One to another host is an answer: the container works.</summary>
-    private async Task<HttpStatusCode> SendAsync(Uri uri, HTTPGetAction get, CancellationToken cancellation)
+    private async Task<ProbeAnswer> FollowAsync(Uri uri, HTTPGetAction get, CancellationToken cancellation)
     {
-        for (int redirects = 0; ; redirects++)
+        for (int redirects = 0; redirects < RedirectsMax; redirects++)
         {
             using HttpRequestMessage request = RequestOf(uri, get);
             using HttpResponseMessage response = await _client.SendAsync(request, cancellation);
             Uri? next = response.Headers.Location is { } location ? new Uri(uri, location) : null;
-            if ((int)response.StatusCode is < 300 or >= 400 || next?.Host != uri.Host || redirects == RedirectsMax)
+            if ((int)response.StatusCode is < 300 or >= 400 || next?.Host != uri.Host)
             {
-                return response.StatusCode;
+                return await AnswerOfAsync(response, cancellation);
             }
 
             uri = next;
         }
+
+        return new ProbeAnswer(false, $"Get \"{uri.PathAndQuery}\": stopped after 10 redirects");
     }
 
+    private static async Task<ProbeAnswer> AnswerOfAsync(HttpResponseMessage response, CancellationToken cancellation)
+    {
+        int code = (int)response.StatusCode;
+        if (code is < 300 or >= 400)
+        {
+            string fault = string.Create(CultureInfo.InvariantCulture, $"HTTP probe failed with statuscode: {code}");
+            return code is >= 200 and < 300 ? new ProbeAnswer(true) : new(false, fault) { WasReached = true };
+        }
+
+        byte[] body = new byte[BodyBytesMax];
+        await using Stream content = await response.Content.ReadAsStreamAsync(cancellation);
+        int length = await content.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, cancellation);
+        string text = Encoding.UTF8.GetString(body, 0, length);
+        return new ProbeAnswer(true, $"Probe terminated redirects, Response body: {text}");
+    }
+
+    /// <summary>A header of the probe replaces the usual one, and an empty one removes it.</summary>
     private static HttpRequestMessage RequestOf(Uri uri, HTTPGetAction get)
     {
+        List<HTTPHeader> own = get.HttpHeaders ?? [];
         var request = new HttpRequestMessage(HttpMethod.Get, uri);
-        foreach (HTTPHeader header in get.HttpHeaders ?? [])
+        foreach (HTTPHeader header in UsualHeaders
+            .Where(usual => !own.Exists(one => one.Name.Equals(usual.Name, StringComparison.OrdinalIgnoreCase)))
+            .Concat(own).Where(static one => one.Value.Length > 0)
+            .OrderBy(static one => !one.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)))
         {
             request.Headers.TryAddWithoutValidation(header.Name, header.Value);
         }
 
-        if (!request.Headers.Contains("User-Agent"))
-        {
-            request.Headers.TryAddWithoutValidation("User-Agent", UserAgent);
-        }
-
-        if (!request.Headers.Contains("Accept"))
-        {
-            request.Headers.TryAddWithoutValidation("Accept", "*/*");
-        }
-
+        request.Headers.ConnectionClose = true;
         return request;
     }
 }

@@ -51,25 +51,29 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
 
     private Task<ProbeAnswer> AskAsync(ProbeTarget target, Probe probe, CancellationToken cancellation) => probe switch
     {
-        { Exec: { } exec } => ExecAsync(target, exec, probe.TimeoutSeconds, cancellation),
+        { Exec: not null } => ExecAsync(target, probe, cancellation),
         { HttpGet: { } get } => _http.ProbeAsync(target, get, cancellation),
         { TcpSocket: { } tcp } => ConnectAsync(target, tcp, cancellation),
-        { Grpc: { } grpc } => GrpcHealth.ProbeAsync(target, grpc, cancellation),
+        { Grpc: { } grpc } => GrpcHealth.ProbeAsync(target, grpc, probe.TimeoutSeconds, cancellation),
         _ => Task.FromResult(new ProbeAnswer(false, "missing probe handler")),
     };
 
-    private async Task<ProbeAnswer> ExecAsync(
-        ProbeTarget target, ExecAction exec, int timeoutSeconds, CancellationToken cancellation)
+    private async Task<ProbeAnswer> ExecAsync(ProbeTarget target, Probe probe, CancellationToken cancellation)
     {
         try
         {
+            TimeSpan timeout = TimeSpan.FromSeconds(probe.TimeoutSeconds);
             ExecSyncResult result = await runtime.ExecSyncAsync(
-                target.ContainerId, exec.Command ?? [], TimeSpan.FromSeconds(timeoutSeconds), cancellation);
-            return new ProbeAnswer(result.ExitCode == 0, result.Output);
+                target.ContainerId, probe.Exec?.Command ?? [], timeout, cancellation);
+            return result.ExitCode == 0 ? new ProbeAnswer(true) : new ProbeAnswer(false, result.Output);
         }
-        catch (Exception exception) when (exception is RuntimeException or TimeoutException)
+        catch (TimeoutException)
         {
-            return new ProbeAnswer(false, exception.Message);
+            return new ProbeAnswer(false, ProbeFaults.OfTimeout(target, probe));
+        }
+        catch (RuntimeException exception)
+        {
+            return new ProbeAnswer(false, exception.Message) { IsUnknown = true };
         }
     }
 
@@ -78,7 +82,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
     {
         if (ContainerPorts.Find(target.Container, tcp.Port) is not { } port)
         {
-            return new ProbeAnswer(false, $"couldn't find port: {tcp.Port}");
+            return ProbeFaults.NoSuchPort(tcp.Port);
         }
 
         string host = tcp.Host.Length > 0 ? tcp.Host : target.Address;
@@ -90,7 +94,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
         }
         catch (SocketException exception)
         {
-            return new ProbeAnswer(false, $"dial tcp {host}:{port}: connect: {exception.Message}");
+            return new ProbeAnswer(false, ProbeFaults.OfDial(ProbeFaults.AddressOf(host, port), exception));
         }
     }
 }

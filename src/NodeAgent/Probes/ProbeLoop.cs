@@ -5,8 +5,8 @@ namespace Keelson.NodeAgent.Probes;
 /// <summary>Probes one attempt of a container again and again.</summary>
 internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget target, Probe probe)
 {
-    /// <summary>Hears of every failure, also of those that do not count yet.</summary>
-    public required Action<string> Failed { get; init; }
+    /// <summary>Hears of every answer, also of those that do not count yet.</summary>
+    public required Action<ProbeAnswer> Answered { get; init; }
 
     /// <summary>Ends when nothing that it can find matters any more.</summary>
     /// <param name="kind">What the probe is for.</param>
@@ -16,7 +16,9 @@ internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget t
     public async Task RunAsync(
         ProbeKind kind, DateTimeOffset start, Action<bool> decide, CancellationToken cancellation)
     {
-        TimeSpan delay = start.AddSeconds(probe.InitialDelaySeconds) - time.GetUtcNow();
+        // A start in the future means that the clock was set back.
+        TimeSpan age = time.GetUtcNow() - start;
+        TimeSpan delay = TimeSpan.FromSeconds(probe.InitialDelaySeconds) - (age > TimeSpan.Zero ? age : TimeSpan.Zero);
         if (delay > TimeSpan.Zero)
         {
             await LongTimes.DelayAsync(delay, time, cancellation);
@@ -26,13 +28,9 @@ internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget t
         while (true)
         {
             ProbeAnswer answer = await AskAsync(cancellation);
-            if (!answer.IsSuccess)
-            {
-                Failed(answer.Output);
-            }
-
+            Answered(answer);
             bool? before = count.Verdict;
-            count = count.Next(probe, answer.IsSuccess);
+            count = answer.IsUnknown ? count : count.Next(probe, answer.IsSuccess);
             if (count.Verdict is { } verdict && verdict != before)
             {
                 decide(verdict);
@@ -60,9 +58,7 @@ internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget t
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return new ProbeAnswer(
-                false,
-                string.Create(CultureInfo.InvariantCulture, $"command timed out after {probe.TimeoutSeconds}s"));
+            return new ProbeAnswer(false, ProbeFaults.OfTimeout(target, probe));
         }
     }
 }

@@ -37,8 +37,7 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
                 var target = new ProbeTarget(container, last.Id, now.PodAddress);
                 var loop = new ProbeLoop(agent.Prober, agent.Time, target, probe)
                 {
-                    Failed = output => agent.Events.Warning(
-                        now.Pod, container.Name, "Unhealthy", $"{key.Kind} probe failed: {output}"),
+                    Answered = answer => Tell(now.Pod, container.Name, key.Kind, answer),
                 };
                 _running[key] = Start(loop, key.Kind, last, cancellation);
             }
@@ -76,6 +75,19 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
         }
 
         return probes;
+    }
+
+    private void Tell(Pod pod, string container, ProbeKind kind, ProbeAnswer answer)
+    {
+        if (!answer.IsSuccess)
+        {
+            string outcome = answer.IsUnknown ? "errored and resulted in unknown state" : "failed";
+            agent.Events.Warning(pod, container, "Unhealthy", $"{kind} probe {outcome}: {answer.Output}");
+        }
+        else if (answer.Output is { Length: > 0 })
+        {
+            agent.Events.Warning(pod, container, "ProbeWarning", $"{kind} probe warning: {answer.Output}");
+        }
     }
 
     private Running Start(ProbeLoop loop, ProbeKind kind, RuntimeContainer last, CancellationToken cancellation)

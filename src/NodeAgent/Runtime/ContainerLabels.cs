@@ -19,4 +19,10 @@ internal static class ContainerLabels
     public const string Type = "keelson/container-type";
 
     public const string Init = "init";
+
+    /// <summary>The type of a main container of a Job, which has to end by itself too.</summary>
+    public const string Task = "task";
+
+    /// <summary>Ours: the image as the spec named it. Runtimes report another name of it, or its digest.</summary>
+    public const string Image = "keelson/image";
 }

@@ -12,10 +12,16 @@ public sealed record ContainerSecurity
     /// <summary>Null for the image's.</summary>
     public long? RunAsUser { get; init; }
 
+    /// <summary>Instead of <see cref="RunAsUser"/>; empty for none.</summary>
+    public string RunAsUserName { get; init; } = "";
+
     /// <summary>Only with a user.</summary>
     public long? RunAsGroup { get; init; }
 
     public IReadOnlyList<long> SupplementalGroups { get; init; } = [];
+
+    /// <summary>The groups that the image gives the user are left out.</summary>
+    public bool HasStrictGroups { get; init; }
 
     public bool IsRootReadOnly { get; init; }
 
@@ -24,6 +30,12 @@ public sealed record ContainerSecurity
 
     /// <summary>RuntimeDefault, Unconfined, or the path of a profile.</summary>
     public string SeccompProfile { get; init; } = "Unconfined";
+
+    /// <summary>Null for the runtime's default.</summary>
+    public AppArmorProfile? AppArmor { get; init; }
+
+    /// <summary>Null for a label that the runtime chooses.</summary>
+    public SELinuxOptions? SELinux { get; init; }
 
     public IReadOnlyList<string> MaskedPaths { get; init; } = [];
 

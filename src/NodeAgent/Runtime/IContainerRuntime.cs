@@ -12,6 +12,9 @@ public interface IContainerRuntime
     /// <returns>Empty if pods can run; else what is missing: the pod network, for example.</returns>
     Task<string> StatusAsync(CancellationToken cancellation);
 
+    /// <summary>By default nothing optional.</summary>
+    Task<RuntimeSupport> ReadSupportAsync(CancellationToken cancellation) => Task.FromResult(new RuntimeSupport());
+
     /// <returns>The sandbox's id.</returns>
     Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation);
 
@@ -37,6 +40,10 @@ public interface IContainerRuntime
     /// <summary>Asks the container to end, and kills it after the timeout.</summary>
     /// <returns>When it has ended.</returns>
     Task StopContainerAsync(string id, TimeSpan timeout, CancellationToken cancellation);
+
+    /// <summary>Changes the limits of a container that runs.</summary>
+    Task UpdateContainerResourcesAsync(string id, ContainerResources resources, CancellationToken cancellation) =>
+        throw new RuntimeException("the container runtime cannot change the resources of a running container");
 
     Task RemoveContainerAsync(string id, CancellationToken cancellation);
 

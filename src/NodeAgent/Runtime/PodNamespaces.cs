@@ -3,6 +3,9 @@ namespace Keelson.NodeAgent.Runtime;
 /// <summary>Which of the node's namespaces a pod uses: CRI's NamespaceOption.</summary>
 public sealed record PodNamespaces
 {
+    /// <summary>How many users a pod with a user namespace has.</summary>
+    public const uint UserCount = 65536;
+
     public bool UsesHostNetwork { get; init; }
 
     public bool UsesHostProcesses { get; init; }
@@ -14,4 +17,10 @@ public sealed record PodNamespaces
 
     /// <summary>The container whose processes this one sees; empty for none.</summary>
     public string TargetContainerId { get; init; } = "";
+
+    /// <summary>
+    /// The node's user and group that are root in the pod, followed by the pod's other <see cref="UserCount"/> ones.
+    /// Null if the pod has the node's users.
+    /// </summary>
+    public uint? FirstHostUser { get; init; }
 }

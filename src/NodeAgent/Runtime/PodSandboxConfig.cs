@@ -32,4 +32,13 @@ public sealed record PodSandboxConfig
 
     /// <summary>What holds for the sandbox itself.</summary>
     public ContainerSecurity? Security { get; init; }
+
+    /// <summary>The way to run its containers, from its RuntimeClass; empty for the default.</summary>
+    public string Handler { get; init; } = "";
+
+    /// <summary>Of all containers together. A handler that makes a virtual machine sizes it by these.</summary>
+    public ContainerResources? Resources { get; init; }
+
+    /// <summary>What the handler itself takes.</summary>
+    public ContainerResources? Overhead { get; init; }
 }

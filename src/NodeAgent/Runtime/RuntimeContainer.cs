@@ -38,6 +38,12 @@ public sealed record RuntimeContainer
     /// <summary>The image's name with its digest.</summary>
     public string ImageRef { get; init; } = "";
 
+    /// <summary>The image as the pod's spec named it when the container was made; empty if that is not known.</summary>
+    public string SpecImage { get; init; } = "";
+
+    /// <summary>The file with its output; empty if the runtime does not say.</summary>
+    public string LogPath { get; init; } = "";
+
     public bool IsRunning => State == ContainerRunState.Running;
 
     public bool MayRun => State is ContainerRunState.Running or ContainerRunState.Unknown;

@@ -11,4 +11,7 @@ public sealed record RuntimeImage(string Id, long? UserId = null, string UserNam
 
     /// <summary>The runtime itself needs it.</summary>
     public bool IsPinned { get; init; }
+
+    /// <summary>With digests first, then with tags.</summary>
+    public IReadOnlyList<string> Names { get; init; } = [];
 }

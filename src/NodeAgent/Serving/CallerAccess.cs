@@ -21,13 +21,13 @@ internal sealed class CallerAccess(AgentContext agent, Func<X509Certificate2, No
     private static readonly TimeSpan AllowedLife = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RefusedLife = TimeSpan.FromSeconds(30);
 
-    private readonly RecentAnswers<NodeCaller?> _tokens = new(agent.Time);
-    private readonly RecentAnswers<bool> _permissions = new(agent.Time);
+    private readonly RecentAnswers<NodeCaller?> _tokens = new(agent.Clock);
+    private readonly RecentAnswers<bool> _permissions = new(agent.Clock);
 
     /// <returns>The status code and the text of a refusal; null if the caller may go on.</returns>
     /// <exception cref="ApiException">The API server does not say.</exception>
     public async Task<(int Code, string Text)?> RefuseAsync(
-        HttpContext context, string subresource, CancellationToken cancellation)
+        HttpContext context, string[] path, CancellationToken cancellation)
     {
         NodeCaller? caller = await FindAsync(context, cancellation);
         if (caller is null)
@@ -36,17 +36,28 @@ internal sealed class CallerAccess(AgentContext agent, Func<X509Certificate2, No
         }
 
         string verb = VerbOf(context.Request.Method);
-        // Lengths keep apart what could run together.
-        string key = string.Concat(
-            ((string[])[caller.Name, verb, subresource, .. caller.Groups]).Select(static one => $"{one.Length} {one}"));
-        bool isAllowed = await _permissions.GetAsync(
-            key,
-            () => MayAsync(caller, verb, subresource, cancellation),
-            static isAllowed => isAllowed ? AllowedLife : RefusedLife);
-        return isAllowed ? null : (
+        string[] subresources = SubresourcesOf(path);
+        foreach (string subresource in subresources)
+        {
+            if (await IsAllowedAsync(caller, verb, subresource, cancellation))
+            {
+                return null;
+            }
+        }
+
+        string asked = string.Join(' ', subresources);
+        return (
             StatusCodes.Status403Forbidden,
-            $"Forbidden (user={caller.Name}, verb={verb}, resource=nodes, subresource(s)=[{subresource}])");
+            $"Forbidden (user={caller.Name}, verb={verb}, resource=nodes, subresource(s)=[{asked}])");
     }
+
+    /// <summary>A right to any of them is enough. Who only collects metrics needs none to run programs.</summary>
+    private static string[] SubresourcesOf(string[] path) => path switch
+    {
+        ["stats" or "metrics", ..] => [path[0]],
+        ["pods" or "healthz", ..] => [path[0], "proxy"],
+        _ => ["proxy"],
+    };
 
     private static string VerbOf(string method) => method switch
     {
@@ -56,6 +67,18 @@ internal sealed class CallerAccess(AgentContext agent, Func<X509Certificate2, No
         "DELETE" => "delete",
         _ => "get",
     };
+
+    private Task<bool> IsAllowedAsync(
+        NodeCaller caller, string verb, string subresource, CancellationToken cancellation)
+    {
+        // Lengths keep apart what could run together.
+        string key = string.Concat(
+            ((string[])[caller.Name, verb, subresource, .. caller.Groups]).Select(static one => $"{one.Length} {one}"));
+        return _permissions.GetAsync(
+            key,
+            () => MayAsync(caller, verb, subresource, cancellation),
+            static isAllowed => isAllowed ? AllowedLife : RefusedLife);
+    }
 
     private async Task<NodeCaller?> FindAsync(HttpContext context, CancellationToken cancellation)
     {

@@ -1,8 +1,12 @@
+using System.Buffers;
 using System.Net;
+using Keelson.Base.Codec;
 using Keelson.Client;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Stats;
 using Keelson.NodeAgent.Workers;
+using Keelson.Objects.Json;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -11,7 +15,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Keelson.NodeAgent.Serving;
 
 /// <summary>
-/// What the API server asks a node for: logs, programs and ports (kubernetes, pkg/kubelet/server/server.go).
+/// What the API server asks a node for: logs, programs, ports and usage (kubernetes, pkg/kubelet/server/server.go).
 /// </summary>
 internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposable
 {
@@ -19,6 +23,8 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
 
     private readonly PodLogs _logs;
     private readonly PodStreams _streams;
+    private readonly PodWorkers _workers;
+    private readonly UsageMeter _usage;
     private readonly TimeProvider _time;
     private readonly CallerAccess? _access;
     private readonly HttpServer _server;
@@ -27,6 +33,8 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     {
         _streams = new PodStreams(agent, workers);
         _logs = new PodLogs(agent, workers);
+        _workers = workers;
+        _usage = new UsageMeter(agent, workers);
         _time = agent.Time;
         _access = options.Identify is { } identify ? new CallerAccess(agent, identify) : null;
         _server = new HttpServer(new HttpServerOptions { Listen = [ListenAddress.Tcp(options.Listen, options.Tls)] });
@@ -50,25 +58,29 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         string[] path = (context.Request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
         try
         {
-            if (_access is not null && await _access.RefuseAsync(context, "proxy", ending.Token) is var (code, text))
+            if (_access is not null && await _access.RefuseAsync(context, path, ending.Token) is var (refusal, text))
             {
-                await FailAsync(context, code, text);
+                await FailAsync(context, refusal, text);
                 return;
             }
 
             await (path switch
             {
                 ["healthz"] => context.Response.WriteAsync("ok", ending.Token),
+                ["pods"] => ListPodsAsync(context, ending.Token),
+                ["stats", "summary"] => WriteSummaryAsync(context, ending.Token),
+                ["metrics", "resource"] => WriteMetricsAsync(context, ending.Token),
                 ["containerLogs", var space, var pod, var container] =>
                     CopyLogAsync(context, new PodIdentity(space, pod, ""), container, ending.Token),
                 ["exec" or "attach", _, _, _] or ["portForward", _, _] =>
                     _streams.ConnectAsync(context, path, ending.Token),
-                _ => FailAsync(context, StatusCodes.Status404NotFound, "404 page not found"),
+                _ => FailAsync(context, StatusCodes.Status404NotFound, "404 page not found\n"),
             });
         }
         catch (LogException exception)
         {
-            await FailAsync(context, StatusCodes.Status400BadRequest, exception.Message);
+            int code = exception.IsNotFound ? StatusCodes.Status404NotFound : StatusCodes.Status400BadRequest;
+            await FailAsync(context, code, exception.Message);
         }
         catch (Exception exception) when (exception is RuntimeException or HttpRequestException or ApiException)
         {
@@ -91,6 +103,36 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     {
         context.Response.StatusCode = code;
         return context.Response.WriteAsync(message);
+    }
+
+    private async Task ListPodsAsync(HttpContext context, CancellationToken cancellation)
+    {
+        var body = new PooledBuffer();
+        body.Write("""{"kind":"PodList","apiVersion":"v1","metadata":{},"items":["""u8);
+        foreach ((int index, PodWorker worker) in _workers.List().Index())
+        {
+            body.Write(index > 0 ? ","u8 : []);
+            ObjectJson.Write(new JsonWriter(body), worker.Pod);
+        }
+
+        body.Write("]}"u8);
+        context.Response.ContentType = "application/json";
+        await context.Response.Body.WriteAsync(body.WrittenMemory, cancellation);
+    }
+
+    private async Task WriteSummaryAsync(HttpContext context, CancellationToken cancellation)
+    {
+        bool withFiles = context.Request.Query["only_cpu_and_memory"] != "true";
+        var summary = new StatsSummary(await _usage.ReadAsync(withFiles, cancellation));
+        context.Response.ContentType = "application/json";
+        await context.Response.WriteAsync(summary.ToJson(), cancellation);
+    }
+
+    private async Task WriteMetricsAsync(HttpContext context, CancellationToken cancellation)
+    {
+        string page = ResourceMetrics.Of(await _usage.ReadAsync(withFiles: false, cancellation));
+        context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
+        await context.Response.WriteAsync(page, cancellation);
     }
 
     private async Task CopyLogAsync(

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
+using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent.Serving;
 
 /// <summary>Remembers the API server's answers for a while, so that not every request needs one.</summary>
-internal sealed class RecentAnswers<T>(TimeProvider time)
+internal sealed class RecentAnswers<T>(SteadyClock clock)
 {
     private const int CountMax = 1000;
 
@@ -11,7 +12,7 @@ internal sealed class RecentAnswers<T>(TimeProvider time)
 
     public async Task<T> GetAsync(string question, Func<Task<T>> ask, Func<T, TimeSpan> lifeOf)
     {
-        if (_known.TryGetValue(question, out (T Answer, DateTimeOffset End) known) && time.GetUtcNow() < known.End)
+        if (_known.TryGetValue(question, out (T Answer, DateTimeOffset End) known) && clock.Now < known.End)
         {
             return known.Answer;
         }
@@ -22,7 +23,7 @@ internal sealed class RecentAnswers<T>(TimeProvider time)
             _known.Clear();
         }
 
-        _known[question] = (answer, time.GetUtcNow() + lifeOf(answer));
+        _known[question] = (answer, clock.Now + lifeOf(answer));
         return answer;
     }
 }

@@ -1,10 +1,11 @@
 using Keelson.Base.Codec;
+using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Simulated;
 
 /// <summary>
 /// How a simulated container behaves, by annotations of its pod. Without any it starts at once, is ready, runs for ever
-/// and ends at once when it is asked to; an init container ends at once.
+/// and ends at once when it is asked to; an init container ends at once, and one of a Job after a second.
 /// </summary>
 /// <remarks>
 /// The annotations are <c>simulated.keelson/run-for</c> and so on, for all containers of the pod, or
@@ -37,7 +38,7 @@ internal sealed record SimulatedBehaviour
 
     /// <summary>An annotation that cannot be read counts as missing.</summary>
     public static SimulatedBehaviour Of(
-        IReadOnlyDictionary<string, string> annotations, string container, bool endsByItself)
+        IReadOnlyDictionary<string, string> annotations, string container, string? type)
     {
         string Text(string name) => annotations.GetValueOrDefault($"{container}.{Prefix}{name}")
             ?? annotations.GetValueOrDefault(Prefix + name, "");
@@ -45,7 +46,12 @@ internal sealed record SimulatedBehaviour
         return new SimulatedBehaviour
         {
             StartAfter = Time("start-after") ?? default,
-            RunFor = Time("run-for") ?? (endsByItself ? TimeSpan.Zero : null),
+            RunFor = Time("run-for") ?? type switch
+            {
+                ContainerLabels.Init => TimeSpan.Zero,
+                ContainerLabels.Task => TimeSpan.FromSeconds(1),
+                _ => null,
+            },
             ExitCode = int.TryParse(Text("exit-code"), CultureInfo.InvariantCulture, out int code) ? code : 0,
             StopAfter = Time("stop-after") ?? default,
             ReadyAfter = Time("ready-after") ?? default,

@@ -12,8 +12,14 @@ internal sealed class SimulatedContainer(RuntimeContainer facts, SimulatedBehavi
     /// <summary>Ends it by itself; null if it runs for ever.</summary>
     public ITimer? Timer { get; set; }
 
-    public void Start(DateTimeOffset now) =>
+    /// <summary>When it was started, by the clock that nobody sets.</summary>
+    public long StartStamp { get; private set; }
+
+    public void Start(DateTimeOffset now, long stamp)
+    {
         Facts = Facts with { State = ContainerRunState.Running, StartedAt = now };
+        StartStamp = stamp;
+    }
 
     /// <summary>False if it did not run.</summary>
     public bool End(int exitCode, DateTimeOffset now)

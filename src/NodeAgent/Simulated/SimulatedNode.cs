@@ -54,6 +54,7 @@ public static class SimulatedNode
             ["pods"] = Quantity.Of(110),
         },
         Addresses = [address.ToString()],
+        Support = new MachineSupport { HasAppArmor = true },
         Labels = new Dictionary<string, string> { [Label] = "true" },
         System = new NodeSystemInfo
         {

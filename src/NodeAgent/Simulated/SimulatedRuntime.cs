@@ -29,6 +29,12 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
 
     public Task<string> StatusAsync(CancellationToken cancellation) => Task.FromResult("");
 
+    /// <summary>Where nothing runs, nothing lacks protection.</summary>
+    public Task<RuntimeSupport> ReadSupportAsync(CancellationToken cancellation) => Task.FromResult(new RuntimeSupport
+    {
+        Handlers = [new HandlerSupport("") { HasRecursiveReadOnlyMounts = true, HasUserNamespaces = true }],
+    });
+
     public Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation)
     {
         lock (_gate)
@@ -132,10 +138,11 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
                 CreatedAt = time.GetUtcNow(),
                 Image = config.Image,
                 ImageRef = config.Image,
+                SpecImage = config.Labels.GetValueOrDefault(ContainerLabels.Image, ""),
             };
-            bool endsByItself = config.Labels.GetValueOrDefault(ContainerLabels.Type) == ContainerLabels.Init;
+            string? type = config.Labels.GetValueOrDefault(ContainerLabels.Type);
             var container = new SimulatedContainer(
-                facts, SimulatedBehaviour.Of(sandbox.Annotations, config.Name, endsByItself));
+                facts, SimulatedBehaviour.Of(sandbox.Annotations, config.Name, type));
             pod.Containers.Add(container);
             _containers[facts.Id] = container;
             return Task.FromResult(facts.Id);
@@ -157,7 +164,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
 
         lock (_gate)
         {
-            container.Start(time.GetUtcNow());
+            container.Start(time.GetUtcNow(), time.GetTimestamp());
             if (container.Behaviour.RunFor is { } duration)
             {
                 container.Timer = time.CreateTimer(
@@ -183,6 +190,10 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
         const int Killed = 137;
         End(container, isKilled ? Killed : 0);
     }
+
+    /// <summary>Simulated containers fit into any limits.</summary>
+    public Task UpdateContainerResourcesAsync(
+        string id, ContainerResources resources, CancellationToken cancellation) => Task.CompletedTask;
 
     public Task RemoveContainerAsync(string id, CancellationToken cancellation)
     {
@@ -285,7 +296,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
 
     private bool IsWell(SimulatedContainer container)
     {
-        TimeSpan age = time.GetUtcNow() - (container.Facts.StartedAt ?? time.GetUtcNow());
+        TimeSpan age = time.GetElapsedTime(container.StartStamp);
         return container.Facts.IsRunning
             && age >= container.Behaviour.ReadyAfter
             && !(age >= container.Behaviour.FailAfter);

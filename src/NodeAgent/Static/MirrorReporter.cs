@@ -8,14 +8,16 @@ namespace Keelson.NodeAgent.Static;
 /// Shows a static pod at the API server by a mirror: a pod that can be seen there, but not changed (kubernetes,
 /// pkg/kubelet/pod/mirror_client.go).
 /// </summary>
-internal sealed class MirrorReporter(AgentContext agent) : IPodReporter
+/// <param name="agent">What the node's workers share.</param>
+/// <param name="manifest">The pod's file; empty if it is gone.</param>
+internal sealed class MirrorReporter(AgentContext agent, string manifest = "") : IPodReporter
 {
     private const int Forbidden = 403;
 
     /// <summary>The static pod runs on whatever happens to its mirror.</summary>
     public async Task<Pod?> ReportAsync(Pod pod, PodStatus status, CancellationToken cancellation)
     {
-        agent.Events.Pauses(pod, status);
+        agent.Events.Changes(pod, status);
         Pod? mirror = await FindAsync(pod, cancellation);
         if (mirror is not null && !IsGood(mirror, pod))
         {
@@ -23,7 +25,7 @@ internal sealed class MirrorReporter(AgentContext agent) : IPodReporter
             mirror = null;
         }
 
-        mirror ??= await agent.Client.CreateAsync(await NewAsync(pod, cancellation), cancellation);
+        mirror ??= await CreateAsync(pod, cancellation);
         // What the API server alone knows of the mirror stays.
         PodStatus next = status.Clone();
         next.QosClass = mirror.Status.QosClass;
@@ -78,6 +80,18 @@ internal sealed class MirrorReporter(AgentContext agent) : IPodReporter
 
     private static bool IsGood(Pod mirror, Pod pod) =>
         mirror.Metadata.DeletionTimestamp is null && StaticPodAnnotations.MirrorOf(mirror) == pod.Metadata.Uid;
+
+    private async Task<Pod> CreateAsync(Pod pod, CancellationToken cancellation)
+    {
+        try
+        {
+            return await agent.Client.CreateAsync(await NewAsync(pod, cancellation), cancellation);
+        }
+        catch (ApiException exception)
+        {
+            throw new IOException($"the API server refuses the pod of {manifest}: {exception.Message}", exception);
+        }
+    }
 
     private async Task<Pod> NewAsync(Pod pod, CancellationToken cancellation)
     {

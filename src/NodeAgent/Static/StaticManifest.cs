@@ -11,12 +11,17 @@ internal static class StaticManifest
     /// <param name="path">Where the file is.</param>
     /// <param name="node">The node.</param>
     /// <param name="now">When it was read.</param>
-    /// <exception cref="FormatException">The pod needs something that only the API server has.</exception>
+    /// <exception cref="FormatException">It has no containers, or needs what only the API server has.</exception>
     public static Pod Complete(Pod pod, ReadOnlySpan<byte> content, string path, string node, DateTimeOffset now)
     {
         if (PodObjects.FirstResourceOf(pod) is { Length: > 0 } resource)
         {
             throw new FormatException($"static pods may not reference {resource}");
+        }
+
+        if (pod.Spec.Containers is not { Count: > 0 })
+        {
+            throw new FormatException("invalid pod: spec.containers: Required value");
         }
 
         string hash = HashOf(content, $"{node} {path}");
@@ -34,6 +39,7 @@ internal static class StaticManifest
         (pod.Spec.Tolerations ??= []).Add(new Toleration { Operator = "Exists", Effect = "NoExecute" });
         pod.Status.Phase = "Pending";
         ObjectDefaults.Apply(pod);
+        pod.Status.QosClass = QosClass.Of(pod.Spec);
         return pod;
     }
 

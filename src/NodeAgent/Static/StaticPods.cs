@@ -12,7 +12,8 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    private Dictionary<string, Pod> _pods = new(StringComparer.Ordinal);
+    private Dictionary<string, string> _faults = new(StringComparer.Ordinal);
+    private Dictionary<string, Manifest> _pods = new(StringComparer.Ordinal);
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -42,16 +43,16 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
             return;
         }
 
-        Dictionary<string, Pod> now = Read();
-        foreach (Pod old in _pods.Values.Where(old => !now.ContainsKey(old.Metadata.Uid)))
+        Dictionary<string, Manifest> now = Read();
+        foreach (Pod old in _pods.Where(old => !now.ContainsKey(old.Key)).Select(static old => old.Value.Pod))
         {
             workers.Receive(old, isDeleted: true);
         }
 
-        foreach (Pod pod in now.Values.ToArray())
+        foreach ((Pod pod, string path) in now.Values.ToArray())
         {
             // The next version begins when the last has ended: both have the name.
-            if (!_pods.ContainsKey(pod.Metadata.Uid) && !workers.TryStartStatic(pod))
+            if (!_pods.ContainsKey(pod.Metadata.Uid) && !workers.TryStartStatic(pod, path))
             {
                 now.Remove(pod.Metadata.Uid);
             }
@@ -61,9 +62,10 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
     }
 
     /// <summary>By uid.</summary>
-    private Dictionary<string, Pod> Read()
+    private Dictionary<string, Manifest> Read()
     {
-        Dictionary<string, Pod> found = new(StringComparer.Ordinal);
+        Dictionary<string, Manifest> found = new(StringComparer.Ordinal);
+        Dictionary<string, string> faults = new(StringComparer.Ordinal);
         IEnumerable<string> files = Directory.Exists(agent.Settings.StaticPodDirectory)
             ? Directory.GetFiles(agent.Settings.StaticPodDirectory).Order(StringComparer.Ordinal) : [];
         foreach (string path in files.Where(static path => Path.GetFileName(path)[0] != '.'))
@@ -73,15 +75,24 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
                 byte[] content = File.ReadAllBytes(path);
                 Pod pod = StaticManifest.Complete(
                     read(content), content, path, agent.NodeName, agent.Time.GetUtcNow());
-                found[pod.Metadata.Uid] = _pods.GetValueOrDefault(pod.Metadata.Uid, pod);
+                found[pod.Metadata.Uid] = _pods.GetValueOrDefault(pod.Metadata.Uid, new Manifest(pod, path));
             }
             catch (Exception exception) when (exception is IOException or FormatException
                 or UnauthorizedAccessException or Objects.Json.ObjectFormatException)
             {
-                agent.Logger.ManifestUnreadable(path, exception.Message);
+                faults[path] = exception.Message;
             }
         }
 
+        // Each is told once, not at every look.
+        foreach ((string path, string reason) in faults.Except(_faults))
+        {
+            agent.Logger.ManifestUnreadable(path, reason);
+        }
+
+        _faults = faults;
         return found;
     }
+
+    private sealed record Manifest(Pod Pod, string Path);
 }

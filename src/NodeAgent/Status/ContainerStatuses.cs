@@ -76,7 +76,7 @@ internal sealed class ContainerStatuses(
         status.Image = last.Image.Length > 0 ? last.Image : container.Image;
         status.State = StateOf(last);
         status.LastState = now.Runtime.Previous(container.Name) is { } previous ? StateOf(previous) : new();
-        status.Resources = container.Resources.Clone();
+        status.Resources = (now.AppliedTo(container.Name)?.Resources ?? container.Resources).Clone();
         status.AllocatedResources = container.Resources.Requests is { } requests ? new(requests) : null;
         return status;
     }
@@ -105,16 +105,18 @@ internal sealed class ContainerStatuses(
         return status;
     }
 
-    private static ContainerStatus New(Container container) => new()
+    private ContainerStatus New(Container container) => new()
     {
         Name = container.Name,
         Image = container.Image,
-        VolumeMounts = container.VolumeMounts?.ConvertAll(static mount => new VolumeMountStatus
+        VolumeMounts = container.VolumeMounts?.ConvertAll(mount => new VolumeMountStatus
         {
             Name = mount.Name,
             MountPath = mount.MountPath,
             ReadOnly = mount.ReadOnly,
-            RecursiveReadOnly = mount.ReadOnly ? "Disabled" : null,
+            RecursiveReadOnly = !mount.ReadOnly ? null
+                : mount.RecursiveReadOnly is "Enabled" or "IfPossible" && now.Memory.HasRecursiveReadOnlyMounts
+                    ? "Enabled" : "Disabled",
         }),
     };
 
@@ -135,7 +137,8 @@ internal sealed class ContainerStatuses(
         ExitCode = container.ExitCode,
         Reason = container.Reason,
         Message = Shorten(container.Message),
-        StartedAt = Seconds(container.StartedAt),
+        // Upstream shows the runtime's zero for a container that could not be started.
+        StartedAt = Seconds(container.StartedAt) ?? DateTimeOffset.UnixEpoch,
         FinishedAt = Seconds(container.FinishedAt),
         ContainerID = IdOf(container),
     };

@@ -10,6 +10,9 @@ internal static class PodConditions
 
     private const string Disruption = "DisruptionTarget";
 
+    private const string ResizePending = "PodResizePending";
+    private const string ResizeInProgress = "PodResizeInProgress";
+
     private static readonly string[] Own =
         ["PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled"];
 
@@ -17,7 +20,8 @@ internal static class PodConditions
     public static void Set(PodStatus status, PodSituation now)
     {
         List<PodCondition> before = status.Conditions ?? [];
-        List<PodCondition> others = before.FindAll(static one => !Own.Contains(one.Type));
+        List<PodCondition> others = before.FindAll(static one =>
+            !Own.Contains(one.Type) && one.Type is not (ResizePending or ResizeInProgress));
         Verdict containers = ContainersReady(now.Spec, status);
         Verdict[] verdicts =
         [
@@ -30,6 +34,8 @@ internal static class PodConditions
         status.Conditions =
         [
             .. others,
+            .. OfResize(now).Select(one =>
+                Condition(one.Type, one.Verdict, before.Find(other => other.Type == one.Type), now)),
             .. Own.Zip(verdicts, (type, verdict) =>
                 Condition(type, verdict, before.Find(one => one.Type == type), now)),
         ];
@@ -43,6 +49,25 @@ internal static class PodConditions
     /// <summary>Removes them from the status of a pod that never began; others' conditions stay.</summary>
     public static void Clear(PodStatus status) => status.Conditions?.RemoveAll(static one => Own.Contains(one.Type));
 
+    /// <summary>The node has reported that the pod's sandbox is gone.</summary>
+    public static bool TellOfNoSandbox(PodStatus status) =>
+        status.Conditions?.Exists(static one => one.Type == Own[0] && one.Status == False) == true;
+
+    /// <summary>They are there only while they are true.</summary>
+    private static IEnumerable<(string Type, Verdict Verdict)> OfResize(PodSituation now)
+    {
+        ResizeMemory resize = now.Memory.Resize;
+        if (resize.Delay is { } delay && !PodPlanner.IsEnding(now))
+        {
+            yield return (ResizePending, new Verdict(true, delay.Reason, delay.Message));
+        }
+
+        if (ResizePlan.Outdated(now).Any())
+        {
+            yield return (ResizeInProgress, new Verdict(true, resize.Fault?.Reason ?? "", resize.Fault?.Message ?? ""));
+        }
+    }
+
     private static PodCondition Condition(string type, Verdict verdict, PodCondition? before, PodSituation now)
     {
         string status = verdict.IsTrue ? True : False;
@@ -53,7 +78,8 @@ internal static class PodConditions
             Reason = verdict.Reason,
             Message = verdict.Message,
             ObservedGeneration = now.Pod.Metadata.Generation,
-            LastTransitionTime = before?.Status == status ? before.LastTransitionTime : PodStatuses.Seconds(now.Now),
+            LastTransitionTime =
+                before?.Status == status ? before.LastTransitionTime : PodStatuses.Seconds(now.WallTime),
         };
     }
 

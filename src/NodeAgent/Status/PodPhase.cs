@@ -7,14 +7,7 @@ namespace Keelson.NodeAgent.Status;
 /// </summary>
 internal static class PodPhase
 {
-    public static string Of(PodSituation now, PodStatus status, bool hasEnded)
-    {
-        string phase = Of(now.Spec, status, hasEnded);
-        // A pod that is over has succeeded or failed (pkg/kubelet/status/status_manager.go: TerminatePod).
-        return hasEnded && phase is (PodPhases.Pending or PodPhases.Running) ? PodPhases.Failed : phase;
-    }
-
-    private static string Of(PodSpec spec, PodStatus status, bool hasEnded)
+    public static string Of(PodSpec spec, PodStatus status, bool hasEnded)
     {
         List<ContainerStatus> init = status.InitContainerStatuses ?? [];
         List<ContainerStatus> main = status.ContainerStatuses ?? [];

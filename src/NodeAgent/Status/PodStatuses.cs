@@ -14,16 +14,16 @@ internal static class PodStatuses
     public static PodStatus Of(
         PodSituation now, IReadOnlyDictionary<string, ContainerStateWaiting> waiting, bool hasEnded)
     {
-        if (hasEnded && now.Runtime.IsEmpty && now.HasFinished)
+        if (hasEnded && now.HasFinished && (now.Runtime.IsEmpty || PodConditions.TellOfNoSandbox(now.Pod.Status)))
         {
-            // Nothing is left that could tell more.
+            // The last word has been said.
             return now.Pod.Status;
         }
 
         PodStatus status = now.Pod.Status.Clone();
         status.ObservedGeneration = now.Pod.Metadata.Generation;
         bool wasRefused = hasEnded && now.Ending is not null && status.StartTime is null;
-        status.StartTime ??= Seconds(now.Now);
+        status.StartTime ??= Seconds(now.WallTime);
         if (wasRefused)
         {
             // Nothing of it was ever made (pkg/kubelet/kubelet.go: rejectPod).
@@ -39,6 +39,13 @@ internal static class PodStatuses
         status.EphemeralContainerStatuses = containers.OfEphemeral();
         SetPhase(status, now, hasEnded);
         PodConditions.Set(status, now);
+        if (hasEnded && status.Phase is (PodPhases.Pending or PodPhases.Running))
+        {
+            // A pod that is over has succeeded or failed. Upstream says so after it has made the conditions
+            // (pkg/kubelet/status/status_manager.go: TerminatePod).
+            status.Phase = PodPhases.Failed;
+        }
+
         return status;
     }
 
@@ -65,7 +72,7 @@ internal static class PodStatuses
         }
 
         string before = status.Phase;
-        status.Phase = PodPhase.Of(now, status, hasEnded);
+        status.Phase = PodPhase.Of(now.Spec, status, hasEnded);
         if (status.Phase != before)
         {
             (status.Reason, status.Message) = ("", "");

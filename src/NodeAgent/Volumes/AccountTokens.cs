@@ -1,4 +1,5 @@
 using Keelson.Client;
+using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Workers;
 using Keelson.Objects.AuthenticationV1;
 
@@ -10,39 +11,40 @@ namespace Keelson.NodeAgent.Volumes;
 /// </summary>
 internal sealed class AccountTokens(AgentContext agent)
 {
-    private const long DefaultSeconds = 3600;
+    private readonly Dictionary<TokenPurpose, Token> _tokens = [];
 
-    private readonly Dictionary<string, (string Text, DateTimeOffset RenewAt)> _tokens = [];
-
-    /// <returns>By the paths of their files.</returns>
-    public async Task<Dictionary<string, string>> ReadAsync(Pod pod, CancellationToken cancellation)
+    /// <returns>At least those that the volume shows.</returns>
+    /// <exception cref="ConfigException">The API server gives none.</exception>
+    public async Task<Dictionary<TokenPurpose, string>> ReadAsync(
+        Pod pod, Volume volume, CancellationToken cancellation)
     {
-        IEnumerable<ServiceAccountTokenProjection> wanted = (pod.Spec.Volumes ?? [])
-            .SelectMany(static one => one.Projected?.Sources ?? []).Select(static one => one.ServiceAccountToken)
-            .OfType<ServiceAccountTokenProjection>();
-        foreach (ServiceAccountTokenProjection one in wanted)
+        IEnumerable<TokenPurpose> wanted = (volume.Projected?.Sources ?? [])
+            .Select(static one => one.ServiceAccountToken)
+            .OfType<ServiceAccountTokenProjection>().Select(TokenPurpose.Of);
+        foreach (TokenPurpose one in wanted)
         {
             DateTimeOffset now = agent.Time.GetUtcNow();
-            if (!_tokens.TryGetValue(one.Path, out (string Text, DateTimeOffset RenewAt) known) || known.RenewAt <= now)
+            // A token ends by the wall clock, which goes on while the machine sleeps, but may also be set back.
+            if (!_tokens.TryGetValue(one, out Token? known)
+                || known.RenewAt <= now || known.SteadyRenewAt <= agent.Clock.Now)
             {
                 TokenRequest answer = await AskAsync(pod, one, cancellation);
-                TimeSpan life = (answer.Status.ExpirationTimestamp ?? now) - now;
-                _tokens[one.Path] = (answer.Status.Token, now + (life * 0.8));
+                TimeSpan use = ((answer.Status.ExpirationTimestamp ?? now) - now) * 0.8;
+                _tokens[one] = new Token(answer.Status.Token, now + use, agent.Clock.Now + use);
             }
         }
 
         return _tokens.ToDictionary(static one => one.Key, static one => one.Value.Text);
     }
 
-    private async Task<TokenRequest> AskAsync(
-        Pod pod, ServiceAccountTokenProjection projection, CancellationToken cancellation)
+    private async Task<TokenRequest> AskAsync(Pod pod, TokenPurpose purpose, CancellationToken cancellation)
     {
         var body = new TokenRequest
         {
             Spec = new TokenRequestSpec
             {
-                Audiences = projection.Audience.Length > 0 ? [projection.Audience] : null,
-                ExpirationSeconds = projection.ExpirationSeconds ?? DefaultSeconds,
+                Audiences = purpose.Audience.Length > 0 ? [purpose.Audience] : null,
+                ExpirationSeconds = purpose.Seconds,
                 BoundObjectRef = new BoundObjectReference
                 {
                     Kind = "Pod",
@@ -60,6 +62,15 @@ internal sealed class AccountTokens(AgentContext agent)
             Body = body,
             Answer = TokenRequest.Definition,
         };
-        return (TokenRequest)await agent.Client.Connection.SendAsync(request, cancellation);
+        try
+        {
+            return (TokenRequest)await agent.Client.Connection.SendAsync(request, cancellation);
+        }
+        catch (ApiException exception)
+        {
+            throw new ConfigException($"failed to fetch token: {exception.Message}");
+        }
     }
+
+    private sealed record Token(string Text, DateTimeOffset RenewAt, DateTimeOffset SteadyRenewAt);
 }

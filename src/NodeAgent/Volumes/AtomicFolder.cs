@@ -31,12 +31,16 @@ internal static class AtomicFolder
 
         string version = $"..{time.Ticks.ToString(CultureInfo.InvariantCulture)}";
         string target = Path.Combine(folder, version);
-        const UnixFileMode Open = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-            | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
-        Directory.CreateDirectory(target, Open);
+        Directory.CreateDirectory(target);
         foreach (VolumeFile file in files)
         {
             WriteFile(target, file, group);
+        }
+
+        // Whatever the agent's umask is. Folders inherit the group from the volume's.
+        foreach (string made in Directory.GetDirectories(target, "*", SearchOption.AllDirectories).Append(target))
+        {
+            File.SetUnixFileMode(made, FileModes.ReadableFolder | (group is null ? default : UnixFileMode.SetGroup));
         }
 
         string? old = CurrentOf(folder);
@@ -65,14 +69,9 @@ internal static class AtomicFolder
         string path = Path.Combine(folder, file.Path);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllBytes(path, file.Content);
-        UnixFileMode mode = file.Mode;
-        if (group is { } id)
-        {
-            NativeFiles.SetGroup(path, id);
-            mode |= UnixFileMode.UserRead | UnixFileMode.GroupRead;
-        }
-
-        File.SetUnixFileMode(path, mode);
+        NativeFiles.SetOwner(path, file.Owner, group);
+        File.SetUnixFileMode(
+            path, group is null ? file.Mode : file.Mode | UnixFileMode.UserRead | UnixFileMode.GroupRead);
     }
 
     /// <summary>The names at the top lead to the current version; those that it no longer has go.</summary>

@@ -4,123 +4,112 @@ using Keelson.NodeAgent.Runtime;
 namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>What a container sees of its pod's files (kubernetes, pkg/kubelet/kubelet_pods.go: makeMounts).</summary>
-internal static class ContainerMounts
+/// <param name="pod">The pod, whose volumes are there.</param>
+/// <param name="container">One of its containers.</param>
+/// <param name="config">What is known of it already.</param>
+/// <param name="folder">The pod's files.</param>
+internal sealed class ContainerMounts(Pod pod, Container container, ContainerConfig config, PodFolder folder)
 {
     private const string HostsPath = "/etc/hosts";
 
     /// <summary>Lists the mounts, and makes the files that only this container has.</summary>
-    /// <param name="pod">The pod, whose volumes are there.</param>
-    /// <param name="container">One of its containers.</param>
-    /// <param name="config">What is known of it already.</param>
-    /// <param name="folder">The pod's files.</param>
-    /// <exception cref="ConfigException">A part of a volume cannot be shown.</exception>
-    public static IReadOnlyList<ContainerMount> Make(
-        Pod pod, Container container, ContainerConfig config, PodFolder folder)
+    /// <exception cref="ConfigException">A volume cannot be shown as the container asks.</exception>
+    public IReadOnlyList<ContainerMount> Make(PodInputs inputs)
     {
-        List<VolumeMount> wanted = container.VolumeMounts ?? [];
-        List<ContainerMount> mounts = [];
-        for (int index = 0; index < wanted.Count; index++)
+        if (container.VolumeDevices is [var device, ..])
         {
-            VolumeMount mount = wanted[index];
-            Volume volume = pod.Spec.Volumes?.Find(one => one.Name == mount.Name)
-                ?? throw new ConfigException($"volume \"{mount.Name}\" not found");
-            string part = mount.SubPathExpr.Length > 0
-                ? VariableExpansion.Expand(mount.SubPathExpr, config.Environment.ToDictionary().GetValueOrDefault)
-                : mount.SubPath;
-            string path = part.Length == 0
-                ? RootOf(volume, folder)
-                : PartOf(volume, part, folder, folder.PartOf(volume.Name, container.Name, index));
-            mounts.Add(new ContainerMount(path, mount.MountPath)
-            {
-                IsReadOnly = mount.ReadOnly,
-                Propagation = mount.MountPropagation ?? "None",
-            });
+            throw new ConfigException($"cannot find volume \"{device.Name}\" to pass into container \"{config.Name}\"");
         }
 
-        if (!wanted.Exists(static one => one.MountPath == HostsPath))
+        List<ContainerMount> mounts =
+            [.. (container.VolumeMounts ?? []).Select((one, index) => Of(one, index, inputs))];
+        bool isLabelled = inputs.Machine.HasSELinux;
+        if (!mounts.Exists(static one => one.ContainerPath == HostsPath))
         {
-            mounts.Add(new ContainerMount(folder.Hosts, HostsPath));
+            mounts.Add(new ContainerMount(folder.Hosts, HostsPath) { IsRelabelled = isLabelled });
         }
 
         if (container.TerminationMessagePath.Length > 0)
         {
-            mounts.Add(new ContainerMount(MakeMessage(folder, config), container.TerminationMessagePath));
+            string place = container.TerminationMessagePath;
+            mounts.Add(new ContainerMount(MakeMessage(), place) { IsRelabelled = isLabelled });
         }
 
         return mounts;
     }
 
-    private static string RootOf(Volume volume, PodFolder folder) =>
-        volume.HostPath is { } host ? host.Path : folder.VolumeOf(volume.Name);
+    private static bool IsRecursivelyReadOnly(VolumeMount mount, HandlerSupport handler) =>
+        mount.RecursiveReadOnly switch
+        {
+            "Enabled" when !handler.HasRecursiveReadOnlyMounts => throw new ConfigException(
+                $"failed to resolve recursive read-only mode: volume \"{mount.Name}\" requested recursive read-only "
+                + "mode, but it is not supported by the runtime"),
+            "Enabled" or "IfPossible" => handler.HasRecursiveReadOnlyMounts,
+            _ => false,
+        };
 
-    /// <summary>
-    /// Containers can write into most volumes, also links that lead out of them. So a part is found without following
-    /// links, and mounted at a place that containers cannot change.
-    /// </summary>
-    private static string PartOf(Volume volume, string part, PodFolder folder, string place)
+    private ContainerMount Of(VolumeMount mount, int index, PodInputs inputs)
     {
-        string[] names = part.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        if (part[0] == '/' || names.Contains(".."))
+        Volume volume = pod.Spec.Volumes?.Find(one => one.Name == mount.Name)
+            ?? throw new ConfigException($"volume \"{mount.Name}\" not found");
+        string root = volume.HostPath is { } host ? host.Path : folder.VolumeOf(volume.Name);
+        string part = mount.SubPathExpr.Length > 0 ? Expand(mount.SubPathExpr) : mount.SubPath;
+        return new ContainerMount(part.Length == 0 ? root : PartOf(volume, root, part, index), mount.MountPath)
+        {
+            IsReadOnly = mount.ReadOnly || VolumeFiles.IsWrittenByAgent(volume),
+            IsRecursivelyReadOnly = IsRecursivelyReadOnly(mount, inputs.Handler),
+            IsRelabelled = inputs.Machine.HasSELinux && volume.HostPath is null,
+            Propagation = mount.MountPropagation ?? "None",
+        };
+    }
+
+    /// <summary>Without one of its variables the path would be another pod's, or the whole volume.</summary>
+    private string Expand(string expression)
+    {
+        Dictionary<string, string> variables = config.Environment.ToDictionary();
+        SortedSet<string> missing = new(StringComparer.Ordinal);
+        string path = VariableExpansion.Expand(expression, name =>
+        {
+            string value = variables.GetValueOrDefault(name, "");
+            missing.UnionWith(value.Length == 0 ? [name] : []);
+            return value;
+        });
+        return missing.Count == 0 ? path : throw new ConfigException($"missing value for {string.Join(", ", missing)}");
+    }
+
+    private string PartOf(Volume volume, string root, string part, int index)
+    {
+        if (part[0] == '/' || part.Split('/').Contains(".."))
         {
             throw new ConfigException($"subPath \"{part}\" must be a relative path within the volume");
         }
 
-        string root = RootOf(volume, folder);
-        if (AtomicFolder.CurrentOf(root) is { } current)
+        if (VolumeFiles.IsWrittenByAgent(volume) && AtomicFolder.CurrentOf(root) is { } current)
         {
-            // Only the agent writes there.
-            return Path.Combine([current, .. names]);
+            return Path.Combine(current, part);
         }
 
-        if (!Path.Exists(place))
-        {
-            try
-            {
-                Bind(root, names, place);
-            }
-            catch (IOException exception)
-            {
-                throw new ConfigException(
-                    $"failed to prepare subPath for volumeMount \"{volume.Name}\": {exception.Message}");
-            }
-        }
-
-        return place;
-    }
-
-    private static void Bind(string root, string[] names, string place)
-    {
-        int file = NativeFiles.OpenBelow(root, names);
         try
         {
-            string source = string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{file}");
-            Directory.CreateDirectory(Path.GetDirectoryName(place)!);
-            if (Directory.Exists(source))
-            {
-                Directory.CreateDirectory(place);
-            }
-            else
-            {
-                File.WriteAllBytes(place, []);
-            }
-
-            NativeFiles.MountBind(source, place);
+            string place = folder.PartOf(volume.Name, container.Name, index);
+            VolumeParts.Bind(root, part, place);
+            return place;
         }
-        finally
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            _ = NativeFiles.Close(file);
+            // The reason could tell the pod's owner of files on the node.
+            throw new ConfigException(
+                $"failed to prepare subPath for volumeMount \"{volume.Name}\" of container \"{container.Name}\"");
         }
     }
 
     /// <summary>The container may run as any user.</summary>
-    private static string MakeMessage(PodFolder folder, ContainerConfig config)
+    private string MakeMessage()
     {
-        const UnixFileMode Everybody = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead
-            | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
         string path = folder.MessageOf(config.Name, config.Attempt);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllBytes(path, []);
-        File.SetUnixFileMode(path, Everybody);
+        File.SetUnixFileMode(path, FileModes.Writable);
         return path;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.NodeAgent.Configs;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -24,9 +25,8 @@ internal static class EtcHosts
     {
         var text = new StringBuilder(
             pod.Spec.HostNetwork ? $"# Kubernetes-managed hosts file (host network).\n{node}" : Own);
-        string name = pod.Spec.Hostname.Length > 0 ? pod.Spec.Hostname : pod.Metadata.Name;
-        string names = pod.Spec.Subdomain.Length > 0
-            ? $"{name}.{pod.Spec.Subdomain}.{pod.Metadata.Namespace}.svc.{domain}\t{name}" : name;
+        string name = PodHostname.ShortOf(pod);
+        string names = PodHostname.FullOf(pod, domain) is { } full ? $"{full}\t{name}" : name;
         foreach (string address in pod.Spec.HostNetwork ? [] : addresses)
         {
             text.Append(CultureInfo.InvariantCulture, $"{address}\t{names}\n");

@@ -25,26 +25,31 @@ internal static class NativeFiles
     public static void Rename(string from, string to) =>
         Check(Rename(ref Text(from)[0], ref Text(to)[0]), $"rename {from} to {to}");
 
-    public static void SetGroup(string path, uint group) =>
-        Check(ChangeOwner(ref Text(path)[0], Unchanged, group), $"chown {path}");
+    /// <summary>What is null stays.</summary>
+    public static void SetOwner(string path, uint? user, uint? group) =>
+        Check(ChangeOwner(ref Text(path)[0], user ?? Unchanged, group ?? Unchanged), $"chown {path}");
 
-    /// <summary>Mounts a file system that lives in memory.</summary>
-    public static void MountMemory(string path, string options) => Check(
-        Mount(ref Text("tmpfs")[0], ref Text(path)[0], ref Text("tmpfs")[0], 0, ref Text(options)[0]),
-        $"mount tmpfs at {path}");
+    /// <summary>Mounts a file system that lives in memory: tmpfs or hugetlbfs.</summary>
+    public static void MountMemory(string type, string path, string options) => Check(
+        Mount(ref Text(type)[0], ref Text(path)[0], ref Text(type)[0], 0, ref Text(options)[0]),
+        $"mount {type} at {path}");
 
     /// <summary>Null if there is nothing. Links are followed.</summary>
-    public static FileType? TypeOf(string path)
+    public static FileType? TypeOf(string path) => StatusOf(path)?.Type;
+
+    /// <summary>Another file system begins at this folder.</summary>
+    public static bool IsMounted(string folder) =>
+        StatusOf(folder) is { } own && own.Device != StatusOf(Path.GetDirectoryName(folder)!)?.Device;
+
+    public static bool AreSame(string one, string other) => StatusOf(one) is { } first && first == StatusOf(other);
+
+    /// <summary>The path without links; null if there is nothing.</summary>
+    public static string? Resolve(string path)
     {
-        const int relativeToHere = -100;
-        const uint typeOnly = 1;
-        const int statxBytes = 256;
-        const int modeOffset = 28;
-        const int typeBits = 0xF000;
-        Span<byte> status = stackalloc byte[statxBytes];
-        return Status(relativeToHere, ref Text(path)[0], 0, typeOnly, ref status[0]) == 0
-            ? (FileType)(BinaryPrimitives.ReadUInt16LittleEndian(status[modeOffset..]) & typeBits)
-            : null;
+        const int PathBytesMax = 4096;
+        Span<byte> resolved = stackalloc byte[PathBytesMax];
+        return RealPath(ref Text(path)[0], ref resolved[0]) == 0 ? null
+            : Encoding.UTF8.GetString(resolved[..resolved.IndexOf((byte)0)]);
     }
 
     /// <summary>Lets a file or folder appear at another place too.</summary>
@@ -58,11 +63,12 @@ internal static class NativeFiles
     /// <returns>A descriptor, which the caller closes.</returns>
     public static int OpenBelow(string folder, IEnumerable<string> names)
     {
-        const int Everybody = 0b111_101_101;
+        UnixFileMode mode = File.GetUnixFileMode(folder);
         int current = Check(Open(ref Text(folder)[0], PathOnly, 0), $"open {folder}");
         foreach (string name in names)
         {
-            if (MakeFolder(current, ref Text(name)[0], Everybody) != 0 && Marshal.GetLastPInvokeError() != Exists)
+            bool isNew = MakeFolder(current, ref Text(name)[0], (int)mode) == 0;
+            if (!isNew && Marshal.GetLastPInvokeError() != Exists)
             {
                 _ = Close(current);
                 throw new IOException($"mkdir {name}: {Reason}");
@@ -78,14 +84,36 @@ internal static class NativeFiles
                 _ = Close(current);
                 throw new IOException($"{name} is a link");
             }
+
+            if (isNew)
+            {
+                // The volume's permissions, from which the umask has taken some.
+                File.SetUnixFileMode(PathOf(current), mode);
+            }
         }
 
         return current;
     }
 
+    /// <summary>A path that leads to an open file, whatever has happened to its name.</summary>
+    public static string PathOf(int file) => string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{file}");
+
     [DllImport(Library, EntryPoint = "close")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     public static extern int Close(int file);
+
+    /// <summary>The offsets are those of struct statx, the same on all machines (statx(2)).</summary>
+    private static (FileType Type, ulong Device, ulong Inode)? StatusOf(string path)
+    {
+        const int relativeToHere = -100;
+        const uint typeAndInode = 0x101;
+        const int typeBits = 0xF000;
+        Span<byte> status = stackalloc byte[256];
+        return Status(relativeToHere, ref Text(path)[0], 0, typeAndInode, ref status[0]) != 0 ? null : (
+            (FileType)(BinaryPrimitives.ReadUInt16LittleEndian(status[28..]) & typeBits),
+            BinaryPrimitives.ReadUInt64LittleEndian(status[136..]),
+            BinaryPrimitives.ReadUInt64LittleEndian(status[32..]));
+    }
 
     private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text + '\0');
 
@@ -95,6 +123,10 @@ internal static class NativeFiles
     [DllImport(Library, EntryPoint = "rename", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Rename(ref byte from, ref byte to);
+
+    [DllImport(Library, EntryPoint = "realpath")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint RealPath(ref byte path, ref byte resolved);
 
     [DllImport(Library, EntryPoint = "lchown", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

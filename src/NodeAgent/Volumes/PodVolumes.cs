@@ -10,105 +10,105 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
-    private const UnixFileMode Everybody = (UnixFileMode)0b111_111_111;
-
     private readonly AccountTokens _tokens = new(agent);
 
     /// <summary>False if a volume cannot be made yet.</summary>
     public async Task<bool> PrepareAsync(PodSituation now, CancellationToken cancellation)
     {
-        List<Volume> volumes = now.Spec.Volumes ?? [];
+        Volume[] volumes = [.. now.KeepsFiles ? now.Spec.Volumes ?? [] : VolumePlan.Awaited(now.Spec)];
         PodInputs inputs = await InputsReader.ReadAsync(
-            agent, now, VolumeFiles.ConfigMapsOf(now.Spec), VolumeFiles.SecretsOf(now.Spec), cancellation);
+            agent, now, VolumeFiles.ConfigMapsOf(volumes), VolumeFiles.SecretsOf(volumes), cancellation);
         bool hasFailed = false;
-        try
+        foreach (Volume volume in volumes)
         {
-            inputs = inputs with { Tokens = await _tokens.ReadAsync(now.Pod, cancellation) };
-        }
-        catch (ApiException exception)
-        {
-            hasFailed = true;
-            agent.Events.Warning(now.Pod, "", "FailedMount", $"failed to fetch token: {exception.Message}");
-        }
-
-        foreach (Volume volume in hasFailed ? [] : volumes)
-        {
-            hasFailed |= !TryPrepare(now.Pod, volume, inputs);
+            hasFailed |= !await TryPrepareAsync(now, volume, inputs, cancellation);
         }
 
         bool areReady = !hasFailed || now.Memory.Volumes?.AreReady == true;
-        DateTimeOffset time = agent.Time.GetUtcNow();
-        DateTimeOffset? next = hasFailed ? time + RetryDelay
-            : volumes.Exists(static one => one.EmptyDir is null && one.HostPath is null)
-                ? time + agent.Settings.VolumeRefreshPeriod
+        bool showObjects = now.KeepsFiles && volumes.Any(VolumeFiles.IsWrittenByAgent);
+        DateTimeOffset? next = hasFailed ? agent.Clock.Now + RetryDelay
+            : showObjects ? agent.Clock.Now + agent.Settings.VolumeRefreshPeriod
             : null;
-        remember(memory => memory with { Volumes = new VolumeMemory(areReady, next) });
+        var made = new VolumeMemory(areReady, next) { Shown = showObjects ? now.Pod : null };
+        remember(memory => memory with { Volumes = made });
         return areReady;
     }
 
     public void Remove(Pod pod)
     {
         new PodFolder(agent.Settings.DataDirectory, pod.Metadata.Uid).Remove();
-        if (SandboxConfigs.LogFolderOf(pod, agent.Settings) is var logs && Directory.Exists(logs))
-        {
-            Directory.Delete(logs, recursive: true);
-        }
-
         remember(static memory => memory with { Volumes = new VolumeMemory(false, null) { AreRemoved = true } });
     }
 
-    private bool TryPrepare(Pod pod, Volume volume, PodInputs inputs)
+    private async Task<bool> TryPrepareAsync(
+        PodSituation now, Volume volume, PodInputs inputs, CancellationToken cancellation)
     {
         try
         {
-            Prepare(pod, volume, inputs);
+            if (now.KeepsFiles)
+            {
+                Make(now, volume, inputs with { Tokens = await _tokens.ReadAsync(now.Pod, volume, cancellation) });
+            }
+            else
+            {
+                await CheckAsync(now.Pod, volume, inputs, cancellation);
+            }
+
             return true;
         }
-        catch (Exception exception) when (exception is ConfigException or IOException or UnauthorizedAccessException)
+        catch (Exception exception)
+            when (exception is ConfigException or IOException or UnauthorizedAccessException or ApiException)
         {
-            agent.Events.Warning(
-                pod, "", "FailedMount", $"MountVolume.SetUp failed for volume \"{volume.Name}\" : {exception.Message}");
+            string message = $"MountVolume.SetUp failed for volume \"{volume.Name}\" : {exception.Message}";
+            agent.Events.Warning(now.Pod, "", "FailedMount", message);
             return false;
         }
     }
 
-    private void Prepare(Pod pod, Volume volume, PodInputs inputs)
+    /// <summary>A node that makes no files still waits for what they would be made of.</summary>
+    private async Task CheckAsync(Pod pod, Volume volume, PodInputs inputs, CancellationToken cancellation)
     {
-        string path = new PodFolder(agent.Settings.DataDirectory, pod.Metadata.Uid).VolumeOf(volume.Name);
-        uint? group = (uint?)pod.Spec.SecurityContext?.FsGroup;
-        if (VolumeFiles.Of(volume, pod, inputs) is { } files)
+        if (volume.PersistentVolumeClaim?.ClaimName is not { } name)
         {
-            Directory.CreateDirectory(path);
-            AtomicFolder.Write(path, files, group, agent.Time.GetUtcNow());
+            _ = VolumeFiles.Of(volume, pod, inputs);
+            return;
+        }
+
+        PersistentVolumeClaim claim =
+            await agent.Client.FindAsync<PersistentVolumeClaim>(pod.Metadata.Namespace, name, cancellation)
+            ?? throw new ConfigException($"persistentvolumeclaims \"{name}\" not found");
+        if (claim.Spec.VolumeName.Length == 0)
+        {
+            throw new ConfigException($"error processing PVC {pod.Metadata.Namespace}/{name}: PVC is not bound");
+        }
+    }
+
+    private void Make(PodSituation now, Volume volume, PodInputs inputs)
+    {
+        var folder = new PodFolder(agent.Settings.DataDirectory, now.Pod.Metadata.Uid);
+        var folders = new VolumeFolders(now.Spec, agent.Allocatable.GetValueOrDefault("memory").Value);
+        string path = folder.VolumeOf(volume.Name);
+        folder.Create();
+        if (VolumeFiles.Of(volume, now.Pod, inputs) is { } files)
+        {
+            if (VolumeFiles.IsKeptInMemory(volume))
+            {
+                folders.MakeSecret(path, isInUse: now.Runtime.Containers.Any(static one => one.IsRunning));
+            }
+            else
+            {
+                folders.MakeOnDisk(path);
+            }
+
+            AtomicFolder.Write(path, files, (uint?)now.Spec.SecurityContext?.FsGroup, agent.Time.GetUtcNow());
         }
         else if (volume.HostPath is { } host)
         {
             HostPaths.Check(host);
         }
-        else if (volume.EmptyDir is not { } empty)
+        else
         {
-            throw new ConfigException("no volume plugin matched");
+            folders.MakeEmpty(path, volume.EmptyDir ?? throw new ConfigException("no volume plugin matched"));
         }
-        else if (!Directory.Exists(path))
-        {
-            MakeEmpty(path, empty, group);
-        }
-    }
-
-    private static void MakeEmpty(string path, EmptyDirVolumeSource empty, uint? group)
-    {
-        Directory.CreateDirectory(path);
-        if (empty.Medium == "Memory")
-        {
-            NativeFiles.MountMemory(path, empty.SizeLimit is { IsZero: false } size
-                ? string.Create(CultureInfo.InvariantCulture, $"size={size.Value}") : "");
-        }
-
-        if (group is { } id)
-        {
-            NativeFiles.SetGroup(path, id);
-        }
-
-        File.SetUnixFileMode(path, group is null ? Everybody : Everybody | UnixFileMode.SetGroup);
     }
 }

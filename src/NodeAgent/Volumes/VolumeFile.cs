@@ -4,4 +4,8 @@ namespace Keelson.NodeAgent.Volumes;
 /// <param name="Path">Below the volume; may have folders.</param>
 /// <param name="Content">All of it.</param>
 /// <param name="Mode">Its permissions.</param>
-internal sealed record VolumeFile(string Path, byte[] Content, UnixFileMode Mode);
+internal sealed record VolumeFile(string Path, byte[] Content, UnixFileMode Mode)
+{
+    /// <summary>Null for the agent's user.</summary>
+    public uint? Owner { get; init; }
+}

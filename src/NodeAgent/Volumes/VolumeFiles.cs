@@ -24,14 +24,21 @@ internal static class VolumeFiles
         _ => null,
     };
 
-    /// <summary>The ConfigMaps that a pod's volumes show.</summary>
-    public static IEnumerable<string> ConfigMapsOf(PodSpec spec) => (spec.Volumes ?? [])
+    /// <summary>The agent writes the volume's files, and containers only read them.</summary>
+    public static bool IsWrittenByAgent(Volume volume) => volume.ConfigMap is not null || IsKeptInMemory(volume);
+
+    /// <summary>Its files may be secret, and never touch the disk.</summary>
+    public static bool IsKeptInMemory(Volume volume) =>
+        volume is { Secret: not null } or { Projected: not null } or { DownwardAPI: not null };
+
+    /// <summary>The ConfigMaps that volumes show.</summary>
+    public static IEnumerable<string> ConfigMapsOf(IEnumerable<Volume> volumes) => volumes
         .SelectMany(static one => (one.Projected?.Sources ?? []).Select(static source => source.ConfigMap?.Name)
             .Append(one.ConfigMap?.Name))
         .OfType<string>().Distinct();
 
     /// <inheritdoc cref="ConfigMapsOf"/>
-    public static IEnumerable<string> SecretsOf(PodSpec spec) => (spec.Volumes ?? [])
+    public static IEnumerable<string> SecretsOf(IEnumerable<Volume> volumes) => volumes
         .SelectMany(static one => (one.Projected?.Sources ?? []).Select(static source => source.Secret?.Name)
             .Append(one.Secret?.SecretName))
         .OfType<string>().Distinct();
@@ -48,10 +55,22 @@ internal static class VolumeFiles
                 mode,
                 inputs),
             { DownwardAPI: { } downward } => Of(downward.Items, mode, pod, inputs),
-            { ServiceAccountToken: { } token } when inputs.Tokens.TryGetValue(token.Path, out string? text) =>
-                [new VolumeFile(token.Path, Encoding.UTF8.GetBytes(text), ModeOf(null, mode))],
+            { ServiceAccountToken: { } token } => [Of(token, mode, pod.Spec, inputs)],
             _ => throw new ConfigException("this node has no such source for projected volumes"),
         };
+
+    /// <summary>Where it is known who runs the containers, nobody else can read the token.</summary>
+    private static VolumeFile Of(ServiceAccountTokenProjection token, int? mode, PodSpec spec, PodInputs inputs)
+    {
+        long? user = SecuritySettings.CommonUserOf(spec);
+        return new VolumeFile(
+            token.Path,
+            Encoding.UTF8.GetBytes(inputs.Tokens.GetValueOrDefault(TokenPurpose.Of(token), "")),
+            user is null && spec.SecurityContext?.FsGroup is null ? ModeOf(null, mode) : FileModes.Private)
+        {
+            Owner = (uint?)user,
+        };
+    }
 
     private static IEnumerable<VolumeFile> Of(ConfigMapVolumeSource source, int? mode, PodInputs inputs)
     {
@@ -63,18 +82,18 @@ internal static class VolumeFiles
             contents[key] = value;
         }
 
-        return Choose(contents, source.Items, mode, source.Optional, "config");
+        return Choose(contents, source.Items, mode, source.Optional, "configmap references non-existent config key");
     }
 
     private static IEnumerable<VolumeFile> Of(SecretVolumeSource source, int? mode, PodInputs inputs)
     {
         Secret? secret = PodReferences.Find(inputs.Secrets, "secret", source.SecretName, source.Optional);
-        return Choose(secret?.Data ?? [], source.Items, mode, source.Optional, "secret");
+        return Choose(secret?.Data ?? [], source.Items, mode, source.Optional, "references non-existent secret key");
     }
 
     /// <summary>All keys, or those that are asked for, under the names that they are asked for.</summary>
     private static IEnumerable<VolumeFile> Choose(
-        Dictionary<string, byte[]> contents, List<KeyToPath>? items, int? mode, bool? isOptional, string kind)
+        Dictionary<string, byte[]> contents, List<KeyToPath>? items, int? mode, bool? isOptional, string complaint)
     {
         if (items is not { Count: > 0 })
         {
@@ -90,7 +109,7 @@ internal static class VolumeFiles
             }
             else if (isOptional != true)
             {
-                throw new ConfigException($"references non-existent {kind} key: {item.Key}");
+                throw new ConfigException($"{complaint}: {item.Key}");
             }
         }
 

@@ -1,6 +1,7 @@
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Nodes;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
@@ -22,6 +23,16 @@ internal sealed record AgentContext
     public required IProber Prober { get; init; }
 
     public required TimeProvider Time { get; init; }
+
+    public required SteadyClock Clock { get; init; }
+
+    public required MachineSupport Machine { get; init; }
+
+    public required RuntimeSupport RuntimeSupport { get; init; }
+
+    public required PodCgroups Cgroups { get; init; }
+
+    public required UserNamespaces UserNamespaces { get; init; }
 
     public required ILogger Logger { get; init; }
 

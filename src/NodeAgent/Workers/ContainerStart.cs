@@ -1,5 +1,7 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Images;
+using Keelson.NodeAgent.Logging;
+using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
@@ -13,68 +15,112 @@ namespace Keelson.NodeAgent.Workers;
 /// </summary>
 internal sealed class ContainerStart(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
 {
+    private const string HookFailed = "PostStartHookError";
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     private readonly ImagePulls _images = new(agent);
+    private readonly SandboxStart _sandbox = new(agent, remember);
+    private readonly LogFiles _logs = new(agent.Settings);
 
     public async Task RunAsync(PodSituation now, PodStep.StartContainer step, CancellationToken cancellation)
     {
         Container container = ContainerConfigs.Find(now.Spec, step.Name);
-        (RuntimeImage? image, StartFault? fault, Backoff pull) =
-            await _images.EnsureAsync(now.Pod, container, now.Memory[step.Name].Pull, cancellation);
+        (RuntimeImage? image, StartFault? fault, Backoff pull) = await _images.EnsureAsync(
+            now.Pod, container, now.Memory[step.Name].For(container.Image).Pull, cancellation);
         if (image is not null)
         {
             fault = await StartAsync(now, container, step.Attempt, image, cancellation);
         }
 
-        if (fault is not null)
+        // A hook that failed has had its event.
+        if (fault is { Reason: not HookFailed })
         {
             bool isPull = image is null;
             agent.Events.Warning(now.Pod, step.Name, "Failed", $"Error: {(isPull ? fault.Reason : fault.Message)}");
         }
 
-        remember(all => all.With(step.Name, one => one with { Crash = step.Crash, Pull = pull, Fault = fault }));
+        remember(all => all.With(
+            step.Name, one => one with { Image = container.Image, Crash = step.Crash, Pull = pull, Fault = fault }));
     }
 
     private async Task<StartFault?> StartAsync(
         PodSituation now, Container container, int attempt, RuntimeImage image, CancellationToken cancellation)
     {
         string reason = "CreateContainerConfigError";
+        string id = "";
         try
         {
-            PodInputs inputs = await InputsReader.ReadAsync(agent, now, container, cancellation);
-            ContainerConfig config = ContainerConfigs.Of(now.Pod, container, attempt, image, inputs);
-            if (agent.Settings.DataDirectory.Length > 0)
-            {
-                config = AddFiles(now, container, config);
-            }
-
+            RuntimeSandbox ready = now.Runtime.ReadySandbox ?? throw new RuntimeException("the pod has no sandbox");
+            PodSandboxConfig sandbox = await _sandbox.ConfigureAsync(now.Pod, ready.Attempt, cancellation);
+            PodInputs inputs = await ReadInputsAsync(now, container, sandbox, cancellation);
+            ContainerConfig config = AddFiles(
+                now, container, ContainerConfigs.Of(now.Pod, container, attempt, image, inputs), inputs);
+            // The pod may have been resized while this container did not run.
+            _sandbox.LimitPod(now.Pod);
             reason = "CreateContainerError";
-            RuntimeSandbox sandbox = now.Runtime.ReadySandbox ?? throw new RuntimeException("the pod has no sandbox");
-            string id = await agent.Runtime.CreateContainerAsync(
-                sandbox.Id, config, SandboxConfigs.Of(now.Pod, sandbox.Attempt, agent.Settings), cancellation);
+            id = await agent.Runtime.CreateContainerAsync(ready.Id, config, sandbox, cancellation);
             agent.Events.Normal(now.Pod, container.Name, "Created", $"Created container: {container.Name}");
             reason = "RunContainerError";
             await agent.Runtime.StartContainerAsync(id, cancellation);
             agent.Events.Normal(now.Pod, container.Name, "Started", $"Started container {container.Name}");
-            reason = "PostStartHookError";
+            Link(now.Pod, config, id);
+            reason = HookFailed;
             await RunHookAsync(now, container, id, cancellation);
             return null;
         }
         catch (Exception exception) when (exception is RuntimeException or ConfigException)
         {
-            return new StartFault(reason, exception.Message, agent.Time.GetUtcNow() + RetryDelay);
+            return new StartFault(reason, exception.Message, agent.Clock.Now + RetryDelay) { ContainerId = id };
         }
     }
 
-    private ContainerConfig AddFiles(PodSituation now, Container container, ContainerConfig config)
+    private async Task<PodInputs> ReadInputsAsync(
+        PodSituation now, Container container, PodSandboxConfig sandbox, CancellationToken cancellation)
     {
+        HandlerSupport handler = agent.RuntimeSupport.Of(sandbox.Handler);
+        remember(memory => memory with { HasRecursiveReadOnlyMounts = handler.HasRecursiveReadOnlyMounts });
+        return await InputsReader.ReadAsync(agent, now, container, cancellation) with
+        {
+            Handler = handler,
+            Namespaces = sandbox.Namespaces with { TargetContainerId = TargetOf(now, container) },
+            SeccompFolder = Path.Combine(agent.Settings.DataDirectory, "seccomp"),
+        };
+    }
+
+    /// <summary>The container whose processes a debugger sees; empty for none.</summary>
+    private static string TargetOf(PodSituation now, Container container) =>
+        now.Spec.EphemeralContainers?.Find(one => one.Name == container.Name)?.TargetContainerName
+            is not { Length: > 0 } name ? ""
+        : now.Runtime.Latest(name)?.Id ?? throw new ConfigException($"unable to find target container {name}");
+
+    private ContainerConfig AddFiles(PodSituation now, Container container, ContainerConfig config, PodInputs inputs)
+    {
+        if (!agent.Settings.KeepsFiles)
+        {
+            return config;
+        }
+
         var folder = new PodFolder(agent.Settings.DataDirectory, now.Pod.Metadata.Uid);
         string node = now.Spec.HostNetwork ? File.ReadAllText("/etc/hosts") : "";
         IReadOnlyList<string> addresses = now.Runtime.ReadySandbox?.Addresses ?? [];
-        Directory.CreateDirectory(folder.Root);
+        folder.Create();
         File.WriteAllText(folder.Hosts, EtcHosts.Of(now.Pod, addresses, agent.Settings.ClusterDomain, node));
-        return config with { Mounts = ContainerMounts.Make(now.Pod, container, config, folder) };
+        File.SetUnixFileMode(folder.Hosts, FileModes.Readable);
+        return config with { Mounts = new ContainerMounts(now.Pod, container, config, folder).Make(inputs) };
+    }
+
+    /// <summary>The container runs, whether collectors find its log or not.</summary>
+    private void Link(Pod pod, ContainerConfig config, string id)
+    {
+        try
+        {
+            _logs.Link(pod, config, id);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            agent.Logger.LogLinkFailed(PodIdentity.Of(pod).ToString(), exception.Message);
+        }
     }
 
     /// <summary>A container whose hook fails is ended.</summary>

@@ -12,21 +12,31 @@ internal sealed class ContainerStop(AgentContext agent)
     /// <summary>Whatever the hook has used up.</summary>
     private static readonly TimeSpan GraceLeast = TimeSpan.FromSeconds(2);
 
-    public async Task RunAsync(PodSituation now, PodStep.StopContainer step, CancellationToken cancellation)
+    /// <param name="now">The pod.</param>
+    /// <param name="step">The container and its grace period, which hook and wait use up.</param>
+    /// <param name="turn">Completes when the container may be asked to end.</param>
+    /// <param name="cancellation">Gives the end up.</param>
+    public async Task RunAsync(PodSituation now, PodStep.StopContainer step, Task turn, CancellationToken cancellation)
     {
         string name = step.Container.Name;
         agent.Events.Normal(
             now.Pod, name, "Killing", step.Why.Length > 0 ? step.Why : $"Stopping container {name}");
-        TimeSpan grace = step.Grace;
-        Container? container = (now.Spec.Containers ?? []).Concat(now.Spec.InitContainers ?? [])
-            .FirstOrDefault(one => one.Name == name);
-        if (container?.Lifecycle?.PreStop is { } hook && step.Container.IsRunning && grace > TimeSpan.Zero)
+        long start = agent.Time.GetTimestamp();
+        TimeSpan Left() => step.Grace - TimeSpan.FromSeconds((long)agent.Time.GetElapsedTime(start).TotalSeconds);
+        Container? container = ContainerRules.AllOf(now.Spec).FirstOrDefault(one => one.Name == name);
+        if (container?.Lifecycle?.PreStop is { } hook && step.Container.IsRunning && step.Grace > TimeSpan.Zero)
         {
-            long start = agent.Time.GetTimestamp();
             await RunHookAsync(now, container, step, hook, cancellation);
-            grace -= agent.Time.GetElapsedTime(start);
         }
 
+        if (Left() is { Ticks: > 0 } patience)
+        {
+            // The errors of others are theirs to report, and without time left nobody waits.
+            await Task.WhenAny(turn.WaitAsync(LongTimes.Limit(patience), agent.Time, cancellation));
+        }
+
+        cancellation.ThrowIfCancellationRequested();
+        TimeSpan grace = Left();
         await agent.Runtime.StopContainerAsync(
             step.Container.Id, grace > GraceLeast ? grace : GraceLeast, cancellation);
     }
@@ -43,14 +53,16 @@ internal sealed class ContainerStop(AgentContext agent)
         try
         {
             var target = new ProbeTarget(container, step.Container.Id, now.PodAddress);
-            if (await agent.Prober.RunHookAsync(target, hook, either.Token) is { Length: > 0 })
+            if ((await agent.Prober.RunHookAsync(target, hook, either.Token)).Length == 0)
             {
-                agent.Events.Warning(now.Pod, container.Name, "FailedPreStopHook", "PreStopHook failed");
+                return;
             }
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             // The hook has used up the grace period.
         }
+
+        agent.Events.Warning(now.Pod, container.Name, "FailedPreStopHook", "PreStopHook failed");
     }
 }

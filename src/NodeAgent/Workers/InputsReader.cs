@@ -33,6 +33,8 @@ internal static class InputsReader
             PodAddresses = now.Spec.HostNetwork ? agent.Addresses : now.Runtime.ReadySandbox?.Addresses ?? [],
             HostAddresses = agent.Addresses,
             Allocatable = agent.Allocatable,
+            Machine = agent.Machine,
+            SeenAt = now.SeenAt,
         };
 
     /// <summary>The API server's own service is in another namespace, for most pods.</summary>

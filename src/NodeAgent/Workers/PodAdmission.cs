@@ -36,7 +36,8 @@ internal sealed class PodAdmission(AgentContext agent)
     /// <returns>Why the node refuses the pod; null if it takes it.</returns>
     public async Task<Misfit?> AskAsync(PodWorker worker, CancellationToken cancellation)
     {
-        if (PressureRules.FindMisfit(worker.Pod, agent.Pressure.Conditions) is { } unwelcome)
+        if ((PressureRules.FindMisfit(worker.Pod, agent.Pressure.Conditions)
+            ?? PodSupport.FindMisfit(worker.Pod, agent.Machine, agent.Settings)) is { } unwelcome)
         {
             return unwelcome;
         }
@@ -53,15 +54,33 @@ internal sealed class PodAdmission(AgentContext agent)
                 ?? await MakeRoomAsync(worker, [.. misfits.Select(static one => one.Shortage!.Value)], cancellation);
     }
 
+    /// <summary>Gives a pod that runs other resources, if the node has them.</summary>
+    /// <param name="worker">The pod's.</param>
+    /// <param name="wanted">The pod with the new resources.</param>
+    /// <param name="allocate">Records them, before any other pod is looked at.</param>
+    /// <returns>Null if it has got them.</returns>
+    public ResizeDelay? Resize(PodWorker worker, Pod wanted, Action allocate)
+    {
+        lock (_gate)
+        {
+            ResizeDelay? delay = NodeFit.CheckResize(wanted, agent.Node.Latest, OthersThan(worker));
+            if (delay is null)
+            {
+                allocate();
+            }
+
+            return delay;
+        }
+    }
+
+    private Pod[] OthersThan(PodWorker worker) =>
+        [.. Running().Where(one => one != worker).Select(static one => one.AllocatedPod)];
+
     private IReadOnlyList<Misfit> Take(PodWorker worker, Node node)
     {
         lock (_gate)
         {
-            IReadOnlyList<Misfit> misfits = NodeFit.Check(
-                worker.Pod,
-                worker.IsStatic,
-                node,
-                [.. Running().Where(one => one != worker).Select(static one => one.Pod)]);
+            IReadOnlyList<Misfit> misfits = NodeFit.Check(worker.Pod, worker.IsStatic, node, OthersThan(worker));
             if (misfits.Count == 0)
             {
                 _taken[worker.Pod.Metadata.Uid] = worker;
@@ -89,7 +108,7 @@ internal sealed class PodAdmission(AgentContext agent)
         List<PodWorker> victims;
         lock (_gate)
         {
-            if (Preemption.Choose(worker.Pod, Running().Select(static one => one.Pod), shortages) is not { } chosen)
+            if (Preemption.Choose(worker.Pod, OthersThan(worker), shortages) is not { } chosen)
             {
                 return new Misfit(
                     "UnexpectedAdmissionError",
@@ -98,7 +117,7 @@ internal sealed class PodAdmission(AgentContext agent)
                     + $"[{string.Concat(shortages.Select(static one => $"{one}, "))}]");
             }
 
-            victims = [.. Running().Where(one => chosen.Contains(one.Pod))];
+            victims = [.. Running().Where(one => chosen.Any(pod => pod.Metadata.Uid == one.Pod.Metadata.Uid))];
             _taken[worker.Pod.Metadata.Uid] = worker;
         }
 

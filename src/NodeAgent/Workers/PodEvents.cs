@@ -1,4 +1,6 @@
 using Keelson.Client.Events;
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Workers;
@@ -27,12 +29,26 @@ internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
     public void OfNode(string node, string reason, string message) => recorder.Record(
         new ObjectReference { Kind = "Node", ApiVersion = "v1", Name = node, Uid = node }, "Warning", reason, message);
 
-    /// <summary>Tells of containers that have begun to pause before their next start.</summary>
-    public void Pauses(Pod pod, PodStatus after)
+    /// <summary>Tells of what is new in a status and has had no event: a missed deadline, and pauses.</summary>
+    public void Changes(Pod pod, PodStatus after)
     {
-        foreach (ContainerStatus status in StatusesIn(after))
+        if (after.Reason == PodEnding.Expired.Reason && after.Reason != pod.Status.Reason)
         {
-            ContainerStatus? before = StatusesIn(pod.Status).FirstOrDefault(one => one.Name == status.Name);
+            Normal(pod, "", after.Reason, after.Message);
+        }
+
+        Pauses(pod, after);
+    }
+
+    /// <summary>All containers of a pod have their new resources.</summary>
+    public void Resized(Pod pod) =>
+        Normal(pod, "", "ResizeCompleted", $"Pod resize completed: {ResizeText.Of(pod.Spec)}");
+
+    private void Pauses(Pod pod, PodStatus after)
+    {
+        foreach (ContainerStatus status in ContainerRules.StatusesIn(after))
+        {
+            ContainerStatus? before = ContainerRules.StatusOf(pod.Status, status.Name);
             string reason = status.State.Waiting?.Reason ?? "";
             if (reason == before?.State.Waiting?.Reason)
             {
@@ -46,14 +62,12 @@ internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
             }
             else if (reason == "ImagePullBackOff")
             {
-                Normal(pod, status.Name, "BackOff", $"Back-off pulling image \"{status.Image}\"");
+                string image = ContainerConfigs.Find(pod.Spec, status.Name).Image;
+                Normal(pod, status.Name, "BackOff", $"Back-off pulling image \"{image}\"");
                 Warning(pod, status.Name, "Failed", $"Error: {reason}");
             }
         }
     }
-
-    private static IEnumerable<ContainerStatus> StatusesIn(PodStatus status) =>
-        (status.InitContainerStatuses ?? []).Concat(status.ContainerStatuses ?? []);
 
     private static string PathOf(PodSpec spec, string container) =>
         container.Length == 0 ? ""

@@ -13,7 +13,7 @@ internal sealed class PodReporter(AgentContext agent) : IPodReporter
             return pod;
         }
 
-        agent.Events.Pauses(pod, status);
+        agent.Events.Changes(pod, status);
         try
         {
             var next = new Pod { Metadata = pod.Metadata, Spec = pod.Spec, Status = status };

@@ -1,6 +1,5 @@
-using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Planning;
-using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.NodeAgent.Workers;
@@ -8,11 +7,11 @@ namespace Keelson.NodeAgent.Workers;
 /// <summary>Carries out the steps of plans at the runtime, and remembers what failed.</summary>
 internal sealed class PodSteps(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
 {
-    /// <summary>After a sandbox or a container could not be made (pkg/kubelet/kubelet.go: backOffPeriod).</summary>
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
-
+    private readonly SandboxStart _sandbox = new(agent, remember);
     private readonly ContainerStart _start = new(agent, remember);
     private readonly ContainerStop _stop = new(agent);
+    private readonly ContainerResize _resize = new(agent, remember);
+    private readonly LogFiles _logs = new(agent.Settings);
     private readonly PodVolumes _volumes = new(agent, remember);
 
     public async Task RunAsync(PodSituation now, IReadOnlyList<PodStep> steps, CancellationToken cancellation)
@@ -22,7 +21,8 @@ internal sealed class PodSteps(AgentContext agent, Action<Func<PodMemory, PodMem
         {
             if (step is PodStep.StopContainer stop)
             {
-                stops.Add(_stop.RunAsync(now, stop, cancellation));
+                Task turn = stop.WaitsForTurn ? Task.WhenAll(stops) : Task.CompletedTask;
+                stops.Add(_stop.RunAsync(now, stop, turn, cancellation));
                 continue;
             }
 
@@ -45,10 +45,12 @@ internal sealed class PodSteps(AgentContext agent, Action<Func<PodMemory, PodMem
             case PodStep.PrepareVolumes:
                 return await _volumes.PrepareAsync(now, cancellation);
             case PodStep.RemoveVolumes:
+                _logs.Remove(now.Pod.Metadata.Uid);
                 _volumes.Remove(now.Pod);
+                agent.Cgroups.Remove(now.Pod.Metadata.Uid);
                 return true;
             case PodStep.RunSandbox run:
-                return await RunSandboxAsync(now, run.Attempt, cancellation);
+                return await _sandbox.RunAsync(now.Pod, run.Attempt, cancellation);
             case PodStep.StopSandbox stop:
                 await agent.Runtime.StopPodSandboxAsync(stop.Id, cancellation);
                 return true;
@@ -58,35 +60,15 @@ internal sealed class PodSteps(AgentContext agent, Action<Func<PodMemory, PodMem
             case PodStep.StartContainer start:
                 await _start.RunAsync(now, start, cancellation);
                 return true;
+            case PodStep.Resize resize:
+                await _resize.RunAsync(now, resize.Containers, cancellation);
+                return true;
             case PodStep.RemoveContainer remove:
+                _logs.Remove(now.Pod, now.Runtime.Containers.First(one => one.Id == remove.Id));
                 await agent.Runtime.RemoveContainerAsync(remove.Id, cancellation);
                 return true;
             default:
                 throw new System.Diagnostics.UnreachableException(step.ToString());
         }
-    }
-
-    private async Task<bool> RunSandboxAsync(PodSituation now, int attempt, CancellationToken cancellation)
-    {
-        if (attempt > 0)
-        {
-            agent.Events.Normal(
-                now.Pod, "", "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.");
-        }
-
-        StartFault? fault = null;
-        try
-        {
-            await agent.Runtime.RunPodSandboxAsync(SandboxConfigs.Of(now.Pod, attempt, agent.Settings), cancellation);
-        }
-        catch (RuntimeException exception)
-        {
-            agent.Events.Warning(
-                now.Pod, "", "FailedCreatePodSandBox", $"Failed to create pod sandbox: {exception.Message}");
-            fault = new StartFault("FailedCreatePodSandBox", exception.Message, agent.Time.GetUtcNow() + RetryDelay);
-        }
-
-        remember(memory => memory with { SandboxFault = fault });
-        return fault is null;
     }
 }

@@ -22,6 +22,7 @@ internal sealed class PodWorker
     private readonly PodAdmission _admission;
     private readonly PodSteps _steps;
     private readonly WakeSignal _wake;
+    private readonly DateTimeOffset _seenAt;
     private readonly Lock _gate = new();
     private Pod _pod;
     private bool _isDeleted;
@@ -36,7 +37,8 @@ internal sealed class PodWorker
         _admission = admission;
         _pod = pod;
         _isDeleted = isDeleted;
-        _wake = new WakeSignal(agent.Time);
+        _wake = new WakeSignal(agent.Time, agent.Clock);
+        _seenAt = agent.Time.GetUtcNow();
         _steps = new PodSteps(agent, Remember);
         if (!isDeleted && pod.Status.StartTime is not null)
         {
@@ -47,6 +49,9 @@ internal sealed class PodWorker
 
     /// <summary>The pod as it was last seen.</summary>
     public Pod Pod => Volatile.Read(ref _pod);
+
+    /// <summary>The same with the resources that the node has granted it.</summary>
+    public Pod AllocatedPod => Allocation.Of(Pod, Volatile.Read(ref _memory));
 
     public bool IsStatic => StaticPodAnnotations.IsStatic(Pod);
 
@@ -61,6 +66,9 @@ internal sealed class PodWorker
 
     /// <summary>Nothing of the pod is left on the disk.</summary>
     public bool HasFreedDisk => Volatile.Read(ref _memory).Volumes?.AreRemoved == true;
+
+    /// <summary>The node has decided to end the pod.</summary>
+    public bool IsBeingEnded => Volatile.Read(ref _memory).Ending is not null;
 
     public void Wake() => _wake.Set();
 
@@ -100,15 +108,22 @@ internal sealed class PodWorker
     {
         await using var probes = new ProbeLoops(_agent, Remember);
         bool isOver = false;
+        string? lastFault = null;
         while (!isOver)
         {
             try
             {
                 isOver = await SyncAsync(probes, cancellation);
+                lastFault = null;
             }
             catch (Exception exception) when (IsTransient(exception))
             {
-                _agent.Logger.PodSyncFailed(PodIdentity.Of(Pod).ToString(), exception.Message);
+                if (exception.Message != lastFault)
+                {
+                    _agent.Logger.PodSyncFailed(PodIdentity.Of(Pod).ToString(), exception.Message);
+                }
+
+                lastFault = exception.Message;
                 await Task.Delay(RetryDelay, _agent.Time, cancellation);
             }
         }
@@ -136,12 +151,13 @@ internal sealed class PodWorker
     /// <summary>One round. True when nothing is left to do, ever.</summary>
     private async Task<bool> SyncAsync(ProbeLoops probes, CancellationToken cancellation)
     {
-        PodSituation now = await LookAsync(cancellation);
+        PodSituation asked = await LookAsync(cancellation);
         if (!_isAdmitted)
         {
-            await AdmitAsync(now, cancellation);
-            now = now with { Memory = Volatile.Read(ref _memory) };
+            await AdmitAsync(asked, cancellation);
         }
+
+        PodSituation now = Allocate(asked);
 
         await probes.FollowAsync(now, cancellation);
         PodPlan plan = PodPlanner.Plan(now);
@@ -158,7 +174,7 @@ internal sealed class PodWorker
             // A state that lasts no time is not worth a write: simulated containers start at once.
             isReported = now.IsDeleted
                 || (plan.Steps.Count > 0 && work.IsCompleted)
-                || await ReportAsync(now.Pod, plan.Status, cancellation);
+                || await ReportAsync(asked.Pod, plan.Status, cancellation);
         }
         finally
         {
@@ -194,6 +210,32 @@ internal sealed class PodWorker
         _isAdmitted = true;
     }
 
+    /// <summary>
+    /// Asks the node for the resources that a resize has put into the spec, and returns the situation of the pod with
+    /// those that it has got.
+    /// </summary>
+    private PodSituation Allocate(PodSituation asked)
+    {
+        void Note(Func<PodMemory, PodMemory> change) => ImmutableInterlocked.Update(ref _memory, change);
+        Pod wanted = asked.Pod;
+        Note(memory => Observation.Add(memory, asked));
+        bool isAsking = !PodPlanner.IsEnding(asked)
+            && !ReferenceEquals(Allocation.Of(wanted, Volatile.Read(ref _memory)), wanted);
+        ResizeDelay? delay = !isAsking ? null
+            : _admission.Resize(this, wanted, () => Note(memory => Allocation.Grant(wanted, memory)));
+        Note(memory => memory with { Resize = memory.Resize with { Delay = delay } });
+
+        PodMemory known = Volatile.Read(ref _memory);
+        PodSituation now = asked with { Pod = Allocation.Of(wanted, known), Memory = known };
+        if (known.Resize.IsUnderWay && !ResizePlan.Outdated(now).Any())
+        {
+            _agent.Events.Resized(now.Pod);
+            Note(static memory => memory with { Resize = memory.Resize with { IsUnderWay = false } });
+        }
+
+        return now;
+    }
+
     private async Task<PodSituation> LookAsync(CancellationToken cancellation)
     {
         RuntimePod runtime = await RuntimePod.ReadAsync(_agent.Runtime, Pod.Metadata.Uid, cancellation);
@@ -205,10 +247,12 @@ internal sealed class PodWorker
                 IsDeleted = _isDeleted,
                 Runtime = runtime,
                 Memory = Volatile.Read(ref _memory),
-                KeepsFiles = _agent.Settings.DataDirectory.Length > 0,
+                KeepsFiles = _agent.Settings.KeepsFiles,
                 RuntimeName = _agent.RuntimeName,
                 HostAddresses = _agent.Addresses,
-                Now = _agent.Time.GetUtcNow(),
+                Now = _agent.Clock.Now,
+                WallTime = _agent.Time.GetUtcNow(),
+                SeenAt = _seenAt,
             };
         }
     }

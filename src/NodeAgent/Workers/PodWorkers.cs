@@ -1,6 +1,7 @@
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Static;
+using Keelson.NodeAgent.Volumes;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.NodeAgent.Workers;
@@ -49,7 +50,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
     }
 
     /// <summary>False if another pod of the name has not ended yet.</summary>
-    public bool TryStartStatic(Pod pod)
+    public bool TryStartStatic(Pod pod, string manifest)
     {
         lock (_gate)
         {
@@ -57,7 +58,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
                 && one.Worker.Pod.Metadata.Namespace == pod.Metadata.Namespace);
             if (isFree)
             {
-                Start(pod, isDeleted: false, new MirrorReporter(agent));
+                Start(pod, isDeleted: false, new MirrorReporter(agent, manifest));
             }
 
             return isFree;
@@ -114,22 +115,25 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         }
     }
 
-    /// <summary>Ends pods that the runtime still has, and the API server forgot while no agent ran here.</summary>
+    /// <summary>Removes what is left of pods that the API server forgot while no agent ran here.</summary>
     public async Task AdoptAsync(CancellationToken cancellation)
     {
         IReadOnlyList<RuntimeSandbox> sandboxes = await agent.Runtime.ListPodSandboxAsync("", cancellation);
-        if (sandboxes.Count == 0)
+        PodFolder[] folders = agent.Settings.KeepsFiles ? [.. PodFolder.All(agent.Settings.DataDirectory)] : [];
+        if (sandboxes.Count == 0 && folders.Length == 0)
         {
             return;
         }
 
         var own = new ListOptions { FieldSelector = $"spec.nodeName={agent.NodeName}" };
         IReadOnlyList<Pod> known = (await agent.Client.ListAsync<Pod>("", own, cancellation)).Items;
-        foreach (PodIdentity left in sandboxes.Select(static one => one.Pod).Distinct())
+        foreach (PodIdentity left in sandboxes.Select(static one => one.Pod)
+            .Concat(folders.Select(static one => new PodIdentity("", "", one.Uid))).DistinctBy(static one => one.Uid))
         {
             if (!known.Any(pod => pod.Metadata.Uid == left.Uid))
             {
-                bool wasStatic = known.Any(pod => StaticPodAnnotations.MirrorOf(pod) == left.Uid);
+                bool wasStatic = left.Name.Length > 0
+                    && known.Any(pod => StaticPodAnnotations.MirrorOf(pod) == left.Uid);
                 lock (_gate)
                 {
                     if (!_workers.ContainsKey(left.Uid))

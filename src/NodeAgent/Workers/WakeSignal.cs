@@ -6,7 +6,7 @@ namespace Keelson.NodeAgent.Workers;
 /// Wakes one waiting task. Signals that come while it is busy are one; none is lost, if the facts are changed before
 /// <see cref="Set"/> and read after <see cref="WaitAsync"/>.
 /// </summary>
-internal sealed class WakeSignal(TimeProvider time)
+internal sealed class WakeSignal(TimeProvider time, SteadyClock clock)
 {
     private Waiter<bool> _next = new();
 
@@ -16,7 +16,7 @@ internal sealed class WakeSignal(TimeProvider time)
     public async Task WaitAsync(DateTimeOffset? until, CancellationToken cancellation)
     {
         Waiter<bool> current = Volatile.Read(ref _next);
-        TimeSpan delay = until is { } at ? LongTimes.Limit(at - time.GetUtcNow()) : Timeout.InfiniteTimeSpan;
+        TimeSpan delay = until is { } at ? LongTimes.Limit(at - clock.Now) : Timeout.InfiniteTimeSpan;
         if (until is not null && delay < TimeSpan.Zero)
         {
             delay = TimeSpan.Zero;

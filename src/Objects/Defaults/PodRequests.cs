@@ -13,30 +13,34 @@ internal static class PodRequests
     /// sidecars that were started before it. Then all containers run together with the sidecars. For example, an init
     /// container with 2 CPUs and two containers with 0.5 each need 2.
     /// </summary>
-    public static Dictionary<string, Quantity> Sum(PodSpec spec)
+    public static Dictionary<string, Quantity> Sum(PodSpec spec) => Sum(spec, static one => one.Requests);
+
+    /// <summary>The same for requests or limits.</summary>
+    public static Dictionary<string, Quantity> Sum(
+        PodSpec spec, Func<ResourceRequirements, Dictionary<string, Quantity>?> amountsOf)
     {
         Dictionary<string, Quantity> sidecars = [];
         Dictionary<string, Quantity> most = [];
         foreach (Container container in spec.InitContainers ?? [])
         {
             Dictionary<string, Quantity> now = new(sidecars);
-            Add(now, container);
+            Add(now, amountsOf(container.Resources));
             Raise(most, now);
             sidecars = container.RestartPolicy == "Always" ? now : sidecars;
         }
 
         foreach (Container container in spec.Containers ?? [])
         {
-            Add(sidecars, container);
+            Add(sidecars, amountsOf(container.Resources));
         }
 
         Raise(most, sidecars);
         return most;
     }
 
-    private static void Add(Dictionary<string, Quantity> sum, Container container)
+    private static void Add(Dictionary<string, Quantity> sum, Dictionary<string, Quantity>? amounts)
     {
-        foreach ((string name, Quantity amount) in container.Resources.Requests ?? [])
+        foreach ((string name, Quantity amount) in amounts ?? [])
         {
             sum[name] = sum.TryGetValue(name, out Quantity before) ? before + amount : amount;
         }

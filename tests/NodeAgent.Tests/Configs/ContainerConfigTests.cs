@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Images;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Tests.Configs;
@@ -69,7 +70,7 @@ public sealed class ContainerConfigTests
     {
         Pod pod = TestPods.Of($"'containers':[{{'name':'main','image':'x','resources':{{{resources}}}}}]");
         pod.Status.QosClass = quality;
-        ContainerResources limits = ResourceLimits.Of(pod, pod.Spec.Containers![0], 8L << 30);
+        ContainerResources limits = ResourceLimits.Of(pod, pod.Spec.Containers![0], Inputs.Allocatable, new());
         Assert.That(
             $"shares {limits.CpuShares}, quota {limits.CpuQuota}, memory {limits.MemoryLimit}, "
             + $"score {limits.OutOfMemoryScore}",
@@ -84,12 +85,55 @@ public sealed class ContainerConfigTests
             'dnsConfig':{'searches':['sea'],'options':[{'name':'ndots','value':'2'}]}
             """);
         var settings = new NodeSettings { ClusterDns = ["10.96.0.10"] };
-        DnsConfig dns = DnsSettings.Of(pod, settings)!;
+        DnsConfig dns = DnsSettings.Of(pod, settings, DnsSettings.Parse([]));
         Assert.That(dns.Servers, Is.EqualTo(new[] { "10.96.0.10" }));
         string[] searches = ["default.svc.cluster.local", "svc.cluster.local", "cluster.local", "sea"];
         Assert.That(dns.Searches, Is.EqualTo(searches));
         Assert.That(dns.Options, Is.EqualTo(new[] { "ndots:2" }));
     }
+
+    [TestCase("{'options':[{'name':'ndots','value':'2'}]}", "192.0.2.53; lan; edns0 ndots:2", 0)]
+    [TestCase("{'nameservers':['::1','::2','::3'],'searches':['sea']}", "192.0.2.53 ::1 ::2; lan sea; edns0", 1)]
+    public void OwnNameSettings_AreAddedToTheNodes(string own, string expected, int warnings)
+    {
+        Pod pod = TestPods.Of($"'containers':[{{'name':'main','image':'x'}}],'dnsPolicy':'Default','dnsConfig':{own}");
+        DnsConfig node = DnsSettings.Parse(["# by hand", "nameserver\t192.0.2.53", "search lan.", "options edns0"]);
+        DnsConfig dns = DnsSettings.Of(pod, new NodeSettings(), node);
+        IEnumerable<string> lines =
+            new[] { dns.Servers, dns.Searches, dns.Options }.Select(one => string.Join(' ', one));
+        Assert.That(string.Join("; ", lines), Is.EqualTo(expected));
+        Assert.That(DnsSettings.WarningsOf(pod, new NodeSettings(), node).Count(), Is.EqualTo(warnings));
+    }
+
+    [Test]
+    public void MemoryLimit_LeavesNoSwap_AndEndsTheWholeContainer()
+    {
+        Pod pod = TestPods.Of("'containers':[{'name':'main','image':'x'}],'resources':{'limits':{'memory':'1Gi'}}");
+        var machine = new MachineSupport { HasUnifiedCgroups = true, LimitsSwap = true };
+        ContainerResources limits = ResourceLimits.Of(pod, pod.Spec.Containers![0], Inputs.Allocatable, machine);
+        Assert.That((limits.MemoryLimit, limits.MemoryAndSwapLimit), Is.EqualTo((1L << 30, 1L << 30)));
+        Assert.That(limits.Unified["memory.oom.group"], Is.EqualTo("1"));
+    }
+
+    [TestCase("net/ipv4/tcp_syncookies", "", null)]
+    [TestCase("kernel.msgmax", "", null)]
+    [TestCase("kernel.sem", "", "\"kernel.sem\" not allowlisted")]
+    [TestCase("net.ipv4.tcp_rmem", ",'hostNetwork':true", "\"net.ipv4.tcp_rmem\" not allowed with host Net enabled")]
+    [TestCase("kernel.msgmax", ",'hostIPC':true", "\"kernel.msgmax\" not allowed with host IPC enabled")]
+    public void Sysctl_MustBeSafeOrAllowed(string name, string more, string? fault)
+    {
+        Pod pod = TestPods.Of($"'securityContext':{{'sysctls':[{{'name':'{name}','value':'1'}}]}}{more}");
+        Assert.That(Sysctls.FaultOf(pod.Spec, ["kernel.msg*"]), Is.EqualTo(fault));
+    }
+
+    [TestCase("nginx", true)]
+    [TestCase("Registry.example:5000/a__b/c-d.e:V1_2", true)]
+    [TestCase("[::1]:5000/a@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef", true)]
+    [TestCase("localhost/Upper:1", false)]
+    [TestCase("a b", false)]
+    [TestCase("nginx:", false)]
+    public void ImageName_FollowsTheGrammar(string image, bool isValid) =>
+        Assert.That(ImageNames.FaultOf(image) is null, Is.EqualTo(isValid));
 
     private static ContainerConfig Configure(string container)
     {

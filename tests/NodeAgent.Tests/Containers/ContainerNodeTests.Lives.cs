@@ -25,7 +25,7 @@ public sealed partial class ContainerNodeTests
         health.Set("", HealthCheckResponse.Types.ServingStatus.Serving);
         await _cluster.UntilAsync("doctor", static pod => pod?.Status.ContainerStatuses?[0].Ready == true);
         await server.StopAsync(TimeSpan.Zero);
-        await _cluster.EventAsync("doctor", "Unhealthy", "Readiness probe failed: error: health rpc probe failed: ");
+        await _cluster.EventAsync("doctor", "Unhealthy", "Readiness probe failed: timeout: failed to connect service");
     }
 
     [Test]
@@ -52,7 +52,7 @@ public sealed partial class ContainerNodeTests
     {
         await _cluster.RunAsync(Node, "novice", Container(
             "sleep 100", ",'lifecycle':{'postStart':{'exec':{'command':['sh','-c','echo no; exit 4']}}}"));
-        await _cluster.WaitingAsync("novice", "PostStartHookError");
+        await _cluster.WaitingAsync("novice", "CrashLoopBackOff");
         await _cluster.EventAsync("novice", "FailedPostStartHook", "PostStartHook failed");
         await _cluster.EventAsync("novice", "Killing", "FailedPostStartHook");
         Pod pod = await _cluster.Client.GetAsync<Pod>("default", "novice");

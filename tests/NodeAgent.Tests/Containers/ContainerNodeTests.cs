@@ -52,6 +52,8 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
         {
             await StopNodeAsync();
             await _cluster.DisposeAsync();
+            await _containerd.RemovePodsAsync();
+            _node.ReleasePods();
             await _containerd.DisposeAsync();
         }
     }
@@ -123,9 +125,11 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
     {
         await _cluster.RunAsync(
             Node, "ghost", $"'containers':[{{'name':'main','image':'{TestContainerd.Image}','command':['/no/such']}}]");
-        Assert.That(await _cluster.WaitingAsync("ghost", "RunContainerError"), Does.Contain("/no/such"));
+        await _cluster.WaitingAsync("ghost", "CrashLoopBackOff");
         Pod pod = await _cluster.Client.GetAsync<Pod>("default", "ghost");
-        Assert.That(pod.Status.ContainerStatuses![0].LastState.Terminated!.ExitCode, Is.EqualTo(128));
+        ContainerStateTerminated end = pod.Status.ContainerStatuses![0].LastState.Terminated!;
+        Assert.That((end.ExitCode, end.StartedAt), Is.EqualTo((128, (DateTimeOffset?)DateTimeOffset.UnixEpoch)));
+        Assert.That(end.Message, Does.Contain("/no/such"));
     }
 
     [Test]
@@ -153,8 +157,8 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
     public async Task Root_IsRefused_WhereItMustNotBe()
     {
         await _cluster.RunAsync(Node, "plain", Container("sleep 100", ",'securityContext':{'runAsNonRoot':true}"));
-        Assert.That(await _cluster.WaitingAsync("plain", "CreateContainerConfigError"), Is.EqualTo(
-            "container has runAsNonRoot and image will run as root"));
+        Assert.That(await _cluster.WaitingAsync("plain", "CreateContainerConfigError"), Does.StartWith(
+            "container has runAsNonRoot and image will run as root (pod: \"plain_default("));
         await _cluster.RunAsync(Node, "sailor", Container(
             "test $(id -u) = 1000 && ! touch /x",
             ",'securityContext':{'runAsNonRoot':true,'runAsUser':1000,'readOnlyRootFilesystem':true}",
@@ -243,7 +247,7 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
         await _cluster.RunAsync(Node, "pirate", Container(
             "sleep 100", ",'volumeMounts':[{'name':'deck','mountPath':'/host','subPath':'out'}]") + Init);
         Assert.That(await _cluster.WaitingAsync("pirate", "CreateContainerConfigError"), Is.EqualTo(
-            "failed to prepare subPath for volumeMount \"deck\": out is a link"));
+            "failed to prepare subPath for volumeMount \"deck\" of container \"main\""));
     }
 
     [Test]
@@ -292,6 +296,9 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
             {
                 DataDirectory = Path.Combine(_containerd.Folder, "agent"),
                 LogDirectory = Path.Combine(_containerd.Folder, "logs"),
+                LogLinkDirectory = Path.Combine(_containerd.Folder, "links"),
+                CgroupRoot = "/keelson-test",
+                PressureCheckPeriod = TimeSpan.FromMilliseconds(500),
                 LogBytesMax = 10_000,
                 LogCheckPeriod = TimeSpan.FromMilliseconds(200),
                 VolumeRefreshPeriod = TimeSpan.FromSeconds(1),

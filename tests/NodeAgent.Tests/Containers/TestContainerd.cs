@@ -113,17 +113,19 @@ internal sealed class TestContainerd : IAsyncDisposable
         File.Delete(archive);
     }
 
+    public async Task RemovePodsAsync()
+    {
+        using CriRuntime runtime = Connect();
+        foreach (RuntimeSandbox sandbox in await runtime.ListPodSandboxAsync("", CancellationToken.None))
+        {
+            await RemoveAsync(runtime, sandbox);
+        }
+    }
+
     /// <summary>Removes all pods, then everything else.</summary>
     public async ValueTask DisposeAsync()
     {
-        using (CriRuntime runtime = Connect())
-        {
-            foreach (RuntimeSandbox sandbox in await runtime.ListPodSandboxAsync("", CancellationToken.None))
-            {
-                await RemoveAsync(runtime, sandbox);
-            }
-        }
-
+        await RemovePodsAsync();
         Run("kill", "-TERM", $"{_process!.Id}");
         await _process.WaitForExitAsync();
         Run("ip", "link", "delete", Bridge);

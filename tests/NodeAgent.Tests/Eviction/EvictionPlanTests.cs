@@ -17,7 +17,7 @@ public sealed class EvictionPlanTests
     [Test]
     public void Disk_CountsVolumes()
     {
-        PodUsage[] pods = [Parse("a 0 0 1") with { Volumes = 5 }, Parse("b 0 0 1") with { Volumes = 6 }];
+        PodUsage[] pods = [Parse("a 0 0 1") with { Volumes = Bytes(5) }, Parse("b 0 0 1") with { Volumes = Bytes(6) }];
         Assert.That(EvictionPlan.Choose("ephemeral-storage", pods)!.Pod.Metadata.Name, Is.EqualTo("b"));
     }
 
@@ -45,12 +45,28 @@ public sealed class EvictionPlanTests
         Assert.That(pressure.Conditions, Is.Empty);
     }
 
+    [TestCase(10, 20, 0, null)]
+    [TestCase(11, 0, 0, "Usage of EmptyDir volume \"main\" exceeds the limit \"10\". ")]
+    [TestCase(0, 15, 6, "Container main exceeded its local ephemeral storage limit \"20\". ")]
+    [TestCase(10, 20, 11, "Pod ephemeral local storage usage exceeds the total limit of containers 40. ")]
+    public void OwnLimits_OfTheDisk_AreEnforced(long volume, long written, long logs, string? excess)
+    {
+        const string Limited = "'image':'x','resources':{'limits':{'ephemeral-storage':'20'}}";
+        Pod pod = TestPods.Of($"'containers':[{{'name':'main',{Limited}}},{{'name':'other',{Limited}}}],"
+            + "'volumes':[{'name':'main','emptyDir':{'sizeLimit':'10'}}]");
+        var usage = new PodUsage(pod, [new ContainerUsage("", "main", 0, written)]);
+        Assert.That(
+            StorageLimits.FindExcess(usage with { Volumes = Bytes(volume), Logs = Bytes(logs) }), Is.EqualTo(excess));
+    }
+
+    private static Dictionary<string, long> Bytes(long count) => new() { ["main"] = count };
+
     /// <param name="text">Name, priority, and MiB requested and used.</param>
     private static PodUsage Parse(string text)
     {
         string[] words = text.Split(' ');
         Pod pod = TestPods.Of(words[0], "'containers':[{'name':'main','image':'x','resources':{'requests':"
             + $"{{'memory':'{words[2]}Mi'}}}}}}],'priority':{words[1]}");
-        return new PodUsage(pod, [new ContainerUsage(pod.Metadata.Uid, "main", long.Parse(words[3]) << 20, 0)], 0);
+        return new PodUsage(pod, [new ContainerUsage(pod.Metadata.Uid, "main", long.Parse(words[3]) << 20, 0)]);
     }
 }

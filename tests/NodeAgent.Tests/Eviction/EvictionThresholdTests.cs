@@ -7,7 +7,7 @@ public sealed class EvictionThresholdTests
 {
     [TestCase("memory.available<100Mi", 100, false)]
     [TestCase("memory.available<100Mi", 99, true)]
-    [TestCase(" nodefs.available<5% , memory.available<10%", 100, false)]
+    [TestCase(" nodefs.available<5% , memory.available<10%", 101, false)]
     [TestCase("memory.available<10%", 99, true)]
     [TestCase("nodefs.available<10%", 0, false)]
     [TestCase("", 0, false)]

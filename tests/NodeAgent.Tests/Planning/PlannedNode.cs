@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
 
@@ -26,17 +27,35 @@ internal sealed class PlannedNode(Pod pod)
 
     public PodStatus Status => Pod.Status;
 
-    public PodPlan Plan() => PodPlanner.Plan(new PodSituation
+    /// <summary>How far the wall clock has been set away from the steady one.</summary>
+    public TimeSpan ClockError { get; set; }
+
+    private DateTimeOffset WallTime => Now + ClockError;
+
+    public PodPlan Plan()
     {
-        Pod = Pod,
-        IsDeleted = IsDeleted,
-        Runtime = Runtime,
-        Memory = Memory,
-        KeepsFiles = KeepsFiles,
-        RuntimeName = "test",
-        HostAddresses = ["192.0.2.1"],
-        Now = Now,
-    });
+        var now = new PodSituation
+        {
+            Pod = Pod,
+            IsDeleted = IsDeleted,
+            Runtime = Runtime,
+            Memory = Memory,
+            KeepsFiles = KeepsFiles,
+            RuntimeName = "test",
+            HostAddresses = ["192.0.2.1"],
+            Now = Now,
+            WallTime = WallTime,
+        };
+        Memory = Observation.Add(Memory, now);
+        return PodPlanner.Plan(now with { Pod = Allocation.Of(Pod, Memory), Memory = Memory });
+    }
+
+    /// <summary>The API server has a new spec of the pod's first main container.</summary>
+    public void Change(Action<Container> change)
+    {
+        Pod = Pod.Clone();
+        change(Pod.Spec.Containers![0]);
+    }
 
     public void Wait(double seconds) => Now = Now.AddSeconds(seconds);
 
@@ -126,27 +145,47 @@ internal sealed class PlannedNode(Pod pod)
                 Runtime = Runtime with { Containers = [.. Runtime.Containers.Where(one => one.Id != remove.Id)] };
                 break;
             case PodStep.StopContainer stop:
-                Log.Add($"stop {stop.Container.Name} {stop.Grace.TotalSeconds}");
+                Log.Add($"stop {stop.Container.Name} {stop.Grace.TotalSeconds}{(stop.WaitsForTurn ? " in turn" : "")}");
                 End(stop.Container, 0);
                 break;
+            case PodStep.Resize resize:
+                Resize(resize.Containers);
+                break;
             case PodStep.StartContainer start:
-                Log.Add($"start {start.Name} {start.Attempt}");
-                Memory = Memory.With(start.Name, one => one with { Crash = start.Crash });
-                Add(new RuntimeContainer
-                {
-                    Id = $"c{++_lastId}",
-                    SandboxId = Runtime.ReadySandbox!.Id,
-                    PodUid = Pod.Metadata.Uid,
-                    Name = start.Name,
-                    Attempt = start.Attempt,
-                    State = ContainerRunState.Running,
-                    CreatedAt = Now,
-                    StartedAt = Now,
-                });
+                Start(start);
                 break;
             default:
                 throw new InvalidOperationException(step.ToString());
         }
+    }
+
+    private void Resize(IReadOnlyList<Container> containers)
+    {
+        Log.Add($"resize [{string.Join(' ', containers.Select(static one => one.Name))}]");
+        foreach (Container container in containers)
+        {
+            Memory = Memory.With(
+                container.Name, one => one with { Applied = one.Applied! with { Resources = container.Resources } });
+        }
+    }
+
+    private void Start(PodStep.StartContainer start)
+    {
+        Log.Add($"start {start.Name} {start.Attempt}");
+        string image = ContainerConfigs.Find(Pod.Spec, start.Name).Image;
+        Memory = Memory.With(start.Name, one => one with { Image = image, Crash = start.Crash });
+        Add(new RuntimeContainer
+        {
+            Id = $"c{++_lastId}",
+            SandboxId = Runtime.ReadySandbox!.Id,
+            PodUid = Pod.Metadata.Uid,
+            Name = start.Name,
+            Attempt = start.Attempt,
+            State = ContainerRunState.Running,
+            SpecImage = image,
+            CreatedAt = WallTime,
+            StartedAt = WallTime,
+        });
     }
 
     private void Stop(Predicate<RuntimeSandbox> which) => Runtime = Runtime with
@@ -169,7 +208,7 @@ internal sealed class PlannedNode(Pod pod)
                 State = ContainerRunState.Exited,
                 ExitCode = exitCode,
                 Reason = exitCode == 0 ? "Completed" : "Error",
-                FinishedAt = Now,
+                FinishedAt = WallTime,
             }),
         ],
     };

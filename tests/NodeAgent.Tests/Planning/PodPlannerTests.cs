@@ -34,9 +34,8 @@ public sealed class PodPlannerTests
         Assert.That(node.Status.Phase, Is.EqualTo("Running"));
         node.Log.Clear();
         node.Delete(20);
-        node.Wait(15);
         Assert.That(node.Settle().MayDelete);
-        Assert.That(node.Log, Is.EqualTo(new[] { "stop main 20", "stop proxy 5", "stop sandbox" }));
+        Assert.That(node.Log, Is.EqualTo(new[] { "stop main 20", "stop proxy 20 in turn", "stop sandbox" }));
     }
 
     [Test]

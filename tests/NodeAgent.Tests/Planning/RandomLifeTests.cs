@@ -56,7 +56,7 @@ public sealed class RandomLifeTests
     private static void Happen(PlannedNode node, Random random)
     {
         RuntimeContainer[] running = [.. node.Runtime.Containers.Where(static one => one.IsRunning)];
-        switch (random.Next(6))
+        switch (random.Next(8))
         {
             case 0:
                 node.Restart();
@@ -66,6 +66,12 @@ public sealed class RandomLifeTests
                 break;
             case 2:
                 node.Wait(random.Next(700));
+                break;
+            case 4:
+                node.Change(one => one.Image = $"x:{random.Next(2)}");
+                break;
+            case 5:
+                node.ClockError = TimeSpan.FromHours(random.Next(-9, 9));
                 break;
             case 3 when running.Length > 0:
                 RuntimeContainer sick = running[random.Next(running.Length)];

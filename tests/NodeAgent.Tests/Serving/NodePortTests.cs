@@ -77,8 +77,8 @@ public sealed class NodePortTests
         Node node = await _cluster.Client.GetAsync<Node>("", Name);
         Node other = new() { Status = node.Status.Clone() };
         other.Metadata.Annotations = new(node.Metadata.Annotations!);
-        string key = other.Metadata.Annotations.Keys.Single();
-        other.Metadata.Annotations[key] = new string('0', 32) + "." + new string('0', 32);
+        other.Metadata.Annotations[Rpc.Server.ServingFingerprint.Annotation] =
+            new string('0', 32) + "." + new string('0', 32);
         other = await _cluster.Client.CreateAsync(Named(other, "", "impostor"));
         other.Status = node.Status.Clone();
         await _cluster.Client.UpdateStatusAsync(other);
@@ -92,9 +92,29 @@ public sealed class NodePortTests
         Assert.That(await AskAsync(null), Is.EqualTo((401, "Unauthorized")));
         Assert.That(await AskAsync("no.such.token"), Is.EqualTo((401, "Unauthorized")));
         const string Refusal = "Forbidden (user=system:serviceaccount:default:stowaway, verb=get, resource=nodes, "
-            + "subresource(s)=[proxy])";
+            + "subresource(s)=[healthz proxy])";
         Assert.That(await AskAsync(await TokenOfAsync("stowaway")), Is.EqualTo((403, Refusal)));
         Assert.That(await AskAsync(await TokenOfAsync("pilot")), Is.EqualTo((200, "ok")));
+    }
+
+    [Test]
+    public async Task RightToMetrics_OpensThem_AndNothingElse()
+    {
+        await _cluster.Client.CreateAsync(Named(new ServiceAccount(), "default", "gauge"));
+        var role = new ClusterRole();
+        role.Rules = [new() { ApiGroups = [""], Resources = ["nodes/metrics"], Verbs = ["get"] }];
+        await _cluster.Client.CreateAsync(Named(role, "", "gauges"));
+        var binding = new ClusterRoleBinding
+        {
+            RoleRef = { ApiGroup = "rbac.authorization.k8s.io", Kind = "ClusterRole", Name = "gauges" },
+            Subjects = [new Subject { Kind = "ServiceAccount", Namespace = "default", Name = "gauge" }],
+        };
+        await _cluster.Client.CreateAsync(Named(binding, "", "gauges"));
+        string token = await TokenOfAsync("gauge");
+
+        Assert.That((await AskAsync(token, "/metrics/resource")).Text, Does.Contain("\nnode_cpu_usage_seconds_total "));
+        Assert.That((await AskAsync(token, "/stats/summary")).Code, Is.EqualTo(403));
+        Assert.That((await AskAsync(token, "/exec/default/quiet/main")).Code, Is.EqualTo(403));
     }
 
     private static T Named<T>(T value, string space, string name)
@@ -117,10 +137,10 @@ public sealed class NodePortTests
         return ((TokenRequest)await _cluster.Client.Connection.SendAsync(request, default)).Status.Token;
     }
 
-    private async Task<(int Code, string Text)> AskAsync(string? token)
+    private async Task<(int Code, string Text)> AskAsync(string? token, string path = "/healthz")
     {
         Node node = await _cluster.Client.GetAsync<Node>("", Name);
-        string fingerprint = node.Metadata.Annotations!.Values.Single();
+        string fingerprint = node.Metadata.Annotations![Rpc.Server.ServingFingerprint.Annotation];
         using var client = new HttpMessageInvoker(new SocketsHttpHandler
         {
             SslOptions =
@@ -130,7 +150,7 @@ public sealed class NodePortTests
             },
         });
         using var request = new HttpRequestMessage(
-            HttpMethod.Get, $"https://127.0.0.1:{node.Status.DaemonEndpoints.KubeletEndpoint.Port}/healthz");
+            HttpMethod.Get, $"https://127.0.0.1:{node.Status.DaemonEndpoints.KubeletEndpoint.Port}{path}");
         request.Headers.Authorization = token is null ? null : new("Bearer", token);
         using HttpResponseMessage response = await client.SendAsync(request, default);
         return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());

@@ -119,4 +119,56 @@ public sealed class SimulatedNodeTests
         Assert.That(running.Status.ContainerStatuses![0].Ready, Is.False);
         await _cluster.UntilAsync("smack", static pod => pod?.Status.ContainerStatuses?[0].Ready == true);
     }
+
+    [Test]
+    public async Task Node_ThatWasDeclaredUnreachable_ContradictsSoon()
+    {
+        Node node = await _cluster.Client.GetAsync<Node>("", Name);
+        node.Status.Conditions!.Find(static one => one.Type == "Ready")!.Status = "Unknown";
+        await _cluster.Client.UpdateStatusAsync(node);
+        async Task<string> ReadyAsync() => (await _cluster.Client.GetAsync<Node>("", Name)).Status.Conditions!
+            .Find(static one => one.Type == "Ready")!.Status;
+        Assert.That(ReadyAsync, Is.EqualTo("True").After(40_000, 100));
+    }
+
+    [Test]
+    public async Task PodOfAJob_EndsByItself()
+    {
+        Pod pod = TestPods.Of("chore", "'containers':[{'name':'main','image':'x'}],'restartPolicy':'Never'");
+        (pod.Metadata.Uid, pod.Metadata.ResourceVersion, pod.Spec.NodeName) = ("", "", Name);
+        pod.Metadata.OwnerReferences =
+            [new() { ApiVersion = "batch/v1", Kind = "Job", Name = "chore", Uid = "1", Controller = true }];
+        await _cluster.Client.CreateAsync(pod);
+        await _cluster.UntilAsync("chore", static pod => pod?.Status.Phase == "Succeeded");
+    }
+
+    [TestCase("secret", "'secret':{'secretName':'pearl'}", "secret \"pearl\" not found")]
+    [TestCase("claim", "'persistentVolumeClaim':{'claimName':'hold'}", "persistentvolumeclaims \"hold\" not found")]
+    public async Task Pod_WhoseVolumeLacksItsObject_Waits(string name, string source, string fault)
+    {
+        await _cluster.RunAsync(
+            Name, name, $"'containers':[{{'name':'main','image':'x'}}],'volumes':[{{'name':'v',{source}}}]");
+        await _cluster.EventAsync(name, "FailedMount", $"MountVolume.SetUp failed for volume \"v\" : {fault}");
+        await _cluster.WaitingAsync(name, "ContainerCreating");
+    }
+
+    [Test]
+    public async Task Resize_WaitsForRoom_OrIsInfeasible()
+    {
+        const string Spec = "'containers':[{'name':'main','image':'x','resources':{'requests':{'cpu':'10'}}}]";
+        Pod other = await _cluster.RunAsync(Name, "tug", Spec);
+        await _cluster.RunAsync(Name, "liner", Spec);
+        await _cluster.UntilAsync("tug", static pod => pod?.Status.Phase == "Running");
+        static string? Pending(Pod? pod) => pod?.Status.Conditions?.Find(one => one.Type == "PodResizePending")?.Reason;
+
+        await _cluster.ResizeAsync("liner", static resources => resources.Requests!["cpu"] = Quantity.Of(33));
+        await _cluster.UntilAsync("liner", static pod => Pending(pod) == "Infeasible");
+        await _cluster.ResizeAsync("liner", static resources => resources.Requests!["cpu"] = Quantity.Of(30));
+        Pod waiting = await _cluster.UntilAsync("liner", static pod => Pending(pod) == "Deferred");
+        Assert.That(waiting.Status.ContainerStatuses![0].AllocatedResources!["cpu"].Value, Is.EqualTo(10));
+
+        await _cluster.Client.DeleteAsync(other);
+        await _cluster.UntilAsync("liner", static pod =>
+            Pending(pod) is null && pod!.Status.ContainerStatuses![0].Resources!.Requests!["cpu"].Value == 30);
+    }
 }

@@ -1,6 +1,7 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Keelson.NodeAgent.Simulated;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Tests.Workers;
 
@@ -9,6 +10,7 @@ public sealed class StaticPodTests
 {
     private const string Name = "islet";
 
+    private readonly LogLines _log = new();
     private string _folder = null!;
     private TestCluster _cluster = null!;
     private SimulatedRuntime _runtime = null!;
@@ -87,6 +89,18 @@ public sealed class StaticPodTests
         Assert.That(await _runtime.ListContainersAsync("", default), Has.Count.EqualTo(1));
     }
 
+    [TestCase("unreadable.json", "{")]
+    [TestCase("hollow.json", """{"metadata":{"name":"hollow"}}""")]
+    [TestCase("refused.json", """{"metadata":{"name":"no_name"},"spec":{"containers":[{"name":"a","image":"x"}]}}""")]
+    public async Task BrokenManifest_IsLoggedOnce_WithItsName(string file, string content)
+    {
+        await File.WriteAllTextAsync(Path.Combine(_folder, ".new"), content);
+        File.Move(Path.Combine(_folder, ".new"), Path.Combine(_folder, file));
+        Assert.That(() => _log.Lines, Has.Some.Contain(file).After(10_000, 50));
+        await Task.Delay(TimeSpan.FromSeconds(2.2));
+        Assert.That(_log.Lines, Has.One.Contain(file));
+    }
+
     private void Write(string version) => File.WriteAllText(Path.Combine(_folder, "lamp.json"), $$$"""
         {"apiVersion":"v1","kind":"Pod","metadata":{"name":"lamp"},
         "spec":{"containers":[{"name":"main","image":"lamp:{{{version}}}"}]}}
@@ -101,6 +115,24 @@ public sealed class StaticPodTests
         Prober = _runtime,
         Node = MachineDescription.Read(["127.0.0.1"]),
         Settings = new NodeSettings { StaticPodDirectory = _folder },
-        Logger = NullLogger.Instance,
+        Logger = _log,
     });
+
+    private sealed class LogLines : ILogger
+    {
+        public ConcurrentQueue<string> Lines { get; } = new();
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter) =>
+            Lines.Enqueue(string.Join(' ', (IEnumerable<KeyValuePair<string, object?>>)state!));
+    }
 }

@@ -1,12 +1,12 @@
 using Keelson.Objects.CoreV1;
 
-namespace Keelson.ApiServer.Registry;
+namespace Keelson.Objects;
 
 /// <summary>
 /// A pod's quality of service class: a node under memory pressure evicts BestEffort pods first and Guaranteed ones last
 /// (kubernetes, pkg/apis/core/v1/helper/qos/qos.go).
 /// </summary>
-internal static class QosClass
+public static class QosClass
 {
     /// <summary>The resources that determine the class.</summary>
     private static readonly string[] Resources = ["cpu", "memory"];

@@ -1,0 +1,19 @@
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Planning;
+
+namespace Keelson.NodeAgent.Admission;
+
+/// <summary>Refuses pods that ask for something that the node would not enforce.</summary>
+internal static class PodSupport
+{
+    /// <returns>Null if the pod can have all that it asks for.</returns>
+    public static Misfit? FindMisfit(Pod pod, MachineSupport machine, NodeSettings settings) =>
+        Sysctls.FaultOf(pod.Spec, settings.AllowedUnsafeSysctls) is { } fault
+            ? new Misfit("SysctlForbidden", $"forbidden sysctl: {fault}")
+        : !machine.HasAppArmor && NeedsAppArmor(pod)
+            ? new Misfit("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host")
+        : null;
+
+    private static bool NeedsAppArmor(Pod pod) => ContainerRules.AllOf(pod.Spec)
+        .Any(one => SecuritySettings.AppArmorOf(pod, one) is { Type: not "Unconfined" });
+}

@@ -1,0 +1,30 @@
+namespace Keelson.NodeAgent.Configs;
+
+/// <summary>What a pod calls itself (kubernetes, pkg/kubelet/kubelet_pods.go: GeneratePodHostNameAndDomain).</summary>
+internal static class PodHostname
+{
+    private const int LabelLengthMax = 63;
+    private const int KernelLengthMax = 64;
+
+    public static string ShortOf(Pod pod)
+    {
+        string name = pod.Spec.Hostname.Length > 0 ? pod.Spec.Hostname : pod.Metadata.Name;
+        return name.Length <= LabelLengthMax ? name : name[..LabelLengthMax].TrimEnd('-', '.');
+    }
+
+    /// <summary>Null for a pod without a subdomain.</summary>
+    public static string? FullOf(Pod pod, string clusterDomain) => pod.Spec.Subdomain.Length > 0
+        ? $"{ShortOf(pod)}.{pod.Spec.Subdomain}.{pod.Metadata.Namespace}.svc.{clusterDomain}"
+        : null;
+
+    /// <summary>What the program hostname says.</summary>
+    /// <exception cref="ConfigException">The kernel cannot hold it.</exception>
+    public static string ForKernel(Pod pod, string clusterDomain)
+    {
+        string name = (pod.Spec.SetHostnameAsFQDN == true ? FullOf(pod, clusterDomain) : null) ?? ShortOf(pod);
+        return name.Length <= KernelLengthMax ? name : throw new ConfigException(string.Create(
+            CultureInfo.InvariantCulture,
+            $"failed to construct FQDN from pod hostname and cluster domain, FQDN {name} is too long "
+            + $"({KernelLengthMax} characters is the max, {name.Length} characters requested)"));
+    }
+}

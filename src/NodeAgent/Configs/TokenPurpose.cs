@@ -1,0 +1,12 @@
+namespace Keelson.NodeAgent.Configs;
+
+/// <summary>What tells two tokens of a pod apart. The names of their files do not: most are "token".</summary>
+/// <param name="Audience">Empty for the API server.</param>
+/// <param name="Seconds">How long it is valid.</param>
+internal readonly record struct TokenPurpose(string Audience, long Seconds)
+{
+    private const long DefaultSeconds = 3600;
+
+    public static TokenPurpose Of(ServiceAccountTokenProjection projection) =>
+        new(projection.Audience, projection.ExpirationSeconds ?? DefaultSeconds);
+}

@@ -1,0 +1,31 @@
+using System.Text.RegularExpressions;
+
+namespace Keelson.NodeAgent.Images;
+
+/// <summary>Checks names of images by the grammar of references (github.com/distribution/reference).</summary>
+internal static partial class ImageNames
+{
+    /// <summary>In the words of the kubelet; null for a name that can be.</summary>
+    public static string? FaultOf(string image)
+    {
+        string[] parts = image.Split('/', 2);
+        bool hasRegistry = parts.Length == 2
+            && (parts[0] == "localhost" || parts[0].Any(static one => one is '.' or ':' or (>= 'A' and <= 'Z')));
+        string rest = hasRegistry ? parts[1] : parts.Length == 2 ? image : $"library/{image}";
+        string repository = rest.Split(':')[0];
+        string? fault = repository.Any(char.IsUpper)
+                ? $"invalid reference format: repository name ({repository}) must be lowercase"
+            : !Repository().IsMatch(rest) || (hasRegistry && !Registry().IsMatch(parts[0])) ? "invalid reference format"
+            : null;
+        return fault is null ? null
+            : $"Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {fault}";
+    }
+
+    [GeneratedRegex(@"\A(?:[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?|\[[a-fA-F0-9:]+\])(?::[0-9]+)?\z")]
+    private static partial Regex Registry();
+
+    /// <summary>A path, a tag and a digest.</summary>
+    [GeneratedRegex(@"\A[a-z0-9]+(?:(?:[./_]|__|-+)[a-z0-9]+)*(?::[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,127})?"
+        + @"(?:@[a-zA-Z][a-zA-Z0-9+._-]*:[a-fA-F0-9]{32,})?\z")]
+    private static partial Regex Repository();
+}

@@ -1,0 +1,145 @@
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent.Isolation;
+
+/// <summary>
+/// The control group around the containers of each pod, with the pod's limits. Pods of one quality of service are
+/// together (kubernetes, pkg/kubelet/cm/pod_container_manager_linux.go; the kernel's admin-guide/cgroup-v2.rst).
+/// </summary>
+/// <param name="root">The group around all pods; empty to leave groups to the runtime.</param>
+/// <param name="machine">Tells the version.</param>
+/// <param name="runtime">Tells whether systemd owns the groups. Then they are named here, but get no limits.</param>
+/// <param name="mount">Where the kernel shows them.</param>
+internal sealed class PodCgroups(
+    string root, MachineSupport machine, RuntimeSupport runtime, string mount = PodCgroups.UsualMount)
+{
+    public const string UsualMount = "/sys/fs/cgroup";
+
+    private const string Burstable = "burstable";
+    private const string BestEffort = "besteffort";
+
+    private readonly Lock _gate = new();
+
+    /// <summary>Whether pods get limits as a whole.</summary>
+    public bool SetsLimits => root.Length > 0 && !runtime.UsesSystemd;
+
+    private string WeightFile => machine.HasUnifiedCgroups ? "cpu.weight" : "cpu.shares";
+
+    /// <summary>The name of a pod's group for the runtime; empty for its own choice.</summary>
+    public string NameOf(Pod pod)
+    {
+        string path = Path.Join(root, ClassOf(pod), $"pod{pod.Metadata.Uid}");
+        return root.Length == 0 ? "" : runtime.UsesSystemd ? SliceOf(path) : path;
+    }
+
+    /// <summary>Makes the pod's group if it is missing, and gives it these limits.</summary>
+    /// <exception cref="IOException">The kernel refuses them.</exception>
+    public void Limit(Pod pod, ContainerResources limits)
+    {
+        if (!SetsLimits)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            string group = NameOf(pod);
+            Make(group);
+            Write("cpu", group, WeightFile, WeightOf(limits.CpuShares));
+            WriteLimits(group, limits);
+            WeighClass(ClassOf(pod));
+        }
+    }
+
+    /// <summary>Runtimes remove the groups of containers, and leave the one around them in every hierarchy.</summary>
+    public void Remove(string podUid)
+    {
+        if (!SetsLimits)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            string[] hierarchies = machine.HasUnifiedCgroups ? [mount] : Directory.GetDirectories(mount);
+            foreach (string folder in hierarchies.SelectMany(
+                static _ => (string[])["", Burstable, BestEffort],
+                (hierarchy, quality) => Path.Join(hierarchy, root, quality, $"pod{podUid}")).Where(Directory.Exists))
+            {
+                Directory.Delete(folder);
+            }
+
+            WeighClass(Burstable);
+        }
+    }
+
+    private static string ClassOf(Pod pod) => pod.Status.QosClass switch
+    {
+        "Guaranteed" => "",
+        "Burstable" => Burstable,
+        _ => BestEffort,
+    };
+
+    /// <summary>/a/b is /a.slice/a-b.slice (systemd.slice(5)).</summary>
+    private static string SliceOf(string path)
+    {
+        string[] names = path.Replace('-', '_').Split('/', StringSplitOptions.RemoveEmptyEntries);
+        return string.Concat(names.Select((_, index) => $"/{string.Join('-', names[..(index + 1)])}.slice"));
+    }
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>Version 2 has weights from 1 to 10,000 for shares from 2 to 262,144.</summary>
+    private string WeightOf(long shares) =>
+        Text(machine.HasUnifiedCgroups ? 1 + ((shares - 2) * 9999 / 262142) : shares);
+
+    private string FolderOf(string controller, string group) =>
+        Path.Join(mount, machine.HasUnifiedCgroups ? "" : controller, group);
+
+    private void Write(string controller, string group, string file, string value) =>
+        File.WriteAllText(Path.Join(FolderOf(controller, group), file), value);
+
+    private void Make(string group)
+    {
+        Directory.CreateDirectory(FolderOf("cpu", group));
+        Directory.CreateDirectory(FolderOf("memory", group));
+        string[] names = group.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        // In version 2 a group has the controllers that each of those above it hands down.
+        for (int depth = 0; machine.HasUnifiedCgroups && depth < names.Length; depth++)
+        {
+            Write("", string.Join('/', names[..depth]), "cgroup.subtree_control", "+cpu +memory");
+        }
+    }
+
+    private void WriteLimits(string group, ContainerResources limits)
+    {
+        string Limit(long amount) => amount > 0 ? Text(amount) : machine.HasUnifiedCgroups ? "max" : "-1";
+        if (machine.HasUnifiedCgroups)
+        {
+            Write("cpu", group, "cpu.max", $"{Limit(limits.CpuQuota)} {Text(limits.CpuPeriod)}");
+            Write("memory", group, "memory.max", Limit(limits.MemoryLimit));
+        }
+        else
+        {
+            Write("cpu", group, "cpu.cfs_quota_us", Limit(limits.CpuQuota));
+            Write("memory", group, "memory.limit_in_bytes", Limit(limits.MemoryLimit));
+        }
+    }
+
+    /// <summary>
+    /// A class competes with each guaranteed pod: burstable pods by the sum of their weights, the others by the least.
+    /// </summary>
+    private void WeighClass(string quality)
+    {
+        string group = Path.Join(root, quality);
+        if (quality.Length == 0 || !Directory.Exists(FolderOf("cpu", group)))
+        {
+            return;
+        }
+
+        long sum = quality == BestEffort ? 0 : Directory.GetDirectories(FolderOf("cpu", group))
+            .Sum(pod => long.Parse(File.ReadAllText(Path.Join(pod, WeightFile)), CultureInfo.InvariantCulture));
+        long weight = machine.HasUnifiedCgroups ? Math.Clamp(sum, 1, 10_000) : Math.Clamp(sum, 2, 262_144);
+        Write("cpu", group, WeightFile, Text(weight));
+    }
+}

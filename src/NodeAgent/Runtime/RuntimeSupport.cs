@@ -1,0 +1,18 @@
+namespace Keelson.NodeAgent.Runtime;
+
+/// <summary>What a container runtime can do beyond what all can.</summary>
+public sealed record RuntimeSupport
+{
+    /// <summary>Empty if the runtime does not say, as containerd before 2.0.</summary>
+    public IReadOnlyList<HandlerSupport> Handlers { get; init; } = [];
+
+    /// <summary>It can leave out the groups that the image gives its user.</summary>
+    public bool HasStrictGroups { get; init; }
+
+    /// <summary>systemd owns the control groups, and they have the names of slices.</summary>
+    public bool UsesSystemd { get; init; }
+
+    /// <summary>A handler that the runtime does not list supports nothing.</summary>
+    public HandlerSupport Of(string handler) =>
+        Handlers.FirstOrDefault(one => one.Name == handler) ?? new HandlerSupport(handler);
+}

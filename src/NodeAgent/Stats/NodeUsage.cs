@@ -1,0 +1,22 @@
+using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent.Stats;
+
+/// <summary>What a node and its pods used at one moment.</summary>
+/// <param name="Name">The node's.</param>
+/// <param name="Time">Of the measurement.</param>
+/// <param name="Machine">The whole.</param>
+/// <param name="Pods">Those with containers that run.</param>
+internal sealed record NodeUsage(string Name, DateTimeOffset Time, MachineUsage Machine, IReadOnlyList<PodUsage> Pods)
+{
+    /// <summary>The disks with the files of pods and with the images.</summary>
+    public IReadOnlyList<ResourceSignal> Disks { get; init; } = [];
+
+    /// <summary>How many processors were busy lately, by the id of a container or the name of the node.</summary>
+    public IReadOnlyDictionary<string, double> Cores { get; init; } = new Dictionary<string, double>();
+
+    public DateTimeOffset StartOf(Pod pod, ContainerUsage container) =>
+        ContainerRules.StatusOf(pod.Status, container.Name)?.State.Running?.StartedAt ?? Time;
+}

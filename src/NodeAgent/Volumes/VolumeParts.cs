@@ -1,0 +1,57 @@
+namespace Keelson.NodeAgent.Volumes;
+
+/// <summary>
+/// Parts of volumes, for mounts with a subPath. Containers can write into most volumes, also links that lead out of
+/// them, and at any moment. So a part is opened without following links, and mounted at a place that containers cannot
+/// change (kubernetes, pkg/volume/util/subpath/subpath_linux.go).
+/// </summary>
+internal static class VolumeParts
+{
+    /// <summary>Lets the part appear at the place. Folders that are missing are made.</summary>
+    /// <exception cref="IOException">The part is outside of the volume, or cannot be made.</exception>
+    public static void Bind(string volume, string part, string place)
+    {
+        string root = NativeFiles.Resolve(volume) ?? throw new IOException($"{volume} does not exist");
+        int file = NativeFiles.OpenBelow(root, NamesOf(root, part));
+        try
+        {
+            string source = NativeFiles.PathOf(file);
+            if (!NativeFiles.AreSame(source, place))
+            {
+                MakePlace(place, Directory.Exists(source));
+                NativeFiles.MountBind(source, place);
+            }
+        }
+        finally
+        {
+            _ = NativeFiles.Close(file);
+        }
+    }
+
+    /// <summary>The way to the part, with links replaced that stay within the volume.</summary>
+    private static string[] NamesOf(string root, string part)
+    {
+        string way = Path.GetRelativePath(root, Resolve(Path.Join(root, part).TrimEnd('/')));
+        string[] names = way.Split('/');
+        return names.Contains("..") ? throw new IOException($"{part} leads out of its volume") : names;
+    }
+
+    /// <summary>Resolves as much of a path as exists.</summary>
+    private static string Resolve(string path) =>
+        NativeFiles.Resolve(path) ?? Path.Join(Resolve(Path.GetDirectoryName(path)!), Path.GetFileName(path));
+
+    /// <summary>What an earlier attempt of the container had there may be gone, or be something else now.</summary>
+    private static void MakePlace(string place, bool isFolder)
+    {
+        NativeFiles.Unmount(place);
+        Directory.CreateDirectory(Path.GetDirectoryName(place)!);
+        if (isFolder)
+        {
+            Directory.CreateDirectory(place);
+        }
+        else if (!File.Exists(place))
+        {
+            File.WriteAllBytes(place, []);
+        }
+    }
+}

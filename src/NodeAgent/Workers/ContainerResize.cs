@@ -1,0 +1,69 @@
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent.Workers;
+
+/// <summary>
+/// Changes the limits of running containers and of their pod (kubernetes,
+/// pkg/kubelet/kuberuntime/kuberuntime_manager.go: doPodResizeAction).
+/// </summary>
+internal sealed class ContainerResize(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    public async Task RunAsync(PodSituation now, IReadOnlyList<Container> containers, CancellationToken cancellation)
+    {
+        StartFault? fault = null;
+        try
+        {
+            await CheckMemoryAsync(now, containers, cancellation);
+            // No container may have more than its pod at any moment, and some may grow while others shrink.
+            ContainerResources whole = ResourceLimits.OfPod(now.Spec);
+            agent.Cgroups.Limit(now.Pod, whole with { CpuQuota = 0, MemoryLimit = 0 });
+            foreach (Container one in containers)
+            {
+                await ResizeAsync(now, one, cancellation);
+            }
+
+            agent.Cgroups.Limit(now.Pod, whole);
+        }
+        catch (Exception exception)
+            when (exception is RuntimeException or ConfigException or IOException or UnauthorizedAccessException)
+        {
+            fault = new StartFault("Error", exception.Message, agent.Clock.Now + RetryDelay);
+        }
+
+        remember(memory => memory with { Resize = memory.Resize with { Fault = fault } });
+    }
+
+    private async Task ResizeAsync(PodSituation now, Container container, CancellationToken cancellation)
+    {
+        AppliedSpec applied = now.AppliedTo(container.Name)!;
+        await agent.Runtime.UpdateContainerResourcesAsync(
+            applied.ContainerId, ResourceLimits.Of(now.Pod, container, agent.Allocatable, agent.Machine), cancellation);
+        remember(memory => memory.With(
+            container.Name, one => one with { Applied = applied with { Resources = container.Resources } }));
+    }
+
+    /// <summary>The kernel would end a container whose new limit is below what it uses.</summary>
+    private async Task CheckMemoryAsync(
+        PodSituation now, IReadOnlyList<Container> containers, CancellationToken cancellation)
+    {
+        IReadOnlyList<ContainerUsage> usage = await agent.Runtime.ListUsageAsync(cancellation);
+        foreach (Container container in containers)
+        {
+            AppliedSpec applied = now.AppliedTo(container.Name)!;
+            long limit = ResourceLimits.LimitOf(now.Spec, container, "memory").Value;
+            long before = applied.Resources.Limits?.GetValueOrDefault("memory").Value ?? 0;
+            long used = usage.FirstOrDefault(one => one.Id == applied.ContainerId)?.Memory ?? 0;
+            if (limit > 0 && (before == 0 || limit < before) && used >= limit)
+            {
+                throw new ConfigException(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"cannot decrease memory limits: attempting to set container \"{container.Name}\" memory limit "
+                    + $"({limit}) below current usage ({used})"));
+            }
+        }
+    }
+}

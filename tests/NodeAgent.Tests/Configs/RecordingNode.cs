@@ -1,0 +1,121 @@
+using System.Net;
+using Keelson.Client.Events;
+using Keelson.NodeAgent.Admission;
+using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Isolation;
+using Keelson.NodeAgent.Nodes;
+using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Simulated;
+using Keelson.NodeAgent.Volumes;
+using Keelson.NodeAgent.Workers;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Keelson.NodeAgent.Tests.Configs;
+
+/// <summary>Takes a pod through a node's admission and first steps, and tells all that came of it.</summary>
+internal sealed class RecordingNode : IAsyncDisposable
+{
+    private const string Name = "pier";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("keelson-fields-").FullName;
+    private readonly List<string> _told = [];
+    private readonly TestCluster _cluster;
+    private readonly EventRecorder _events;
+
+    private RecordingNode(TestCluster cluster)
+    {
+        _cluster = cluster;
+        _events = new EventRecorder(cluster.Client, new EventSource(), TimeProvider.System, NullLogger.Instance);
+    }
+
+    public static async Task<RecordingNode> StartAsync()
+    {
+        TestCluster cluster = await TestCluster.StartAsync();
+        var chart = new ConfigMap { Metadata = { Name = "chart", Namespace = "default" } };
+        chart.Data = new Dictionary<string, string> { ["depth"] = "4" };
+        await cluster.Client.CreateAsync(chart);
+        var service = new Service { Metadata = { Name = "beacon", Namespace = "default" } };
+        (service.Spec.ClusterIP, service.Spec.Ports) = ("10.96.0.9", [new ServicePort { Port = 70 }]);
+        service = await cluster.Client.CreateAsync(service);
+        await cluster.Informers.For<Service>().WaitForVersionAsync(
+            long.Parse(service.Metadata.ResourceVersion), default);
+        return new RecordingNode(cluster);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _events.DisposeAsync();
+        await _cluster.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    public async Task<string> DescribeAsync(Pod pod)
+    {
+        _told.Clear();
+        AgentContext agent = NewAgent();
+        var node = new Node { Metadata = { Name = Name }, Status = { Allocatable = new(agent.Allocatable) } };
+        if (PodSupport.FindMisfit(pod, agent.Machine, agent.Settings) is { } unsupported)
+        {
+            return unsupported.Message;
+        }
+
+        if (NodeFit.Check(pod, isStatic: false, node, []) is [var misfit, ..])
+        {
+            return misfit.Message;
+        }
+
+        await RunAsync(agent, pod);
+        var folder = new PodFolder(_folder, pod.Metadata.Uid);
+        _told.Add(File.Exists(folder.Hosts) ? await File.ReadAllTextAsync(folder.Hosts) : "");
+        folder.Remove();
+        return string.Join('\n', _told);
+    }
+
+    private static async Task RunAsync(AgentContext agent, Pod pod)
+    {
+        PodMemory memory = PodMemory.Empty;
+        var steps = new PodSteps(agent, change => memory = change(memory));
+        for (int round = 0; round < 3; round++)
+        {
+            var now = new PodSituation
+            {
+                Pod = pod,
+                Runtime = await RuntimePod.ReadAsync(agent.Runtime, pod.Metadata.Uid, default),
+                Memory = memory,
+                KeepsFiles = true,
+                Now = agent.Clock.Now,
+                WallTime = TestPods.Start,
+            };
+            await steps.RunAsync(now, PodPlanner.Plan(now).Steps, default);
+        }
+    }
+
+    private AgentContext NewAgent()
+    {
+        var runtime = new SimulatedRuntime(Name, IPNetwork.Parse("10.9.0.0/24"), TimeProvider.System);
+        var settings = new NodeSettings { DataDirectory = _folder, ClusterDns = ["10.96.0.10"] };
+        return new AgentContext
+        {
+            NodeName = Name,
+            Client = _cluster.Client,
+            Node = new OwnNode(_cluster.Client, Name),
+            Runtime = RecordingRuntime.Over(runtime, _told),
+            Prober = runtime,
+            Time = TimeProvider.System,
+            Clock = new SteadyClock(TimeProvider.System),
+            Machine = new MachineSupport { HasAppArmor = true },
+            RuntimeSupport = new RuntimeSupport { Handlers = [new HandlerSupport("") { HasUserNamespaces = true }] },
+            Cgroups = new PodCgroups("", new(), new()),
+            UserNamespaces = new UserNamespaces(settings),
+            Logger = NullLogger.Instance,
+            Settings = settings,
+            Allocatable = MachineDescription.Read([]).Allocatable,
+            Services = _cluster.Services,
+            Events = new PodEvents(_events, onlyWarnings: true),
+            Pressure = new NodePressure(TimeSpan.Zero),
+            RuntimeName = "test",
+            Addresses = ["192.0.2.1"],
+        };
+    }
+}
