@@ -30,10 +30,11 @@ public readonly struct Bytes : IEquatable<Bytes>
     public bool IsEmpty => Memory.IsEmpty;
 
     /// <summary>Text as UTF-8.</summary>
+    /// <exception cref="ArgumentException">It has half of a surrogate pair, for which UTF-8 has no bytes.</exception>
     public static Bytes FromString(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return new Bytes(Encoding.UTF8.GetBytes(text));
+        return new Bytes(WholeText.Encode(text));
     }
 
     /// <summary>The array itself, not a copy: it must not change afterwards.</summary>

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using Keelson.Base;
 using Keelson.Base.Seams;
 using Microsoft.Win32.SafeHandles;
@@ -218,7 +217,7 @@ internal sealed class RealDisk : IDisk, IDisposable
         return alignment == 0 ? SectorBytesMax : Math.Clamp(alignment, SectorBytesMin, SectorBytesMax);
     }
 
-    private static byte[] Terminated(string path) => Encoding.UTF8.GetBytes(path + '\0');
+    private static byte[] Terminated(string path) => WholeText.Encode(path + '\0');
 
     private static void MakeDirectory(string full)
     {
