@@ -7,10 +7,11 @@ public readonly record struct KeyRange
 {
     private static readonly byte[] Zero = [0];
 
-    private KeyRange(Bytes start, Bytes end)
+    private KeyRange(Bytes start, Bytes end, bool isConverted = false)
     {
         Start = start;
         End = end;
+        MayMeanPrefix = isConverted && start.Span.EndsWith((byte)'/');
     }
 
     /// <summary>The first key.</summary>
@@ -18,6 +19,9 @@ public readonly record struct KeyRange
 
     /// <summary>The first key after the range; empty for a single key, and one zero byte for "to the end".</summary>
     public Bytes End { get; }
+
+    /// <summary>It is one key only because nobody said what it is, and it ends as prefixes do.</summary>
+    internal bool MayMeanPrefix { get; }
 
     /// <summary>Every key.</summary>
     public static KeyRange All => new(Zero, Zero);
@@ -50,13 +54,19 @@ public readonly record struct KeyRange
         return new KeyRange(prefix, end);
     }
 
-    public static implicit operator KeyRange(Bytes key) => Single(key);
+    /// <summary>One key, also if it ends with a slash: see <see cref="Prefix"/>.</summary>
+    public static implicit operator KeyRange(Bytes key) => new(key, default, isConverted: true);
 
-    public static implicit operator KeyRange(string key) => Single(key);
+    /// <summary>One key, also if it ends with a slash: see <see cref="Prefix"/>.</summary>
+    public static implicit operator KeyRange(string key) => new(key, default, isConverted: true);
 
     /// <summary>One key, for languages without conversions.</summary>
     public static KeyRange FromBytes(Bytes key) => Single(key);
 
     /// <summary>One key, for languages without conversions.</summary>
     public static KeyRange FromString(string key) => Single(key);
+
+    public bool Equals(KeyRange other) => Start == other.Start && End == other.End;
+
+    public override int GetHashCode() => unchecked((31 * Start.GetHashCode()) + End.GetHashCode());
 }

@@ -33,6 +33,7 @@ public sealed partial class KeyValueStore
     {
         // etcd's watch takes the empty key for the first possible one, and nothing would ever be heard.
         Refuse(keys == default ? StoreError.EmptyKey : StoreError.None);
+        WarnOfPrefix(keys);
         using WatchSubscription subscription = Engine.Watches.Open();
         subscription.Create(new WatchRequest
         {

@@ -56,6 +56,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private readonly long _timeoutMilliseconds = ProposalTimeout.Forever;
     private readonly ProposalLine _line;
     private CancellationTokenSource? _retention;
+    private PrefixWarning? _prefixWarning;
     private volatile bool _isDisposed;
 
     private KeyValueStore(string directory, StoreOptions options, Func<StoreOptions, StoreEngine> open)
@@ -234,6 +235,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     {
         ArgumentNullException.ThrowIfNull(query);
         _meter.CountRange();
+        WarnOfPrefix(query.Keys);
         var request = new ProtoBuffer();
         RequestEncoder.Range(request, query);
         Refuse(RequestValidator.CheckRange(request.Written));
@@ -262,6 +264,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private async ValueTask<DeleteResult> DeleteForAsync(Caller caller, KeyRange keys)
     {
         await caller.LeaveAsync();
+        WarnOfPrefix(keys);
         var request = new ProtoBuffer();
         RequestEncoder.DeleteRange(request, keys);
         Refuse(RequestValidator.CheckDeleteRange(request.Written));
@@ -296,6 +299,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         ArgumentNullException.ThrowIfNull(transaction);
         var request = new ProtoBuffer();
         transaction.Write(request);
+        WarnOfPrefix(transaction.FindDoubtfulKeys());
         Refuse(RequestValidator.CheckTxn(request.Written, Engine.Limits));
         var response = new ProtoBuffer();
         RequestOutcome outcome = await ProposeAsync(RequestKind.Txn, request, response, caller);
@@ -369,6 +373,14 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         if (isFirst && _owned is not null)
         {
             _logger?.Closed(Place, Revision.Value);
+        }
+    }
+
+    private void WarnOfPrefix(KeyRange keys)
+    {
+        if (keys.MayMeanPrefix)
+        {
+            (_prefixWarning ??= new PrefixWarning(_logger, key => Get(key) is not null)).Check(keys);
         }
     }
 

@@ -19,19 +19,23 @@ public abstract class Operation
 
     /// <summary>Reads keys as they are after the operations before it.</summary>
     public static Operation Get(RangeQuery query) =>
-        new OtherOperation(OperationKind.Range, target => RequestEncoder.Range(target, query));
+        new OtherOperation(OperationKind.Range, target => RequestEncoder.Range(target, query), () => query.Keys);
 
     /// <summary>Reads one key as it is after the operations before it.</summary>
     public static Operation Get(Bytes key) => Get(new RangeQuery { Keys = KeyRange.Single(key) });
 
     /// <summary>Deletes keys.</summary>
     public static Operation Delete(KeyRange keys) =>
-        new OtherOperation(OperationKind.DeleteRange, target => RequestEncoder.DeleteRange(target, keys));
+        new OtherOperation(OperationKind.DeleteRange, target => RequestEncoder.DeleteRange(target, keys), () => keys);
 
     /// <summary>
     /// A transaction inside the transaction. Its conditions are evaluated on the state before the outermost one.
     /// </summary>
-    public static Operation Nested(Transaction transaction) => new OtherOperation(OperationKind.Txn, transaction.Write);
+    public static Operation Nested(Transaction transaction) =>
+        new OtherOperation(OperationKind.Txn, transaction.Write, transaction.FindDoubtfulKeys);
+
+    /// <summary>The keys that it reads or deletes, for <see cref="Transaction.FindDoubtfulKeys()"/>.</summary>
+    internal virtual KeyRange Keys => default;
 
     internal void Write(ProtoBuffer target)
     {
@@ -49,8 +53,11 @@ public abstract class Operation
             RequestEncoder.Put(target, key, value, options);
     }
 
-    private sealed class OtherOperation(OperationKind kind, Action<ProtoBuffer> write) : Operation(kind)
+    private sealed class OtherOperation(OperationKind kind, Action<ProtoBuffer> write, Func<KeyRange> keys)
+        : Operation(kind)
     {
+        internal override KeyRange Keys => keys();
+
         private protected override void WriteRequest(ProtoBuffer target) => write(target);
     }
 }

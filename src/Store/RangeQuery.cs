@@ -5,7 +5,7 @@ namespace Keelson.Store;
 /// <summary>What to read: the keys, the revision and the limit.</summary>
 public sealed record RangeQuery
 {
-    /// <summary>The keys.</summary>
+    /// <summary>The keys. Text alone is one key; <see cref="KeyRange.Prefix"/> names all that begin with it.</summary>
     public required KeyRange Keys { get; init; }
 
     /// <summary>

@@ -30,6 +30,23 @@ public sealed class Transaction
         Write(target, 3, Otherwise);
     }
 
+    /// <summary>The first keys that may have been meant as a prefix; the default if there are none.</summary>
+    internal KeyRange FindDoubtfulKeys() =>
+        FindDoubtfulKeys(Then) is { MayMeanPrefix: true } keys ? keys : FindDoubtfulKeys(Otherwise);
+
+    private static KeyRange FindDoubtfulKeys(IReadOnlyList<Operation> operations)
+    {
+        for (int index = 0; index < operations.Count; index++)
+        {
+            if (operations[index].Keys is { MayMeanPrefix: true } keys)
+            {
+                return keys;
+            }
+        }
+
+        return default;
+    }
+
     private static void Write(ProtoBuffer target, int field, IReadOnlyList<Operation> operations)
     {
         foreach (Operation operation in operations)

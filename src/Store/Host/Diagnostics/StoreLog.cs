@@ -19,4 +19,7 @@ internal static partial class StoreLog
 
     [LoggerMessage(4, LogLevel.Warning, "Revisions before {Revision} were not compacted")]
     public static partial void NotCompacted(this ILogger logger, Exception exception, long revision);
+
+    [LoggerMessage(5, LogLevel.Warning, "{Advice}")]
+    public static partial void NoPrefix(this ILogger logger, string advice);
 }

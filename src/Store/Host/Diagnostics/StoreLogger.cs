@@ -25,5 +25,8 @@ internal sealed class StoreLogger(ILogger logger)
     public void NotCompacted(Exception exception, long revision) => logger.NotCompacted(exception, revision);
 
     [MethodImpl(MethodImplOptions.NoInlining)]
+    public void NoPrefix(string advice) => logger.NoPrefix(advice);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private static StoreLogger Create(object factory) => new(((ILoggerFactory)factory).CreateLogger(StoreLog.Category));
 }

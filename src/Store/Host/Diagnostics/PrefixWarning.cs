@@ -1,0 +1,31 @@
+namespace Keelson.Store.Host.Diagnostics;
+
+/// <summary>
+/// Says that <c>"jobs/"</c> is one key, where a prefix was probably meant. A refusal would break programs that have
+/// such keys, so the call goes on. Once for each store.
+/// </summary>
+/// <param name="logger">Null for standard error: whoever begins with the store has no logger yet.</param>
+/// <param name="exists">Whether the store has a key.</param>
+internal sealed class PrefixWarning(StoreLogger? logger, Func<Bytes, bool> exists)
+{
+    private int _isSaid;
+
+    public void Check(KeyRange keys)
+    {
+        if (!keys.MayMeanPrefix || _isSaid != 0 || exists(keys.Start) || Interlocked.Exchange(ref _isSaid, 1) != 0)
+        {
+            return;
+        }
+
+        string advice = $"\"{keys.Start}\" stands for one key, which does not exist: write "
+            + $"KeyRange.Prefix(\"{keys.Start}\") for the keys that begin with it, or KeyRange.Single for this one";
+        if (logger is null)
+        {
+            Console.Error.WriteLine($"{StoreLog.Category}: {advice}");
+        }
+        else
+        {
+            logger.NoPrefix(advice);
+        }
+    }
+}
