@@ -98,8 +98,24 @@ internal sealed record EngineTuning
     /// <summary>How often maintenance checks for work without being woken.</summary>
     public TimeSpan MaintenanceInterval { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>
+    /// How long requests wait for a full disk before they are refused; null where callers have a timeout of their own.
+    /// </summary>
+    public TimeSpan? FullDiskWait { get; init; }
+
     /// <summary>Whether maintenance waits for the next write after it has found nothing to do.</summary>
     public bool RestsWhenIdle { get; init; }
+
+    /// <summary>
+    /// For a store inside a program. It is often small, and with larger log segments the one for later would be the
+    /// greatest of its files. Its callers have no timeout.
+    /// </summary>
+    public EngineTuning InsideProgram() => this with
+    {
+        RestsWhenIdle = true,
+        GrownLogSegmentBytes = 4 << 20,
+        FullDiskWait = FullDiskWait ?? TimeSpan.FromSeconds(3),
+    };
 
     /// <exception cref="InvariantException">A size is invalid.</exception>
     public void Check() => Invariant.Require(

@@ -28,7 +28,8 @@ namespace Keelson.Store;
 /// </para>
 /// <para>
 /// A refused request ends with a <see cref="StoreException"/> and has no effect. With a full disk, writes are refused
-/// with NoSpace, except deletions, revocations and compactions.
+/// with NoSpace. Deletions, revocations and compactions use a reserve; if others have taken that too, they are refused
+/// after a few seconds.
 /// </para>
 /// <para>
 /// A failed write or sync ends the process, unless <see cref="StoreOptions.Failed"/> is set. Then all calls end with

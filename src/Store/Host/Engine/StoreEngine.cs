@@ -32,12 +32,6 @@ internal sealed class StoreEngine : IAsyncDisposable
     private const int FragmentSlackBytes = 512 << 10;
 
     /// <summary>
-    /// A store inside a program is often small. With larger segments the one for later would be the greatest of its
-    /// files.
-    /// </summary>
-    private const int EmbeddedLogSegmentBytes = 4 << 20;
-
-    /// <summary>
     /// How long a stop waits for pending requests. A single node always completes them; a cluster needs a quorum.
     /// Longer than any server call waits.
     /// </summary>
@@ -108,8 +102,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         _lateAnswers.RunOn(_answerThread);
         revisionPins.Connect(_applyThread.Wake);
         _logWriters = _threads.CreateLogWriters(parts.Disk, OnWritten, options.Observer);
-        var writing = new LogWriting(_logWriters.Submit, WriteHere);
-        Order = CreateOrder(dependencies, new OrderContext(parts, segments, writing, batches)
+        Order = CreateOrder(dependencies, new OrderContext(parts, segments, new(_logWriters.Submit, WriteHere), batches)
         {
             Threads = _threads,
             Random = _random,
@@ -125,6 +118,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             Throttle = Throttle,
             Expiry = sweep,
+            FullDisk = new(options.Tuning.FullDiskWait, () => segments.IsOutOfSpace, () => !_reserve.Fits(0)),
             IdleSleep = options.Tuning.RestsWhenIdle ? Timeout.InfiniteTimeSpan : CommitLoop.SleepMax,
         };
         _commitThread = _threads.CreateLoop("keelson commit", _commit.Step, Fail);
@@ -202,10 +196,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <summary>Opens a store for the program around it. It has no threads while it is idle.</summary>
     public static StoreEngine OpenInside(IDisk disk, StoreOptions options) =>
         Open(
-            options with
-            {
-                Tuning = options.Tuning with { RestsWhenIdle = true, GrownLogSegmentBytes = EmbeddedLogSegmentBytes },
-            },
+            options with { Tuning = options.Tuning.InsideProgram() },
             new EngineDependencies(disk, new SystemClock(), new SystemRandom()) { Threads = EngineThreads.Resting });
 
     /// <summary>Opens a store on the given disk, which is closed with the engine.</summary>
@@ -495,7 +486,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         get
         {
             _commitThread.Wake();
-            return (_commit.Rounds >= _settledRound && Apply.IsIdle) || _hasGivenUp
+            return (_commit.Rounds >= _settledRound && Apply.IsIdle) || _hasGivenUp || _commit.FullDisk.IsOverdue
                 || Volatile.Read(ref _failure) is not null;
         }
     }

@@ -47,6 +47,9 @@ internal sealed class CommitLoop(
     /// <summary>Completes callers whose timeout has passed, also while this loop waits for the disk.</summary>
     public required ProposalExpiry Expiry { get; init; }
 
+    /// <summary>Ends the wait of callers who have no timeout.</summary>
+    public required FullDiskWatch FullDisk { get; init; }
+
     /// <summary>How long to sleep when nothing is due.</summary>
     public TimeSpan IdleSleep { get; init; } = SleepMax;
 
@@ -82,8 +85,24 @@ internal sealed class CommitLoop(
         }
 
         SettleWhenIdle();
+        RefuseWhenFull();
         long pause = Throttle.Wait(clock);
         return queue.WakeFrom(BatchBytesMin(pause)) ? SleepTime(pause) : TimeSpan.Zero;
+    }
+
+    /// <summary>Nothing of these requests is in the log, so they have certainly not happened.</summary>
+    private void RefuseWhenFull()
+    {
+        FullDisk.Look(order.WaitsForSegment, Throttle.IsStopped, clock.LocalMilliseconds);
+        if (FullDisk.IsOverdue)
+        {
+            var refusal = new RequestOutcome(StoreError.NoSpace, apply.State.Revision, apply.State.AppliedTerm);
+            foreach (Proposal proposal in order.Withdraw().Concat(queue.TakeAll()))
+            {
+                proposal.Outcome = refusal;
+                proposal.Complete();
+            }
+        }
     }
 
     private void PassOnCommitted()
@@ -163,6 +182,7 @@ internal sealed class CommitLoop(
         long now = clock.LocalMilliseconds;
         long next = Math.Min(order.DueMilliseconds, pause > 0 ? now + pause : NextTimeLocalMilliseconds(now));
         next = order.NeedsSettling ? Math.Min(next, SettleDueMilliseconds) : next;
+        next = FullDisk.IsWatching ? Math.Min(next, now + SettleMilliseconds) : next;
         if (next == long.MaxValue)
         {
             return apply.IsIdle ? IdleSleep : SleepMax;

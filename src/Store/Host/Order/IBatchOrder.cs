@@ -35,6 +35,12 @@ internal interface IBatchOrder
     /// </summary>
     void Propose(Batch batch, long clusterTimeMilliseconds);
 
+    /// <summary>Whether a batch that no other member knows of waits for the log's next segment.</summary>
+    bool WaitsForSegment => false;
+
+    /// <summary>Takes the requests out of that batch, and returns their callers.</summary>
+    IReadOnlyList<Proposal> Withdraw() => [];
+
     /// <summary>Processes what happened since the last call: completed log writes, messages and time.</summary>
     void Poll();
 

@@ -80,6 +80,24 @@ internal sealed class SingleNodeOrder : IBatchOrder
         Stage();
     }
 
+    public bool WaitsForSegment => _unstaged is not null;
+
+    /// <summary>The batch keeps its index and goes on empty, as one that only records the time.</summary>
+    public IReadOnlyList<Proposal> Withdraw()
+    {
+        if (_unstaged is not { Proposals.Count: > 0 } batch)
+        {
+            return [];
+        }
+
+        Proposal[] callers = [.. batch.Proposals];
+        long time = new BatchReader(batch.Payload).ClusterTimeMilliseconds;
+        batch.Proposals.Clear();
+        batch.Writer.Clear();
+        batch.Writer.Finish(time);
+        return callers;
+    }
+
     /// <summary>Writes the last batch, unless it still waits for a log segment.</summary>
     private void Stage()
     {

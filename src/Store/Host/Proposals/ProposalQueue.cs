@@ -115,6 +115,15 @@ internal sealed class ProposalQueue(long waitingBytesMax)
         lock (_lock)
         {
             _closed = true;
+            return TakeAll();
+        }
+    }
+
+    /// <summary>Removes and returns the waiting proposals.</summary>
+    public IReadOnlyList<Proposal> TakeAll()
+    {
+        lock (_lock)
+        {
             Proposal[] left = [.. _waiting];
             _waiting.Clear();
             _waitingBytes = 0;
