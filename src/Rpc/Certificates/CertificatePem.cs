@@ -14,11 +14,14 @@ public static class CertificatePem
     public static SslStreamCertificateContext ReadPair(IReadOnlyList<byte[]> files)
     {
         string certificates = Encoding.UTF8.GetString(files[0]);
-        X509Certificate2 own = ReadOwn(certificates, Encoding.UTF8.GetString(files[^1]));
+        string key = Encoding.UTF8.GetString(files[^1]);
+        var first = X509Certificate2.CreateFromPem(certificates);
         X509Certificate2Collection intermediate = [];
         intermediate.ImportFromPem(certificates);
         intermediate.RemoveAt(0);
-        return SslStreamCertificateContext.Create(own, intermediate, offline: true);
+        return EdwardsPair.IsFor(first)
+            ? EdwardsPair.Create(first, intermediate, key)
+            : SslStreamCertificateContext.Create(ReadOwn(certificates, key), intermediate, offline: true);
     }
 
     /// <summary>The certificates of authorities.</summary>

@@ -88,9 +88,9 @@ public static class ClientTls
 
     private static void Show(SslClientAuthenticationOptions options, CertificateFile<SslStreamCertificateContext> file)
     {
-        if (file.Current.IntermediateCertificates.Count > 0)
+        if (file.Current.IntermediateCertificates.Count > 0 || EdwardsPair.IsFor(file.Current.TargetCertificate))
         {
-            // Only this setting sends them too, and it cannot change.
+            // Only this setting sends intermediate ones and takes such a key, and it cannot change.
             options.ClientCertificateContext = file.Current;
         }
         else
