@@ -14,6 +14,7 @@ internal static class OptionRules
             .Concat(Times(options))
             .Concat(Limits(options))
             .Concat(Words(options))
+            .Concat(V2Deprecation(options))
             .Concat(Listening("listen-client-urls", options.ListenClientUrls))
             .Concat(Listening("listen-client-http-urls", options.ListenClientHttpUrls))
             .Concat(Listening("listen-metrics-urls", options.ListenMetricsUrls))
@@ -144,6 +145,18 @@ internal static class OptionRules
         foreach (string wrong in LogOutputs(options))
         {
             yield return wrong;
+        }
+    }
+
+    /// <summary>etcd 3.6 has dropped not-yet with the v2 API; where that is served, it is 3.5's default.</summary>
+    private static IEnumerable<string> V2Deprecation(StoreServerOptions options)
+    {
+        string phase = options.V2Deprecation;
+        if (phase is not ("write-only" or "write-only-skip-check" or "write-only-drop-data" or "gone")
+            && !(phase == "not-yet" && options.HasKeysV2))
+        {
+            yield return $"invalid value \"{phase}\" for flag -v2-deprecation: invalid value \"{phase}\": expected "
+                + "write-only, write-only-skip-check, write-only-drop-data or gone, or with --enable-v2 not-yet";
         }
     }
 

@@ -180,6 +180,11 @@ public static class OptionsReader
             faults.Add("--advertise-client-urls is required when --listen-client-urls is set explicitly");
         }
 
+        if (values.GetValueOrDefault(FlagTable.Find("discovery-fallback")!) is { Text: not ("proxy" or "exit") } word)
+        {
+            faults.Add($"invalid value \"{word.Text}\" for flag -discovery-fallback: expected exit or proxy");
+        }
+
         return options;
     }
 }

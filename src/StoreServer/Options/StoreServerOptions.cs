@@ -82,6 +82,9 @@ public sealed record StoreServerOptions
     /// <summary>Whether etcd's v2 API is served, below /v2/ (--enable-v2).</summary>
     public bool HasKeysV2 { get; init; }
 
+    /// <summary>What becomes of the v2 keys in a directory that etcd wrote (--v2-deprecation).</summary>
+    internal string V2Deprecation { get; init; } = "write-only";
+
     public long LearnersMax { get; init; } = 1;
 
     public long HeartbeatMilliseconds { get; init; } = 100;
