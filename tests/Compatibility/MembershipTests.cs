@@ -95,6 +95,23 @@ public sealed class MembershipTests
         Assert.That(cluster.Etcdctl([1], "get", "k", "--print-value-only").Output.Trim(), Is.EqualTo("v"));
     }
 
+    [Test]
+    public void Cluster_WithAnotherToken_TakesTheAddressesOneByOne()
+    {
+        using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(2));
+        cluster.Etcdctl([0], "put", "k", "old").RequireSuccess();
+        for (int member = 0; member < 2; member++)
+        {
+            cluster.Kill(member);
+            cluster.Empty(member);
+            cluster.Launch(member, "--initial-cluster-token", "new");
+            cluster.WaitForLine(member, "starting local member");
+        }
+
+        cluster.WaitUntilReady(0);
+        Assert.That(cluster.Etcdctl([0], "get", "k").RequireSuccess(), Is.Empty);
+    }
+
     /// <summary>It would vote in the other's name, perhaps while the other runs.</summary>
     [Test]
     public void Member_WithTheDirectoryOfAnother_DoesNotStart()

@@ -59,7 +59,8 @@ internal static class Bootstrap
         StoreServerOptions options, PeerTls tls, CancellationToken cancellationToken)
     {
         var origin = MemberOrigin.Of(options);
-        IReadOnlyList<MemberListResponse> found = await AskAsync(options, tls, NewClusterTimeout, cancellationToken);
+        IReadOnlyList<MemberListResponse> all = await AskAsync(options, tls, NewClusterTimeout, cancellationToken);
+        List<MemberListResponse> found = [.. all.Where(list => !IsBeingReplaced(list, options, origin.Identity))];
         if (found.Count > 0)
         {
             MemberListResponse existing = found.FirstOrDefault(
@@ -77,6 +78,16 @@ internal static class Bootstrap
 
         return new MemberStart(origin, Named(options, origin));
     }
+
+    /// <summary>
+    /// Whether this member takes the address of one that has run in a cluster with another token. It then waits for the
+    /// others of its own cluster, as in etcd. The ids of first members show the token.
+    /// </summary>
+    private static bool IsBeingReplaced(MemberListResponse existing, StoreServerOptions options, NodeIdentity own) =>
+        existing.Header.ClusterId != own.Cluster.Value
+        && ExistingMembers.FindAt(existing, options) is { } former && QuorumRules.IsStarted(former)
+        && !existing.Members.Any(
+            member => member.ID == NodeIdentity.MemberOf(member.PeerURLs, options.InitialClusterToken).Value);
 
     private static async Task<MemberStart> JoinAsync(
         StoreServerOptions options, PeerTls tls, CancellationToken cancellationToken)

@@ -233,7 +233,8 @@ internal sealed partial class ClusterProcesses : IDisposable
         return cluster;
     }
 
-    private void Launch(int member, params string[] flags)
+    /// <summary>Starts a member and does not wait for it.</summary>
+    public void Launch(int member, params string[] flags)
     {
         _commands[member]?.Dispose();
         _commands[member] = RunningCommand.Start(
@@ -254,6 +255,8 @@ internal sealed partial class ClusterProcesses : IDisposable
     [GeneratedRegex("(?<=ETCD_INITIAL_CLUSTER=\")[^\"]+")]
     private static partial Regex InitialCluster();
 
-    private void WaitUntilReady(int member) => Assert.That(
-        _commands[member]!.WaitForErrors(ReadyLine), Is.True, () => $"m{member}: {_commands[member]!.Errors}");
+    public void WaitUntilReady(int member) => WaitForLine(member, ReadyLine);
+
+    public void WaitForLine(int member, string text) => Assert.That(
+        _commands[member]!.WaitForErrors(text), Is.True, () => $"m{member}: {_commands[member]!.Errors}");
 }
