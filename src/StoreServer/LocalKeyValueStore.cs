@@ -109,7 +109,7 @@ internal sealed class LocalKeyValueStore(Router router, ServedStore store, RpcCa
         }
     }
 
-    private ValueTask<RpcStatus> CallAsync<TCommand, TReply>(
+    private async ValueTask<RpcStatus> CallAsync<TCommand, TReply>(
         EtcdMethod<TCommand, TReply> method,
         TCommand command,
         ProtoBuffer response,
@@ -120,8 +120,15 @@ internal sealed class LocalKeyValueStore(Router router, ServedStore store, RpcCa
         string name = method.Definition.FullName;
         bool isServed = router.TryFind(name, out RpcRoute? route);
         Invariant.Require(isServed && route!.Unary is not null);
-        return route!.Unary!.HandleAsync(
-            new LocalCall(name, cancellationToken, caller), method.ToMessage(command).ToByteArray(), response);
+        try
+        {
+            return await route!.Unary!.HandleAsync(
+                new LocalCall(name, cancellationToken, caller), method.ToMessage(command).ToByteArray(), response);
+        }
+        catch (Exception exception) when (store.Faults.Explain(exception) is { } fault)
+        {
+            return fault;
+        }
     }
 
     private static ITimer? AskForProgress(WatchSubscription? subscription, TimeSpan? interval) =>

@@ -273,6 +273,7 @@ public sealed class StoreNode : IAsyncDisposable
                 _member!, CallerTokens.Create(_options, TimeProvider.System),
                 _options.ClientSecurity.RequiresClientCertificate),
             Cluster = _cluster,
+            Faults = new ReadFaults(_member!, identity.Member, _options.RequestTimeoutMilliseconds, _logger),
             Stopping = _stopping.Token,
         };
         var history = new HistoryChecks(store, TimeProvider.System, _logger);
@@ -284,7 +285,11 @@ public sealed class StoreNode : IAsyncDisposable
         KeyValues = local;
         Services.AddDerivedTo(router, store, local);
         _health.AddTo(router);
-        var observer = new CallObserver(_meter, router, _options, _logger) { Journal = store.Journal };
+        var observer = new CallObserver(_meter, router, _options, _logger)
+        {
+            Journal = store.Journal,
+            Explanation = store.Faults.Explain,
+        };
         var gate = new ClientGate(
             _member!, new ClientRequests(_meter), TimeSpan.FromMilliseconds(_options.ElectionMilliseconds),
             TimeProvider.System);

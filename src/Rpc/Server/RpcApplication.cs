@@ -222,6 +222,11 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
             return exchange.CancellationStatus;
         }
 
+        if (_options.Observer?.Explain(exception) is { } status)
+        {
+            return status;
+        }
+
         _options.Observer?.Faulted(exchange.Route!, exception);
         return HandlerFault;
     }

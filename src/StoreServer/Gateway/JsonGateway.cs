@@ -134,6 +134,11 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
         }
         catch (Exception exception)
         {
+            if (observer.Explain(exception) is { } status)
+            {
+                return status;
+            }
+
             observer.Faulted(route, exception);
             return HandlerFault;
         }

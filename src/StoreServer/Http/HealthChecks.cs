@@ -177,6 +177,10 @@ internal sealed class HealthChecks
         {
             error = exception.Error;
         }
+        catch (Exception exception) when (_store.Faults.Explain(exception) is { } fault)
+        {
+            return fault.Message;
+        }
 
         return error == StoreError.None ? null : ErrorStatus.Of(error).Message;
     }

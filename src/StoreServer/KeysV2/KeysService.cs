@@ -96,11 +96,16 @@ internal sealed class KeysService : IDisposable
         }
         catch (Exception exception)
         {
-            _logger.HandlerFaulted(target.Path, exception);
+            RpcStatus? fault = _store.Faults.Explain(exception);
+            if (fault is null)
+            {
+                _logger.HandlerFaulted(target.Path, exception);
+            }
+
             if (!context.Response.HasStarted)
             {
                 await HttpAnswer.WriteErrorAsync(
-                    context, StatusCodes.Status500InternalServerError, "Internal Server Error");
+                    context, StatusCodes.Status500InternalServerError, fault?.Message ?? "Internal Server Error");
             }
         }
     }

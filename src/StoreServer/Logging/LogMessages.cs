@@ -225,4 +225,10 @@ internal static partial class LogMessages
 
     [LoggerMessage(68, LogLevel.Warning, "cannot send traces; trying again")]
     public static partial void CannotSendTraces(this ILogger logger, string address, string reason);
+
+    [LoggerMessage(80, LogLevel.Critical, "a read found damaged data; raising CORRUPT")]
+    public static partial void FoundDamage(this ILogger logger, string localMemberId, string damage);
+
+    [LoggerMessage(81, LogLevel.Error, "cannot read the disk")]
+    public static partial void CannotRead(this ILogger logger, string localMemberId, string error);
 }

@@ -41,6 +41,11 @@ internal sealed class CallObserver : IRpcObserver
     /// <summary>Null unless somebody looks for faults.</summary>
     public CallJournal? Journal { get; init; }
 
+    /// <inheritdoc cref="IRpcObserver.Explain"/>
+    public Func<Exception, RpcStatus?> Explanation { get; init; } = static _ => null;
+
+    public RpcStatus? Explain(Exception exception) => Explanation(exception);
+
     public void Started(RpcRoute route)
     {
         _metricsByRoute[route].Started();

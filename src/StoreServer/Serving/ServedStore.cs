@@ -57,6 +57,9 @@ internal sealed class ServedStore
     /// <summary>Says who may do what.</summary>
     public required AccessGuard Access { get; init; }
 
+    /// <summary>Turns exceptions of reads into answers.</summary>
+    public required ReadFaults Faults { get; init; }
+
     /// <summary>Records calls; null unless traces are sent.</summary>
     public CallTracer? Tracer { get; init; }
 
