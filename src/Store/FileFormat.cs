@@ -6,8 +6,8 @@ namespace Keelson.Store;
 /// </summary>
 internal readonly record struct FileFormat(int Oldest, int Newest)
 {
-    /// <summary>2 only while the store has users: programs that know none refuse it.</summary>
-    public static FileFormat Identity => new(1, 2);
+    /// <summary>2 only while the store has users, 3 only while its log is apart: older programs refuse them.</summary>
+    public static FileFormat Identity => new(1, 3);
 
     public static FileFormat Root => new(1, 1);
 

@@ -189,7 +189,9 @@ public sealed class StoreNode : IAsyncDisposable
         string directory = DataDirectory.Prepare(_options);
         _tls = NodeTls.Load(_options, directory, TimeProvider.System, _logger);
         var peers = new PeerTls(_tls.Peers, !_options.PeerSecurity.SkipsAddressCheck);
+        var log = new LogPlacement(directory, _options.LogDirectory);
         MemberStart start = await FindMemberAsync(directory, peers);
+        start = start with { Origin = log.Carry(start.Origin, _logger) };
         _cluster = new ClusterMember(_options, start, peers, _meter, _logger);
         string id = _cluster.Identity.Member.ToString();
         ReplicaOptions replication = _cluster.Replication;
@@ -207,7 +209,7 @@ public sealed class StoreNode : IAsyncDisposable
                     _keys?.Follow(state);
                 },
             },
-            Open = () => new EngineDependencies(RealDisk.Open(directory), new SystemClock(), new SystemRandom()),
+            Open = () => new EngineDependencies(LogDirectory.Open(directory), new SystemClock(), new SystemRandom()),
             Send = _cluster.Send,
             Installed = state => _logger.InstalledState(id, state.AppliedIndex.Value, state.Revision.Value),
             Refused = reason => _logger.RefusedState(id, reason),

@@ -18,7 +18,7 @@ internal static class InspectCommand
 
     private static async Task<int> RunAsync(string directory)
     {
-        using RealDisk disk = ToolRunner.OpenDirectory(directory);
+        using IOwnedDisk disk = ToolRunner.OpenDirectory(directory);
         foreach (string line in StoreInspection.Describe(disk))
         {
             await Console.Out.WriteLineAsync(line);

@@ -2,6 +2,8 @@ using System.CommandLine;
 using Keelson.Cli.Migration;
 using Keelson.Cli.Tools;
 using Keelson.Store;
+using Keelson.Store.Host.Disk;
+using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 
@@ -21,6 +23,11 @@ internal static class SnapshotRestoreCommand
     private static readonly Option<string?> DataDirectory = new("--data-dir")
     {
         Description = "The new data directory; <name>.etcd when it is left out.",
+    };
+
+    private static readonly Option<string?> WalDirectory = new("--wal-dir")
+    {
+        Description = "A directory of its own for the log.",
     };
 
     private static readonly Option<string> NameOption = new("--name")
@@ -55,14 +62,10 @@ internal static class SnapshotRestoreCommand
     {
         var command = new Command("restore", "Makes a new data directory of a backup.")
         {
-            FileArgument, DataDirectory, NameOption, SkipHashCheck, BumpRevision, MarkCompacted,
+            FileArgument, DataDirectory, WalDirectory, NameOption, SkipHashCheck, BumpRevision, MarkCompacted,
         };
         Array.ForEach(Cluster, command.Add);
-        foreach (string name in new[] { "--wal-dir", "--initial-memory-map-size" })
-        {
-            command.Add(new Option<string>(name) { Description = "Accepted as etcdutl's; has no effect." });
-        }
-
+        command.Add(new Option<string>("--initial-memory-map-size") { Description = "etcdutl's; has no effect." });
         command.SetAction((result, _) => ToolRunner.RunAsync(stop => RunAsync(result, stop)));
         return command;
     }
@@ -86,6 +89,9 @@ internal static class SnapshotRestoreCommand
             Progress = new RestoreLines(),
         };
         string file = result.GetRequiredValue(FileArgument);
+        string wal = LogDirectory.Wanted(directory, result.GetValue(WalDirectory) ?? "");
+        SnapshotRestore.RequireEmpty(directory);
+        bool isLogApart = LogDirectory.WillBeApart(directory, wal);
         RestoreResult restored;
         switch (ReadMember(result))
         {
@@ -98,6 +104,11 @@ internal static class SnapshotRestoreCommand
             default:
                 restored = await KeyValueStore.RestoreAsync(file, directory, options, cancellationToken);
                 break;
+        }
+
+        if (isLogApart)
+        {
+            LogDirectory.Move(directory, wal);
         }
 
         await RestoreReport.WriteAsync(restored, directory);

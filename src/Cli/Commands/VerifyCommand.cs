@@ -18,7 +18,7 @@ internal static class VerifyCommand
 
     private static async Task<int> RunAsync(string directory)
     {
-        using RealDisk disk = ToolRunner.OpenDirectory(directory);
+        using IOwnedDisk disk = ToolRunner.OpenDirectory(directory);
         IReadOnlyList<string> damages = StoreVerification.Run(disk, Console.Out.WriteLine);
         foreach (string damage in damages)
         {

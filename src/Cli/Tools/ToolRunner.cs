@@ -29,10 +29,10 @@ internal static class ToolRunner
 
     /// <summary>Opens the directory of a stopped store.</summary>
     /// <inheritdoc cref="RequireStore"/>
-    public static RealDisk OpenDirectory(string directory)
+    public static IOwnedDisk OpenDirectory(string directory)
     {
         RequireStore(directory);
-        return RealDisk.Open(directory);
+        return LogDirectory.Open(directory);
     }
 
     /// <summary>A wrong directory must not count as an empty store, which is sound.</summary>
@@ -48,10 +48,12 @@ internal static class ToolRunner
 
         if (!Directory.Exists(directory))
         {
-            throw new IOException($"{directory} does not exist");
+            throw new IOException(File.Exists(directory)
+                ? $"{directory} is a file: expected a data directory. `keelson store snapshot status` reads a backup"
+                : $"{directory} does not exist");
         }
 
-        if (!StoreFiles.Any(pattern => Directory.EnumerateFiles(directory, pattern).Any()))
+        if (!StoreFiles.Append(LogLink.InData).Any(pattern => Directory.EnumerateFiles(directory, pattern).Any()))
         {
             throw new IOException(
                 $"there is no store in {directory}: expected files {string.Join(" or ", StoreFiles)}");

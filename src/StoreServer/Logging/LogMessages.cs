@@ -231,4 +231,7 @@ internal static partial class LogMessages
 
     [LoggerMessage(81, LogLevel.Error, "cannot read the disk")]
     public static partial void CannotRead(this ILogger logger, string localMemberId, string error);
+
+    [LoggerMessage(82, LogLevel.Information, "placed the log")]
+    public static partial void MovedLog(this ILogger logger, string walDir);
 }

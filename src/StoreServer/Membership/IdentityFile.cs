@@ -21,6 +21,9 @@ internal static class IdentityFile
 
     /// <summary>Programs from before there were users know only version 1, and would let everybody in.</summary>
     internal const int UsersVersion = 2;
+
+    /// <summary>Older programs would begin an empty log beside the data. The store may have users, too.</summary>
+    internal const int LogApartVersion = 3;
     internal const int MagicOffset = IdentityHeader.MagicOffset;
     internal const int ChecksumOffset = IdentityHeader.ChecksumOffset;
     internal const int VersionOffset = IdentityHeader.VersionOffset;
@@ -87,9 +90,11 @@ internal static class IdentityFile
         }
 
         var cluster = new ClusterId(BinaryPrimitives.ReadUInt64LittleEndian(bytes[ClusterOffset..]));
+        int version = BinaryPrimitives.ReadInt32LittleEndian(bytes[VersionOffset..]);
         return new MemberOrigin(new NodeIdentity(cluster, ReadMember(bytes, MemberOffset)), members)
         {
-            HasUsers = BinaryPrimitives.ReadInt32LittleEndian(bytes[VersionOffset..]) == UsersVersion,
+            HasUsers = version >= UsersVersion,
+            HasLogApart = version == LogApartVersion,
         };
     }
 
@@ -99,7 +104,8 @@ internal static class IdentityFile
         var bytes = new byte[HeaderBytes + (origin.FirstMembers.Count * sizeof(ulong))];
         Span<byte> span = bytes;
         BinaryPrimitives.WriteUInt32LittleEndian(span[MagicOffset..], Magic);
-        BinaryPrimitives.WriteInt32LittleEndian(span[VersionOffset..], origin.HasUsers ? UsersVersion : Version);
+        int version = origin.HasLogApart ? LogApartVersion : origin.HasUsers ? UsersVersion : Version;
+        BinaryPrimitives.WriteInt32LittleEndian(span[VersionOffset..], version);
         BinaryPrimitives.WriteInt32LittleEndian(span[CountOffset..], origin.FirstMembers.Count);
         BinaryPrimitives.WriteUInt64LittleEndian(span[ClusterOffset..], origin.Identity.Cluster.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(span[MemberOffset..], origin.Identity.Member.Value);

@@ -17,6 +17,9 @@ public sealed record StoreServerOptions
     /// <summary>Empty: <c>NAME.etcd</c> in the working directory.</summary>
     public string DataDirectory { get; init; } = "";
 
+    /// <summary>Where the store's log is moved to (--wal-dir). Empty: it stays where it is.</summary>
+    public string LogDirectory { get; init; } = "";
+
     public IReadOnlyList<EndpointUrl> ListenClientUrls { get; init; } = Local(2379);
 
     /// <summary>

@@ -9,7 +9,7 @@ namespace Keelson.Store.Host.Disk;
 /// A directory on Linux. A lock file (flock) is held while it is open, so that no other process or instance can write
 /// to it.
 /// </summary>
-internal sealed class RealDisk : IDisk, IDisposable
+internal sealed class RealDisk : IOwnedDisk
 {
     /// <summary>Not a file of the store: never listed.</summary>
     public const string LockName = "lock";

@@ -190,7 +190,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     public static StoreEngine Open(string directory, StoreOptions options)
     {
         options.Check();
-        return OpenInside(RealDisk.Open(directory), options);
+        return OpenInside(LogDirectory.Open(directory), options);
     }
 
     /// <summary>Opens a store for the program around it. It has no threads while it is idle.</summary>

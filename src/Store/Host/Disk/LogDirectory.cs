@@ -1,0 +1,190 @@
+using Keelson.Base.Seams;
+
+namespace Keelson.Store.Host.Disk;
+
+/// <summary>Finds a store's log, which may have a directory of its own, and moves it there and back.</summary>
+internal static class LogDirectory
+{
+    private const int PieceBytes = 1 << 20;
+
+    /// <summary>Opens a store's directory together with that of its log.</summary>
+    /// <exception cref="IOException">The log is not where it was, or belongs to another directory.</exception>
+    public static IOwnedDisk Open(string directory)
+    {
+        RealDisk data = RealDisk.Open(directory);
+        try
+        {
+            LogLink link = LogLink.Read(directory, LogLink.InData);
+            return link.Id.Length == 0 ? data : new SplitDisk(data, RealDisk.Open(Follow(Full(directory), link)));
+        }
+        catch
+        {
+            data.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// What --wal-dir asks for. A place inside etcd's folder "member" stands for none: that folder may be deleted.
+    /// </summary>
+    public static string Wanted(string directory, string flag) =>
+        flag.Length > 0 && $"{Full(flag)}/".StartsWith($"{Full(directory)}/member/", StringComparison.Ordinal)
+            ? ""
+            : flag;
+
+    /// <summary>Whether the log has a directory of its own once it is where it is wanted. Changes nothing.</summary>
+    /// <param name="directory">The data directory.</param>
+    /// <param name="wanted">Empty for wherever it is.</param>
+    /// <exception cref="IOException">The log cannot be there.</exception>
+    public static bool WillBeApart(string directory, string wanted)
+    {
+        LogLink link = LogLink.Read(directory, LogLink.InData);
+        if (wanted.Length == 0)
+        {
+            return link.Id.Length > 0;
+        }
+
+        if (!IsAt(link, wanted))
+        {
+            _ = link.Id.Length == 0 ? null : Follow(Full(directory), link);
+            RequireFree(Full(directory), link, Full(wanted));
+        }
+
+        return Full(wanted) != Full(directory);
+    }
+
+    /// <summary>Puts the log where it is wanted. Safe to interrupt and repeat; no store may be open.</summary>
+    /// <returns>Whether it was somewhere else.</returns>
+    /// <exception cref="IOException">The log cannot be there.</exception>
+    public static bool Move(string directory, string wanted)
+    {
+        (directory, wanted) = (Full(directory), Full(wanted));
+        using RealDisk data = RealDisk.Open(directory);
+        bool isApart = WillBeApart(directory, wanted);
+        LogLink link = LogLink.Read(directory, LogLink.InData);
+        if (!isApart)
+        {
+            return link.Id.Length > 0 && MoveBack(data, link);
+        }
+
+        using RealDisk target = RealDisk.Open(wanted);
+        bool isThere = IsAt(link, wanted);
+        string id = isThere ? link.Id : CopyOut(data, directory, link, target);
+        // Either directory may have been mounted at another path since.
+        WriteIfOther(target, wanted, LogLink.InLog, new LogLink(id, directory, ""));
+        WriteIfOther(data, directory, LogLink.InData, new LogLink(id, wanted, ""));
+        DeleteLog(data);
+        if (!isThere && link.Id.Length > 0)
+        {
+            using RealDisk former = RealDisk.Open(link.Other);
+            Clear(former);
+        }
+
+        return !isThere;
+    }
+
+    private static string CopyOut(RealDisk data, string directory, LogLink link, RealDisk target)
+    {
+        string id = link.NextId.Length > 0 ? link.NextId : $"{Guid.NewGuid():N}";
+        (link with { NextId = id }).Write(data, LogLink.InData);
+        new LogLink(id, directory, "").Write(target, LogLink.InLog);
+        using RealDisk? former = link.Id.Length > 0 ? RealDisk.Open(link.Other) : null;
+        Copy(former ?? data, target);
+        return id;
+    }
+
+    private static bool MoveBack(RealDisk data, LogLink link)
+    {
+        using RealDisk former = RealDisk.Open(link.Other);
+        Copy(former, data);
+        data.Delete(LogLink.InData);
+        data.Sync();
+        Clear(former);
+        return true;
+    }
+
+    /// <summary>By the id alone: the path in the link may be that of an earlier mount.</summary>
+    private static bool IsAt(LogLink link, string wanted) =>
+        link.Id.Length > 0 && LogLink.Read(wanted, LogLink.InLog).Id == link.Id;
+
+    private static string Follow(string directory, LogLink link)
+    {
+        LogLink back = LogLink.Read(link.Other, LogLink.InLog);
+        if (back.Id != link.Id)
+        {
+            throw new IOException(
+                $"expected the log of {directory} in {link.Other}, found "
+                + (back.Id.Length == 0 ? "none" : $"another one, of {back.Other}")
+                + ": mount its disk, or say with --wal-dir where it is now. If it is lost, replace the member or "
+                + "restore a backup");
+        }
+
+        // A copy of a data directory would write into the log of the original.
+        return back.Other == directory ? link.Other : throw new IOException(
+            $"the log in {link.Other} belongs to {back.Other}, not to {directory}: if that has moved, start the server "
+            + $"with --wal-dir {link.Other}; a copy needs a copy of the log, too");
+    }
+
+    private static void RequireFree(string directory, LogLink link, string wanted)
+    {
+        if (wanted == directory || !Directory.Exists(wanted))
+        {
+            return;
+        }
+
+        LogLink back = LogLink.Read(wanted, LogLink.InLog);
+        bool isFree = back.Id.Length > 0
+            ? back.Id == link.NextId
+            : !Directory.EnumerateFiles(wanted).Any(static file => SplitDisk.IsOfLog(Path.GetFileName(file)));
+        if (!isFree)
+        {
+            throw new IOException(
+                $"expected the log of {directory} or none in {wanted}, found another one"
+                + (back.Id.Length > 0 ? $", written for {back.Other}" : "")
+                + ": give each store its own --wal-dir, or empty this one if its data is gone for good");
+        }
+    }
+
+    private static void Copy(RealDisk source, RealDisk target)
+    {
+        DeleteLog(target);
+        var piece = new byte[PieceBytes];
+        foreach (string name in source.List().Where(SplitDisk.IsOfLog))
+        {
+            using IDiskFile from = source.Open(name, DiskOpenMode.Existing);
+            using IDiskFile to = target.Open(name, DiskOpenMode.New);
+            for (long offset = 0; offset < from.Length; offset += PieceBytes)
+            {
+                to.Write(offset, piece.AsSpan(0, from.Read(offset, piece)));
+            }
+
+            to.Sync();
+        }
+
+        target.Sync();
+    }
+
+    private static void WriteIfOther(RealDisk disk, string directory, string name, LogLink link)
+    {
+        if (LogLink.Read(directory, name) != link)
+        {
+            link.Write(disk, name);
+        }
+    }
+
+    private static void Clear(RealDisk former)
+    {
+        DeleteLog(former);
+        former.Delete(LogLink.InLog);
+    }
+
+    private static void DeleteLog(RealDisk disk)
+    {
+        foreach (string name in disk.List().Where(SplitDisk.IsOfLog))
+        {
+            disk.Delete(name);
+        }
+    }
+
+    private static string Full(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+}

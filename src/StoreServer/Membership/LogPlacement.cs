@@ -1,0 +1,46 @@
+using Keelson.Store.Host.Disk;
+using Keelson.StoreServer.Logging;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.StoreServer.Membership;
+
+/// <summary>Moves a member's log to --wal-dir. While it is apart, the identity keeps older programs out.</summary>
+internal sealed class LogPlacement
+{
+    private readonly string _directory;
+    private readonly string _wanted;
+    private readonly bool _isApart;
+
+    /// <summary>Changes nothing yet.</summary>
+    /// <exception cref="IOException">The log is missing, or another one is in its place.</exception>
+    public LogPlacement(string directory, string wanted)
+    {
+        _directory = directory;
+        _wanted = LogDirectory.Wanted(directory, wanted);
+        _isApart = LogDirectory.WillBeApart(directory, _wanted);
+    }
+
+    /// <summary>Returns the origin as the identity has it afterwards.</summary>
+    public MemberOrigin Carry(MemberOrigin origin, ILogger logger)
+    {
+        origin = _isApart ? Mark(origin) : origin;
+        if (_wanted.Length > 0 && LogDirectory.Move(_directory, _wanted))
+        {
+            logger.MovedLog(_wanted);
+        }
+
+        return Mark(origin);
+    }
+
+    private MemberOrigin Mark(MemberOrigin origin)
+    {
+        MemberOrigin marked = origin with { HasLogApart = _isApart };
+        if (origin.HasLogApart != _isApart)
+        {
+            using var disk = RealDisk.Open(_directory);
+            IdentityFile.Write(disk, marked);
+        }
+
+        return marked;
+    }
+}
