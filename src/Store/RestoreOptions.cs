@@ -1,4 +1,5 @@
 using Keelson.Base.Seams;
+using Keelson.Store.Mvcc;
 
 namespace Keelson.Store;
 
@@ -31,6 +32,9 @@ public sealed record RestoreOptions
 
     /// <summary>A server's Settings request, which becomes part of the state.</summary>
     internal ReadOnlyMemory<byte> Settings { get; init; }
+
+    /// <summary>Makes the changes that came after the backup.</summary>
+    internal Action<IRestoredState>? Replay { get; init; }
 
     /// <summary>Adds further files to the directory before it gets its name.</summary>
     internal Action<IDisk> Finish { get; init; } = static _ => { };

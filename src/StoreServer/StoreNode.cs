@@ -26,6 +26,7 @@ using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
+using Keelson.StoreServer.Takeover;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer;
@@ -243,6 +244,7 @@ public sealed class StoreNode : IAsyncDisposable
             _logger.SlowFileSystem(directory, missing);
         }
 
+        await new EtcdTakeover(disk, directory, _options, _logger).RunAsync(tls, _stopping.Token);
         _options = await ClusterDiscovery.CompleteAsync(disk, _options, _logger, _stopping.Token);
         return await Bootstrap.FindAsync(disk, _options, tls, _stopping.Token);
     }

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using Keelson.Cli.Migration;
 using Keelson.Store;
 
 namespace Keelson.Cli.Tests;
@@ -58,28 +56,5 @@ internal sealed class MigrationTests
         using KeelsonProcess again = KeelsonProcess.Start("import", backup, "--to", $"unix://{socket}");
         Assert.That(await again.WaitForExitAsync(), Is.EqualTo(1));
         Assert.That(again.Text, Does.Contain("already; --replace copies again"));
-    }
-
-    // Entries: their indexes; 0 stands for a record of another kind. Then bytes that are no record.
-    [TestCase("1 2 3", 0, 3)]
-    [TestCase("0 7 0", 64, 7)]
-    [TestCase("", 64, 0)]
-    // A new leader has replaced what the former one could not commit.
-    [TestCase("1 2 3 4 2", 0, 2)]
-    public void EtcdsLog_EndsAtItsLastEntry(string indexes, int zeros, long last)
-    {
-        var file = new List<byte>();
-        foreach (byte index in indexes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(byte.Parse))
-        {
-            // walpb.Record { type, crc, data }, padded to 8 bytes; raftpb.Entry { Type, Term, Index }.
-            byte[] entry = [0x08, 0, 0x10, 1, 0x18, index];
-            byte[] record = [0x08, (byte)(index == 0 ? 3 : 2), 0x10, 9, 0x1A, (byte)entry.Length, .. entry];
-            var header = new byte[8];
-            BinaryPrimitives.WriteInt64LittleEndian(header, ((0x80L | 4) << 56) + record.Length);
-            file.AddRange([.. header, .. record, 0, 0, 0, 0]);
-        }
-
-        file.AddRange(new byte[zeros]);
-        Assert.That(EtcdLog.FindLast([.. file]).Value, Is.EqualTo(last));
     }
 }

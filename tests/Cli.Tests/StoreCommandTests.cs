@@ -235,12 +235,12 @@ internal sealed class StoreCommandTests
     }
 
     [Test]
-    public async Task Store_OnEtcdsOwnFiles_ExitsOne_AndSaysWhatToDo()
+    public async Task Store_OnEtcdsFilesWithoutADatabase_ExitsOne_AndSaysWhatToDo()
     {
         Directory.CreateDirectory(Path.Combine(_directory, "member", "wal"));
         using KeelsonProcess process = KeelsonProcess.Start(ServeArguments);
         Assert.That(await process.WaitForExitAsync(), Is.EqualTo(1), process.Text);
-        Assert.That(process.Text, Does.Contain("`keelson import "));
+        Assert.That(process.Text, Does.Contain("found no snap/db: restore a backup"));
     }
 
     [Test]

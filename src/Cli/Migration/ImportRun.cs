@@ -1,6 +1,7 @@
 using Keelson.Etcd.Mirroring;
 using Keelson.Store;
 using Keelson.Store.Host.Snapshots;
+using Keelson.StoreServer.Takeover;
 
 namespace Keelson.Cli.Migration;
 
@@ -24,11 +25,12 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
     {
         SnapshotRestore.RequireEmpty(directory);
         string download = SnapshotRestore.WorkPath(directory) + DownloadSuffix;
-        string file = await FetchAsync(download, cancellationToken);
+        using EtcdDirectory? etcd = OpenDirectory();
+        string file = etcd?.DatabasePath ?? await FetchAsync(download, cancellationToken);
         RestoreResult restored;
         try
         {
-            restored = await KeyValueStore.RestoreAsync(file, directory, Options(), cancellationToken);
+            restored = await KeyValueStore.RestoreAsync(file, directory, Options(etcd), cancellationToken);
         }
         finally
         {
@@ -51,8 +53,9 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
     {
         using ServerConnection to = await target.ConnectAsync(cancellationToken);
         using ServerConnection? from = server is null ? null : await server.ConnectAsync(cancellationToken);
+        using EtcdDirectory? etcd = OpenDirectory();
         await using BackupServer? backup = from is null
-            ? await BackupServer.StartAsync(await FetchAsync("", cancellationToken), Options(), cancellationToken)
+            ? await BackupServer.StartAsync(etcd?.DatabasePath ?? path!, Options(etcd), cancellationToken)
             : null;
         var mirror = new KeyMirror(backup?.Store ?? from!.Client, to.Client, options with
         {
@@ -78,7 +81,7 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
     {
         if (server is null)
         {
-            return Directory.Exists(path) ? EtcdDirectory.FindDatabase(path) : path!;
+            return path!;
         }
 
         using ServerConnection connection = await server.ConnectAsync(cancellationToken);
@@ -86,13 +89,18 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
         return download;
     }
 
-    private RestoreOptions Options() => new()
+    private EtcdDirectory? OpenDirectory() => Directory.Exists(path) ? new EtcdDirectory(path) : null;
+
+    private RestoreOptions Options(EtcdDirectory? etcd)
     {
-        // A data directory's database has no checksum.
-        SkipChecksum = SkipsChecksum || Directory.Exists(path),
-        Progress = new RestoreLines(),
-        LeaseSecondsMin = server is null ? 0 : LeaseSecondsMin,
-    };
+        var options = new RestoreOptions
+        {
+            SkipChecksum = SkipsChecksum,
+            Progress = new RestoreLines(),
+            LeaseSecondsMin = server is null ? 0 : LeaseSecondsMin,
+        };
+        return etcd?.Complete(options) ?? options;
+    }
 
     private void DeleteDownload(string file)
     {

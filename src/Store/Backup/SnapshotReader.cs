@@ -175,7 +175,7 @@ internal sealed class SnapshotReader
 
     public Term ReadTerm() => new(ReadMetaNumber(EtcdBuckets.Term));
 
-    private List<(byte[] Key, byte[] Value)> ReadEntries(string bucket)
+    public List<(byte[] Key, byte[] Value)> ReadEntries(string bucket)
     {
         List<(byte[] Key, byte[] Value)> entries = [];
         BoltCursor? cursor = _bolt.OpenBucket(bucket);
@@ -192,7 +192,7 @@ internal sealed class SnapshotReader
             ? BinaryPrimitives.ReadInt64BigEndian(value) & long.MaxValue
             : 0;
 
-    private byte[]? ReadValue(string bucket, string name)
+    public byte[]? ReadValue(string bucket, string name)
     {
         byte[] key = Encoding.UTF8.GetBytes(name);
         BoltCursor? cursor = _bolt.OpenBucket(bucket);

@@ -25,8 +25,13 @@ internal sealed class StateMachine
     private long _appliedRequests;
 
     public StateMachine(PageStore pages, HistoryStore history, StoreState state)
+        : this(pages, history, new WorkingState(pages, history, state))
     {
-        _state = new WorkingState(pages, history, state);
+    }
+
+    public StateMachine(PageStore pages, HistoryStore history, WorkingState state)
+    {
+        _state = state;
         var leaseTable = new LeaseTable(_state);
         _puts = new PutApplier(_state, leaseTable);
         LargeDeletions = new LargeDeletions(pages, _state);

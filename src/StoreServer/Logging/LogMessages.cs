@@ -234,4 +234,24 @@ internal static partial class LogMessages
 
     [LoggerMessage(82, LogLevel.Information, "placed the log")]
     public static partial void MovedLog(this ILogger logger, string walDir);
+
+    [LoggerMessage(83, LogLevel.Information, "found a directory of etcd; taking it over")]
+    public static partial void TakingOver(
+        this ILogger logger, string etcdFiles, string localMemberId, int members, int entriesOnlyInLog);
+
+    [LoggerMessage(
+        84,
+        LogLevel.Warning,
+        "waiting until every member of etcd is replaced; if one is lost, start the newest with --force-new-cluster")]
+    public static partial void WaitsForTakeover(this ILogger logger, string missing);
+
+    [LoggerMessage(85, LogLevel.Warning, "took over etcd's data; its files stay unchanged until you delete them")]
+    public static partial void TookOver(this ILogger logger, string etcdFiles, long currentRev);
+
+    [LoggerMessage(
+        86, LogLevel.Warning, "another member took over etcd's data; the files here stay until you delete them")]
+    public static partial void JoinsTakeover(this ILogger logger, string etcdFiles);
+
+    [LoggerMessage(87, LogLevel.Information, "etcd's files were taken over and are not used; they may be deleted")]
+    public static partial void KeptEtcdsFiles(this ILogger logger, string etcdFiles);
 }

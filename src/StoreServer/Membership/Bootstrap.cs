@@ -132,7 +132,7 @@ internal static class Bootstrap
     }
 
     /// <summary>etcd looks for client URLs, which a member inside a program may not have.</summary>
-    private static void RequireUnknown(MemberListResponse existing, MemberId self)
+    public static void RequireUnknown(MemberListResponse existing, MemberId self)
     {
         if (existing.Members.Any(member => member.ID == self.Value && QuorumRules.IsStarted(member)))
         {

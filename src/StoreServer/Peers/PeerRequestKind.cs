@@ -19,4 +19,7 @@ internal enum PeerRequestKind
 
     /// <summary>For any member: the hash of its history. Its messages are those of etcd's HashKV.</summary>
     HistoryHash = 6,
+
+    /// <summary>For a member that waits to take over etcd's files: where the log in them ends.</summary>
+    EtcdPosition = 7,
 }

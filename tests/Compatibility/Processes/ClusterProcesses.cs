@@ -17,7 +17,6 @@ internal sealed partial class ClusterProcesses : IDisposable
     private readonly string _directory =
         Directory.CreateTempSubdirectory("keelson-cluster-").FullName;
 
-    private readonly string[] _program;
     private readonly RunningCommand?[] _commands;
     private readonly string[] _peers;
     private readonly string[][] _origins;
@@ -26,7 +25,7 @@ internal sealed partial class ClusterProcesses : IDisposable
 
     private ClusterProcesses(string[] program, IReadOnlyList<string> peers, CertificateFolder? certificates = null)
     {
-        _program = program;
+        Program = program;
         _tls = new TlsSetting(certificates);
         _commands = new RunningCommand?[peers.Count];
         _peers = [.. peers];
@@ -34,6 +33,9 @@ internal sealed partial class ClusterProcesses : IDisposable
         _origins = [.. _peers.Select(_ => new[] { "--initial-cluster", cluster })];
         Endpoints = FreeEndpoints(peers.Count);
     }
+
+    /// <summary>The words that start a member from now on.</summary>
+    public string[] Program { get; set; }
 
     /// <summary>Client URLs in the order of the members.</summary>
     public IReadOnlyList<string> Endpoints { get; }
@@ -107,8 +109,10 @@ internal sealed partial class ClusterProcesses : IDisposable
         return Start(cluster, peers.Count);
     }
 
-    public static ClusterProcesses StartEtcd(IReadOnlyList<string> peers) =>
-        Start(new ClusterProcesses([PeerPrograms.Etcd, "--unsafe-no-fsync"], peers), peers.Count);
+    public static ClusterProcesses StartEtcd(IReadOnlyList<string> peers) => StartEtcd(peers, []);
+
+    public static ClusterProcesses StartEtcd(IReadOnlyList<string> peers, string[] flags) =>
+        Start(new ClusterProcesses([PeerPrograms.Etcd, "--unsafe-no-fsync", .. flags], peers), peers.Count);
 
     public void Start(int member, params string[] flags)
     {
@@ -239,7 +243,7 @@ internal sealed partial class ClusterProcesses : IDisposable
         _commands[member]?.Dispose();
         _commands[member] = RunningCommand.Start(
             [
-                .. _program,
+                .. Program,
                 "--name", $"m{member}",
                 "--data-dir", Path.Combine(_directory, $"m{member}"),
                 "--listen-client-urls", $"{_tls.Scheme}://{Endpoints[member]}",

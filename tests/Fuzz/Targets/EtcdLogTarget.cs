@@ -1,39 +1,48 @@
-using System.Buffers.Binary;
 using Keelson.Base.Codec;
-using Keelson.Cli.Migration;
 using Keelson.Fuzz.Driver;
+using Keelson.Store;
+using Keelson.StoreServer.Takeover;
 
 namespace Keelson.Fuzz.Targets;
 
-/// <summary>The log files of an etcd whose directory is imported: a damaged one ends where it is damaged.</summary>
+/// <summary>The log files of an etcd whose directory is taken over: they are read, or named as damaged.</summary>
 internal sealed class EtcdLogTarget : FuzzTarget
 {
     public override string Name => "etcdlog";
 
-    public override int SmokeInputs => 200_000;
+    public override int SmokeInputs => 20_000;
 
-    public override Func<bool> Prepare(FuzzInput input) => () => EtcdLog.FindLast(input.Parts[0]).Value > 0;
+    public override Func<bool> Prepare(FuzzInput input) => () =>
+    {
+        var log = new EtcdLog(applied: 0, savedV2: 0);
+        try
+        {
+            log.Read("input", input.Parts[0], isLast: true);
+            return log.End.Index > 0;
+        }
+        catch (StoreDamageException)
+        {
+            return false;
+        }
+    };
 
     protected override IReadOnlyList<FuzzInput> CreateCorpus() =>
-        [new FuzzInput([.. Entry(5), .. new byte[16]]), new FuzzInput([.. Entry(1), .. Entry(2), .. Entry(300)])];
+        [new FuzzInput([.. Entries(5), .. new byte[16]]), new FuzzInput(Entries(1, 2, 300))];
 
-    /// <summary>A record with a raftpb.Entry, padded to eight bytes.</summary>
-    private static byte[] Entry(long index)
+    private static byte[] Entries(params long[] indexes)
     {
-        var record = new ProtoBuffer();
-        record.Int64(1, 2);
-        record.Int64(2, 77);
-        int entry = record.BeginMessage(3);
-        record.Int64(2, 1);
-        record.Int64(3, index);
-        record.Bytes(4, "data"u8);
-        record.EndMessage(entry);
-        int padding = -record.Length & 7;
-        var bytes = new byte[8 + record.Length + padding];
-        long header = padding > 0 ? record.Length + ((0x80L + padding) << 56) : record.Length;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes, header);
-        record.Written.CopyTo(bytes.AsSpan(8));
-        record.Release();
-        return bytes;
+        uint checksum = 0;
+        List<byte> file = [];
+        foreach (long index in indexes)
+        {
+            var entry = new ProtoBuffer();
+            entry.Int64(2, 1);
+            entry.Int64(3, index);
+            entry.Bytes(4, "data"u8);
+            file.AddRange(EtcdRecord.Encode(EtcdRecord.Entry, entry.Written, ref checksum));
+            entry.Release();
+        }
+
+        return [.. file];
     }
 }

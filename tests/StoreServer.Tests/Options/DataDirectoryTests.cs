@@ -22,27 +22,14 @@ public sealed class DataDirectoryTests
     }
 
     /// <summary>Beginning inside it would serve an empty store to the clients of a full one.</summary>
-    [TestCase("")]
-    [TestCase("member")]
-    public void Prepare_DirectoryOfEtcd_SaysHowToTakeItOver(string below)
+    [Test]
+    public void Prepare_FolderInsideADirectoryOfEtcd_NamesThatDirectory()
     {
         Directory.CreateDirectory(Path.Combine(_root, "member/snap"));
         Directory.CreateDirectory(Path.Combine(_root, "member/wal"));
         Assert.That(
-            () => Prepare(Path.Combine(_root, below)),
-            Throws.InstanceOf<IOException>().With.Message.Contains($"`keelson import {_root} --data-dir NEW`"));
-    }
-
-    /// <summary>An import would replace the store by what etcd began there, which is nothing.</summary>
-    [Test]
-    public void Prepare_StoreInWhichEtcdWasStarted_SaysWhatIsInTheWay()
-    {
-        File.WriteAllText(Path.Combine(_root, "identity"), "");
-        string member = Directory.CreateDirectory(Path.Combine(_root, "member")).FullName;
-        Assert.That(
-            () => Prepare(_root),
-            Throws.InstanceOf<IOException>().With.Message.Contains($"move {member} away")
-                .And.Message.Not.Contain("import"));
+            () => Prepare(Path.Combine(_root, "member")),
+            Throws.InstanceOf<IOException>().With.Message.EndsWith($"--data-dir {_root}"));
     }
 
     [Test]

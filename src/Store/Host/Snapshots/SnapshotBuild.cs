@@ -54,6 +54,7 @@ internal sealed class SnapshotBuild : IDisposable
             RestoreSettings();
         }
 
+        _options.Replay?.Invoke(new RestoredState(_parts, _state, _load, EndBatch(default)));
         // Index 1 stands for the compacted entry.
         StoreState state = EndBatch(new LogIndex(1));
         // Written twice, so that both root slots are complete: there is no log to replay on top of an older one.
@@ -68,7 +69,7 @@ internal sealed class SnapshotBuild : IDisposable
             new Revision(state.CompactRevision),
             _import.Versions,
             leases,
-            _snapshot.ReadAuthEnabled());
+            state.IsProtected);
     }
 
     public void Dispose() => _parts.Dispose();

@@ -60,6 +60,15 @@ internal static class SnapshotRestore
         }
     }
 
+    /// <summary>Restores into a directory that stays open. The caller removes what an interruption leaves.</summary>
+    public static RestoreResult BuildIn(
+        IDisk disk, SnapshotReader snapshot, RestoreOptions options, CancellationToken cancellationToken)
+    {
+        RequireKnownVersion(snapshot);
+        using var build = new SnapshotBuild(new SharedDisk(disk), snapshot, options);
+        return build.Run(cancellationToken);
+    }
+
     /// <summary>
     /// Where to put what belongs to a directory that is not complete: in it if it exists, because it may be a mounted
     /// volume, and only its own user may write there. Otherwise beside it.
@@ -132,7 +141,7 @@ internal static class SnapshotRestore
     }
 
     /// <summary>A rename is durable when its directory is.</summary>
-    private static void Sync(string directory)
+    public static void Sync(string directory)
     {
         using Microsoft.Win32.SafeHandles.SafeFileHandle handle =
             RealDisk.OpenHandle(directory, LinuxCalls.ReadOnly);

@@ -1,0 +1,8 @@
+namespace Keelson.StoreServer.Takeover;
+
+/// <summary>A place in etcd's log. The log that ends later has all that is committed in another one.</summary>
+internal readonly record struct EtcdPosition(ulong Term, ulong Index)
+{
+    /// <summary>Raft, section 5.4.1.</summary>
+    public bool IsAfter(EtcdPosition other) => Term != other.Term ? Term > other.Term : Index > other.Index;
+}

@@ -1,0 +1,183 @@
+using Keelson.Base.Codec;
+using Keelson.Base.Identity;
+using Keelson.Base.Seams;
+using Keelson.Etcd;
+using Keelson.Raft.Membership;
+using Keelson.Store;
+using Keelson.Store.Checkpoint;
+using Keelson.Store.Host.Disk;
+using Keelson.Store.Host.Snapshots;
+using Keelson.StoreServer.Logging;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Peers;
+using Keelson.StoreServer.Replication;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.StoreServer.Takeover;
+
+/// <summary>
+/// Makes a store of a directory that etcd wrote, beside etcd's files, which stay as they are. The member and its
+/// cluster keep their ids (docs/decisions/0052-one-member-takes-over-for-all.md).
+/// </summary>
+/// <param name="disk">The data directory, open.</param>
+/// <param name="directory">Its path.</param>
+/// <param name="options">The member's.</param>
+/// <param name="logger">Told what is done.</param>
+internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOptions options, ILogger logger)
+{
+    private string EtcdsFiles => Path.Combine(directory, EtcdDirectory.Folder);
+
+    private bool HasStore => disk.List().Any(IsOfStore);
+
+    /// <summary>Does nothing in a directory without etcd's files. Safe to interrupt and repeat.</summary>
+    /// <exception cref="IOException">They cannot be taken over, and the message says what to do.</exception>
+    public async Task RunAsync(PeerTls tls, CancellationToken stopping)
+    {
+        TakeoverMark? mark = TakeoverMark.Read(directory);
+        if (mark?.Stage == TakeoverMark.Begun)
+        {
+            DeleteUnfinished();
+        }
+
+        if (!Directory.Exists(EtcdsFiles))
+        {
+            RequireNoLogOfEtcd();
+        }
+        else if (HasStore)
+        {
+            RequireUnchanged(mark);
+            logger.KeptEtcdsFiles(EtcdsFiles);
+        }
+        else if (!File.Exists(EtcdDirectory.DatabaseIn(directory)))
+        {
+            throw new IOException(
+                $"expected etcd's database in {EtcdsFiles}, found no snap/db: restore a backup, or move {EtcdsFiles} "
+                + "away to begin an empty store");
+        }
+        else
+        {
+            using var etcd = new EtcdDirectory(directory);
+            await TakeAsync(etcd, tls, stopping);
+        }
+    }
+
+    private static bool IsOfStore(string name) =>
+        name == IdentityFile.FileName || RootSlots.IsFileName(name) || RootRecord.MayName(name)
+        || SplitDisk.IsOfLog(name);
+
+    private async Task TakeAsync(EtcdDirectory etcd, PeerTls tls, CancellationToken stopping)
+    {
+        RequireWhole(etcd);
+        NodeIdentity identity = etcd.Log.Identity!;
+        IReadOnlyCollection<Member> members = FindMembers(etcd, identity.Member);
+        logger.TakingOver(EtcdsFiles, identity.Member.ToString(), members.Count, etcd.Log.Tail.Count);
+        bool isSource = members.Count == 1
+            || await new TakeoverRound(identity, etcd.End, members).RunAsync(options, tls, logger, stopping);
+        new TakeoverMark(TakeoverMark.Begun, etcd.Applied).Write(disk);
+        RestoreResult? restored = isSource
+            ? await Task.Run(() => Restore(etcd, identity.Member, members, stopping), stopping)
+            : null;
+        var origin = new MemberOrigin(identity, isSource ? [identity.Member] : []);
+        IdentityFile.Write(disk, origin with { HasUsers = restored is { AuthWasEnabled: true } });
+        new TakeoverMark(TakeoverMark.TakenOver, etcd.Applied).Write(disk);
+        if (restored is null)
+        {
+            logger.JoinsTakeover(EtcdsFiles);
+        }
+        else
+        {
+            logger.TookOver(EtcdsFiles, restored.Revision.Value);
+        }
+    }
+
+    private void RequireWhole(EtcdDirectory etcd)
+    {
+        if (!etcd.ReadLog(options.LogDirectory))
+        {
+            throw new IOException(
+                $"expected etcd's log beside its database in {EtcdsFiles}, found none: name its directory with "
+                + $"--wal-dir. Without the log, `keelson import {directory} --data-dir NEW` takes the database");
+        }
+
+        if (options.V2Deprecation is not ("write-only-drop-data" or "gone") && etcd.HasV2Keys)
+        {
+            throw new IOException(
+                $"{EtcdsFiles} has keys of the v2 API, which cannot be taken over: read them from etcd to set them "
+                + "again later, then start with --v2-deprecation=write-only-drop-data");
+        }
+    }
+
+    private IReadOnlyCollection<Member> FindMembers(EtcdDirectory etcd, MemberId self)
+    {
+        IReadOnlyCollection<Member> members = new EtcdMembers(etcd.Database, etcd.Log.Tail).All;
+        Member own = members.FirstOrDefault(member => member.ID == self.Value) ?? throw new IOException(
+            $"{EtcdsFiles} belongs to member {self}, which its own data does not list: it was removed, or never "
+            + "caught up. Add it to the cluster anew, and start it with an empty directory");
+        return options.ForceNewCluster ? [new Member(own) { IsLearner = false }] : members;
+    }
+
+    /// <summary>The others begin without data and vote, and get both as a member that was added does.</summary>
+    private RestoreResult Restore(
+        EtcdDirectory etcd, MemberId self, IReadOnlyCollection<Member> members, CancellationToken stopping)
+    {
+        var settings = new ProtoBuffer();
+        foreach (Member member in members)
+        {
+            MemberRecord.WritePeer(settings, new MemberId(member.ID), member.PeerURLs, member.IsLearner);
+        }
+
+        MemberId[] others = [.. members.Select(static member => new MemberId(member.ID)).Where(id => id != self)];
+        new ConfigurationSetting(default, Configuration.Of(self) with { Learners = others }).WriteTo(settings);
+        var restore = new RestoreOptions { Settings = settings.WrittenMemory, Replay = etcd.Replay };
+        try
+        {
+            return SnapshotRestore.BuildIn(disk, etcd.Database, restore, stopping);
+        }
+        catch
+        {
+            // etcd may need the room.
+            DeleteUnfinished();
+            throw;
+        }
+    }
+
+    private void DeleteUnfinished()
+    {
+        foreach (string name in disk.List().Where(IsOfStore))
+        {
+            disk.Delete(name);
+        }
+
+        disk.Sync();
+        disk.Delete(TakeoverMark.FileName);
+    }
+
+    /// <summary>Either of the two may have writes that the other lacks; their owner knows which count.</summary>
+    private void RequireUnchanged(TakeoverMark? mark)
+    {
+        if (!File.Exists(EtcdDirectory.DatabaseIn(directory)))
+        {
+            return;
+        }
+
+        using var etcd = new EtcdDirectory(directory);
+        if (mark?.Applied != etcd.Applied)
+        {
+            throw new IOException(
+                $"{directory} holds a store, and in {EtcdsFiles} files of an etcd that has run there since: move "
+                + $"{EtcdsFiles} away to go on with the store, or into an empty data directory to take it over");
+        }
+    }
+
+    /// <summary>An empty store would be served to the clients of a full one.</summary>
+    private void RequireNoLogOfEtcd()
+    {
+        if (EtcdDirectory.HasLog(options.LogDirectory) && !HasStore)
+        {
+            throw new IOException(
+                $"{options.LogDirectory} has a log of etcd, but {directory} has no data: correct --data-dir, or delete "
+                + "that log to begin anew");
+        }
+    }
+}

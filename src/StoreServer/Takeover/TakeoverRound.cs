@@ -1,0 +1,156 @@
+using System.Diagnostics.Metrics;
+using Google.Protobuf;
+using Keelson.Base.Identity;
+using Keelson.Etcd;
+using Keelson.Raft.Messages;
+using Keelson.Rpc;
+using Keelson.Store.Host;
+using Keelson.StoreServer.CatchUp;
+using Keelson.StoreServer.Logging;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Peers;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.StoreServer.Takeover;
+
+/// <summary>
+/// Finds the member of an etcd cluster whose data all go on with: the voter whose log ends last. It needs the answers
+/// of all voters, which do not change any more, so no two members can take themselves for it.
+/// </summary>
+internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IReadOnlyCollection<Member> members)
+    : IPeerEvents
+{
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>True if this member is the one; false once the cluster has begun with another one's data.</summary>
+    /// <exception cref="IOException">The peer port is in use, or this member has run in it before.</exception>
+    public async Task<bool> RunAsync(
+        StoreServerOptions options, PeerTls tls, ILogger logger, CancellationToken stopping)
+    {
+        var peers = new PeerOptions
+        {
+            Cluster = identity.Cluster,
+            Self = identity.Member,
+            LocalAddress = options.LocalPeerAddress,
+            Random = new SystemRandom(),
+            SecureOutgoing = tls.ConnectAsync,
+            SecureIncoming = tls.AcceptAsync,
+        };
+        using var meter = new Meter("Keelson.Takeover");
+        await using var listener = PeerListener.Start(
+            options.ListenPeerUrls, peers, this, new PeerMetrics(meter, identity.Member), logger);
+        var caller = new PeerCaller(peers);
+        Member[] others = [.. members.Where(member => member.ID != identity.Member.Value)];
+        for (string? said = null; ; await Task.Delay(Pause, stopping))
+        {
+            Answer[] answers = await Task.WhenAll(others.Select(other => AskAsync(caller, other, stopping)));
+            if (Decide(answers) is { } isSource)
+            {
+                return isSource;
+            }
+
+            string missing = string.Join(", ", answers.Where(static answer => answer.IsMissing).Select(Describe));
+            if (missing != said && missing.Length > 0)
+            {
+                logger.WaitsForTakeover(missing);
+            }
+
+            said = missing;
+        }
+    }
+
+    public Task<PeerResponse> RespondAsync(PeerHello hello, PeerRequest request, CancellationToken cancellationToken) =>
+        Task.FromResult(request.Kind == PeerRequestKind.EtcdPosition && hello.Cluster == identity.Cluster
+            ? new PeerResponse(
+                RpcStatus.OK, new LogIndex((long)own.Index), new ResponseHeader { RaftTerm = own.Term }.ToByteArray())
+            : PeerResponse.Of(EtcdErrors.NoLeader));
+
+    public bool Admits(PeerHello hello) => true;
+
+    public void Received(Message message)
+    {
+        // The cluster has begun. It sends everything again when this member has a store.
+    }
+
+    public void Received(StateMessage message)
+    {
+    }
+
+    public void Unreachable(MemberId member)
+    {
+    }
+
+    public void Ended(MemberId member)
+    {
+    }
+
+    public void Expelled(MemberId by)
+    {
+    }
+
+    /// <summary>Null while it is open.</summary>
+    private bool? Decide(Answer[] answers)
+    {
+        if (answers.FirstOrDefault(static answer => answer.Cluster is not null)?.Cluster is { } begun)
+        {
+            Bootstrap.RequireUnknown(begun, identity.Member);
+            return false;
+        }
+
+        bool isVoter = members.Any(member => member.ID == identity.Member.Value && !member.IsLearner);
+        return isVoter && answers.All(answer => answer.Member.IsLearner || IsBehind(answer)) ? true : null;
+    }
+
+    private bool IsBehind(Answer other) => other.End is { } end
+        && (own.IsAfter(end) || (own == end && identity.Member.Value < other.Member.ID));
+
+    private static string Describe(Answer answer) =>
+        $"{answer.Member.Name} ({string.Join(' ', answer.Member.PeerURLs)})".TrimStart();
+
+    private static async Task<Answer> AskAsync(PeerCaller caller, Member member, CancellationToken stopping)
+    {
+        if (await AskAsync(caller, member, PeerRequestKind.EtcdPosition, stopping) is { } position)
+        {
+            ulong term = ResponseHeader.Parser.ParseFrom(position.Message.Span).RaftTerm;
+            return new Answer(member, new EtcdPosition(term, (ulong)position.Index.Value), null);
+        }
+
+        MemberListResponse? list = await AskAsync(caller, member, PeerRequestKind.MemberList, stopping) is { } running
+            ? MemberListResponse.Parser.ParseFrom(running.Message.Span)
+            : null;
+        return new Answer(member, null, list?.Members.Count > 0 ? list : null);
+    }
+
+    private static async Task<PeerResponse?> AskAsync(
+        PeerCaller caller, Member member, PeerRequestKind kind, CancellationToken stopping)
+    {
+        foreach (EndpointUrl url in PeerUrls.Parse(member.PeerURLs) ?? [])
+        {
+            using var late = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+            late.CancelAfter(AnswerMax);
+            try
+            {
+                PeerResponse response = await caller.AskAsync(
+                    new MemberId(member.ID), url, new PeerRequest(kind, default), late.Token);
+                return response.Status.IsOK ? response : null;
+            }
+            catch (Exception exception) when (exception
+                is PeerUnreachableException or IOException or OperationCanceledException)
+            {
+                // Nothing runs there yet, or etcd still does.
+            }
+        }
+
+        return null;
+    }
+
+    /// <param name="Member">Who was asked.</param>
+    /// <param name="End">Where its log ends, if it waits too.</param>
+    /// <param name="Cluster">Its members, if it has begun.</param>
+    private sealed record Answer(Member Member, EtcdPosition? End, MemberListResponse? Cluster)
+    {
+        public bool IsMissing => End is null && !Member.IsLearner;
+    }
+}

@@ -1,0 +1,138 @@
+using System.Text.Json.Nodes;
+using Keelson.Compatibility.Processes;
+
+namespace Keelson.Compatibility;
+
+/// <summary>Goal: whoever replaces etcd's program and starts it again has the same data, members and users.</summary>
+public sealed class EtcdDirectoryTests
+{
+    private const string Root = "--user=root:secret";
+
+    private static string[] Ours => PeerPrograms.Keelson("store");
+
+    [Test]
+    public void Member_ThatWasKilled_GoesOnWithWhatOnlyItsLogHad()
+    {
+        using ClusterProcesses cluster = StartOne();
+        Run(cluster, "put old 1", "put gone 1");
+        cluster.Stop(0);
+        string database = Path.Combine(cluster.DirectoryOf(0), "member/snap/db");
+        byte[] early = File.ReadAllBytes(database);
+        cluster.Start(0);
+        string lease = cluster.Etcdctl("lease", "grant", "600").RequireSuccess().Split(' ')[1];
+        Run(
+            cluster, $"put leased 1 --lease={lease}", "del gone", "compact 3", "user add root:secret",
+            "user add ann:hers", "role add own", "role grant-permission own readwrite ann", "user grant-role ann own",
+            "auth enable", "put ann 1 --user=ann:hers");
+        Assert.That(cluster.Etcdctl("put", "old", "refused", "--user=ann:hers").Errors, Does.Contain("denied"));
+        string expected = Content(cluster, Root);
+        cluster.Kill(0);
+        // As if the crash had come before etcd wrote any of this to its database.
+        File.WriteAllBytes(database, early);
+
+        cluster.Program = Ours;
+        cluster.Start(0);
+        cluster.WaitForLine(0, "took over etcd's data");
+        Assert.That(Content(cluster, Root), Is.EqualTo(expected));
+        Assert.That(cluster.Etcdctl("get", "old", "--rev=2", Root).Errors, Does.Contain("compacted"));
+        Run(cluster, "put ann 2 --user=ann:hers");
+        Assert.That(cluster.Etcdctl("get", "old", "--user=ann:hers").Errors, Does.Contain("denied"));
+        Assert.That(File.ReadAllBytes(database), Is.EqualTo(early));
+    }
+
+    [Test]
+    public void Members_ReplacedOneByOne_GoOnWithTheNewestData()
+    {
+        using ClusterProcesses cluster = ClusterProcesses.StartEtcd(ClusterProcesses.FreeEndpoints(3));
+        string members = cluster.Etcdctl("member", "list").RequireSuccess();
+        cluster.Stop(0);
+        cluster.Program = Ours;
+        cluster.Launch(0);
+        cluster.WaitForLine(0, "waiting until every member of etcd is replaced");
+        cluster.Etcdctl([1], "put", "late", "1").RequireSuccess();
+        cluster.Kill(1);
+        cluster.Kill(2);
+        cluster.Launch(1);
+        cluster.Start(2);
+        cluster.WaitUntilReady(0);
+        cluster.WaitUntilReady(1);
+        Assert.That(cluster.Etcdctl([0], "get", "late").RequireSuccess(), Is.EqualTo("late\n1\n"));
+        Assert.That(cluster.Etcdctl([0], "member", "list").RequireSuccess(), Is.EqualTo(members));
+
+        // The others have a vote: they go on without the one that began.
+        int leader = cluster.FindLeader();
+        cluster.Stop(leader);
+        cluster.Etcdctl([(leader + 1) % 3], "put", "later", "1").RequireSuccess();
+    }
+
+    [Test]
+    public void Directory_InWhichEtcdRanAgain_IsRefusedUntilOneOfTheTwoGoes()
+    {
+        using ClusterProcesses cluster = StartOne();
+        string[] etcd = cluster.Program;
+        foreach ((string[] program, string value) in new[] { (Ours, "1"), (Ours, "2"), (etcd, "3") })
+        {
+            cluster.Stop(0);
+            cluster.Program = program;
+            cluster.Start(0);
+            Run(cluster, $"put key {value}");
+        }
+
+        cluster.Stop(0);
+        cluster.Program = Ours;
+        Assert.That(cluster.StartInVain(0).Errors, Does.Contain("an etcd that has run there since"));
+        Directory.Delete(Path.Combine(cluster.DirectoryOf(0), "member"), recursive: true);
+        cluster.Start(0);
+        Assert.That(cluster.Etcdctl("get", "key").RequireSuccess(), Is.EqualTo("key\n2\n"));
+    }
+
+    [TestCase("--snapshot-count=100000")]
+    [TestCase("--snapshot-count=1")]
+    public async Task Keys_OfTheV2Api_AreLeftBehindOnlyOnDemand(string snapshots)
+    {
+        using ClusterProcesses cluster = StartOne("--enable-v2", snapshots);
+        using var http = new HttpClient();
+        using var form = new FormUrlEncodedContent([new("value", "1")]);
+        (await http.PutAsync(new Uri($"http://{cluster.Endpoints[0]}/v2/keys/a"), form)).EnsureSuccessStatusCode();
+        Run(cluster, "put a 1", "put a 2");
+        cluster.Stop(0);
+        cluster.Program = Ours;
+        Assert.That(cluster.StartInVain(0).Errors, Does.Contain("has keys of the v2 API"));
+        cluster.Start(0, "--v2-deprecation=write-only-drop-data");
+    }
+
+    [Test]
+    public void Directory_ThatEtcdutlRestoredWithALogApart_IsTakenOver_AlsoAfterAnInterruption()
+    {
+        using ClusterProcesses cluster = StartOne();
+        string data = cluster.DirectoryOf(0);
+        Run(cluster, "put a 1", $"snapshot save {data}.db");
+        cluster.Kill(0);
+        cluster.Empty(0);
+        RunningCommand.Run(
+            PeerPrograms.Etcdutl,
+            ["snapshot", "restore", $"{data}.db", "--data-dir", data, "--wal-dir", $"{data}.wal"]).RequireSuccess();
+        File.WriteAllText(Path.Combine(data, "etcd-files"), "begun\n1\n");
+        File.WriteAllText(Path.Combine(data, "root-0"), "half written");
+        cluster.Program = Ours;
+        Assert.That(cluster.StartInVain(0).Errors, Does.Contain("name its directory with --wal-dir"));
+        cluster.Start(0, "--wal-dir", $"{data}.wal");
+        Assert.That(cluster.Etcdctl("get", "a").RequireSuccess(), Is.EqualTo("a\n1\n"));
+    }
+
+    private static ClusterProcesses StartOne(params string[] flags) => ClusterProcesses.StartEtcd(
+        ClusterProcesses.FreeEndpoints(1),
+        ["--heartbeat-interval=10", "--election-timeout=50", "--bcrypt-cost=4", .. flags]);
+
+    private static void Run(ClusterProcesses cluster, params string[] commands) =>
+        Array.ForEach(commands, command => cluster.Etcdctl(command.Split(' ')).RequireSuccess());
+
+    /// <summary>All keys with their revisions and leases, and the ids of cluster and member.</summary>
+    private static string Content(ClusterProcesses cluster, params string[] flags)
+    {
+        string json = cluster.Etcdctl(["get", "", "--prefix", "-w=json", .. flags]).RequireSuccess();
+        JsonNode answer = JsonNode.Parse(json)!;
+        answer["header"]!.AsObject().Remove("raft_term");
+        return answer.ToJsonString();
+    }
+}
