@@ -44,8 +44,9 @@ internal static class NodeGauges
                 [new("name", name), new("stage", stage)]);
         }
 
-        // While members are upgraded the cluster has the older version; then it gets this member's.
-        foreach (string version in new[] { store.Cluster.ClusterVersion, EtcdVersion.Cluster }.Distinct())
+        // The cluster has an older version while members are upgraded, and during a downgrade.
+        foreach (string version in
+            new[] { store.Cluster.ClusterVersion, EtcdVersion.Cluster, EtcdVersion.OldestFormat }.Distinct())
         {
             meter.CreateObservableGauge(
                 "etcd_cluster_version", () => store.Cluster.ClusterVersion == version ? 1L : 0, null,

@@ -161,6 +161,7 @@ public sealed class StoreNode : IAsyncDisposable
             await _servers.StopAsync();
         }
 
+        await Task.Run(HandBack);
         await CloseStoreAsync();
         _logger.Closed(_options.Name, _options.EffectiveDataDirectory);
     }
@@ -334,6 +335,24 @@ public sealed class StoreNode : IAsyncDisposable
         {
             bool moved = await replica.HandOverAsync(default, TimeProvider.System);
             _logger.HandedOver(_cluster!.Identity.Member.ToString(), replica.Status.Leader.ToString(), moved);
+        }
+    }
+
+    private void HandBack()
+    {
+        if (_cluster?.DowngradeTarget is null || Removed.IsCompleted)
+        {
+            return;
+        }
+
+        try
+        {
+            new EtcdHandback(Path.GetFullPath(_options.EffectiveDataDirectory), _options.LogDirectory)
+                .Write(Engine, _cluster.Identity, _logger);
+        }
+        catch (Exception exception) when (IsExpected(exception) || exception is StoreException)
+        {
+            _logger.CannotHandBack(exception.Message);
         }
     }
 

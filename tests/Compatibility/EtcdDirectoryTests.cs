@@ -120,6 +120,35 @@ public sealed class EtcdDirectoryTests
         Assert.That(cluster.Etcdctl("get", "a").RequireSuccess(), Is.EqualTo("a\n1\n"));
     }
 
+    [Test]
+    public async Task Downgrade_OfOneMember_LeavesFilesOnWhichEtcdStarts([Values] bool isLogApart)
+    {
+        using ClusterProcesses cluster = StartOne();
+        string[] etcd = cluster.Program;
+        string[] flags = isLogApart ? ["--wal-dir", $"{cluster.DirectoryOf(0)}.wal"] : [];
+        cluster.Stop(0);
+        cluster.Program = Ours;
+        cluster.Start(0, flags);
+        using var http = new HttpClient();
+        var call = new Uri($"http://{cluster.Endpoints[0]}/v3/maintenance/downgrade");
+        using var enable = new StringContent("""{"action":"ENABLE","version":"3.5"}""");
+        (await http.PostAsync(call, enable)).EnsureSuccessStatusCode();
+
+        // What the first stop leaves is old after the second start.
+        cluster.Stop(0);
+        cluster.Start(0, flags);
+        Run(cluster, "put a 1", "put a 2");
+        string expected = Content(cluster);
+        Assert.That(cluster.Stop(0).Errors, Does.Contain("ready to downgrade"));
+        cluster.Program = etcd;
+        cluster.Start(0, flags);
+        Assert.That(Content(cluster), Is.EqualTo(expected));
+        Run(cluster, "put a 3");
+        cluster.Stop(0);
+        cluster.Start(0, flags);
+        Assert.That(cluster.Etcdctl("get", "a").RequireSuccess(), Is.EqualTo("a\n3\n"));
+    }
+
     private static ClusterProcesses StartOne(params string[] flags) => ClusterProcesses.StartEtcd(
         ClusterProcesses.FreeEndpoints(1),
         ["--heartbeat-interval=10", "--election-timeout=50", "--bcrypt-cost=4", .. flags]);

@@ -50,7 +50,11 @@ internal sealed class BackupSource : IBoltSource
 
     private static IEnumerable<(byte[] Key, byte[] Value)> Meta(BackupState state)
     {
-        yield return (Encoding.UTF8.GetBytes(EtcdBuckets.StorageVersion), Encoding.UTF8.GetBytes(StorageVersion));
+        if (state.HasStorageVersion)
+        {
+            yield return (Encoding.UTF8.GetBytes(EtcdBuckets.StorageVersion), Encoding.UTF8.GetBytes(StorageVersion));
+        }
+
         yield return (Encoding.UTF8.GetBytes(EtcdBuckets.ConsistentIndex), BigEndian(state.ConsistentIndex.Value));
         yield return (Encoding.UTF8.GetBytes(EtcdBuckets.Term), BigEndian(state.Term.Value));
         yield return (Encoding.UTF8.GetBytes(EtcdBuckets.ConfigurationState), Voters(state.Members));

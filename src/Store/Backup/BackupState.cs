@@ -19,5 +19,8 @@ internal sealed record BackupState
 
     public IReadOnlyList<SnapshotAlarm> Alarms { get; init; } = [];
 
+    /// <summary>False for the schema of etcd 3.5, which has none.</summary>
+    public bool HasStorageVersion { get; init; } = true;
+
     public BackupUsers Users { get; init; } = BackupUsers.None;
 }

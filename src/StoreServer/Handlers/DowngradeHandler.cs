@@ -1,31 +1,68 @@
+using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store;
+using Keelson.Store.Mvcc;
+using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
+using static Keelson.Etcd.DowngradeRequest.Types;
 
 namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
-/// Tells whether the cluster can go back to an older version. It cannot as long as this is the first one that writes
-/// the store's files, so that a downgrade is never under way either.
+/// Validates, enables and cancels the way back to an older etcd. While it is enabled the cluster has that version, and
+/// writes backups and, when it stops, files for it.
 /// </summary>
 internal static class DowngradeHandler
 {
     public static async ValueTask<RpcResult<DowngradeResponse>> AnswerAsync(ServedStore store, DowngradeRequest request)
     {
-        bool isCancel = request.Action == DowngradeRequest.Types.DowngradeAction.Cancel;
-        if (!isCancel && request.Action is not (DowngradeRequest.Types.DowngradeAction.Validate
-            or DowngradeRequest.Types.DowngradeAction.Enable))
+        if (!Enum.IsDefined(request.Action))
         {
             return new RpcStatus(StatusCode.Unknown, "etcdserver: unknown method");
         }
 
         StoreError error = await store.ReadAsync();
-        RpcStatus refusal = error != StoreError.None ? ErrorStatus.Of(error)
-            : isCancel ? EtcdErrors.NoDowngradeInProgress
-            : DowngradeRules.Judge(request.Version, store.Cluster.ClusterVersion, EtcdVersion.OldestFormat);
-        return refusal.IsOK ? EtcdErrors.NotCapable : refusal;
+        if (error != StoreError.None)
+        {
+            return ErrorStatus.Of(error);
+        }
+
+        var roster = MemberRoster.Read(store.Engine);
+        RpcStatus status = Judge(request, roster);
+        if (status.IsOK && request.Action != DowngradeAction.Validate)
+        {
+            status = await SetAsync(
+                store, request.Action == DowngradeAction.Enable ? $"{DowngradeRules.Read(request.Version)}.0" : null);
+        }
+
+        return status.IsOK
+            ? new DowngradeResponse
+            {
+                Header = store.MessageHeader(),
+                Version = $"{DowngradeRules.Read(roster.ClusterVersion)}",
+            }
+            : status;
+    }
+
+    private static RpcStatus Judge(DowngradeRequest request, MemberRoster roster)
+    {
+        if (request.Action == DowngradeAction.Cancel)
+        {
+            return roster.DowngradeTarget is null ? EtcdErrors.NoDowngradeInProgress : RpcStatus.OK;
+        }
+
+        RpcStatus status = DowngradeRules.Judge(request.Version, roster.ClusterVersion, EtcdVersion.OldestFormat);
+        return status.IsOK && roster.DowngradeTarget is not null ? EtcdErrors.DowngradeInProgress : status;
+    }
+
+    private static async ValueTask<RpcStatus> SetAsync(ServedStore store, string? target)
+    {
+        var settings = new ProtoBuffer();
+        MemberRecord.WriteDowngrade(settings, target);
+        StoreError error = (await store.ProposeAsync(RequestKind.Settings, settings.WrittenMemory, body: null)).Error;
+        return ErrorStatus.Of(error, RequestKind.Settings, store.Replica);
     }
 }

@@ -28,8 +28,6 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
     /// <summary>As long as compaction waits for a backup.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    private static readonly byte[] Version = Encoding.ASCII.GetBytes(EtcdVersion.Storage);
-
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
     {
         if (await requests.ReadAsync(Etcd.SnapshotRequest.Parser) is { Status: { IsOK: false } fault })
@@ -46,8 +44,10 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
         long started = Stopwatch.GetTimestamp();
         try
         {
-            using BackupStream snapshot = await Task.Run(() => store.Engine.Snapshots.Begin([Self()]));
-            RpcStatus status = await SendAsync(snapshot, call, responses);
+            string version = store.Cluster.StorageVersion;
+            using BackupStream snapshot = await Task.Run(() => store.Engine.Snapshots.Begin(
+                [Self()], state => state with { HasStorageVersion = version == EtcdVersion.Storage }));
+            RpcStatus status = await SendAsync(snapshot, Encoding.ASCII.GetBytes(version), call, responses);
             store.Metrics.SnapshotSeconds.Record(Stopwatch.GetElapsedTime(started).TotalSeconds);
             return status;
         }
@@ -57,7 +57,8 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
         }
     }
 
-    private async Task<RpcStatus> SendAsync(BackupStream snapshot, RpcCall call, IMessageWriter responses)
+    private async Task<RpcStatus> SendAsync(
+        BackupStream snapshot, byte[] version, RpcCall call, IMessageWriter responses)
     {
         await using var reader = new ReaderWatch(call, Patience);
         byte[] piece = BytePool.Rent(PieceBytes);
@@ -75,7 +76,7 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
                 {
                     int blob = Math.Min(BoltWriter.PieceBytes, length - sent);
                     long remaining = snapshot.RemainingBytes + (length - sent - blob);
-                    Write(responses.Begin(), piece.AsSpan(sent, blob), remaining);
+                    Write(responses.Begin(), piece.AsSpan(sent, blob), remaining, version);
                     if (!await responses.SendAsync())
                     {
                         return call.CancellationStatus;
@@ -93,15 +94,15 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
         }
     }
 
-    private static void Write(IBufferWriter<byte> response, ReadOnlySpan<byte> blob, long remaining)
+    private static void Write(IBufferWriter<byte> response, ReadOnlySpan<byte> blob, long remaining, byte[] version)
     {
         int size = ProtoSize.Int64(RemainingField, remaining)
             + ProtoSize.Bytes(BlobField, blob.Length)
-            + ProtoSize.Bytes(VersionField, Version.Length);
+            + ProtoSize.Bytes(VersionField, version.Length);
         var writer = new ProtoWriter(response.GetSpan(size));
         writer.Int64(RemainingField, remaining);
         writer.Bytes(BlobField, blob);
-        writer.Bytes(VersionField, Version);
+        writer.Bytes(VersionField, version);
         response.Advance(writer.Position);
     }
 

@@ -29,9 +29,11 @@ internal static class StatusHandler
             RaftAppliedIndex = (ulong)state.AppliedIndex.Value,
             RaftTerm = (ulong)replica.Term.Value,
             IsLearner = store.Cluster.IsLearner,
-            StorageVersion = EtcdVersion.Storage,
+            StorageVersion = store.Cluster.StorageVersion,
             DbSizeQuota = store.Quota.Bytes,
-            DowngradeInfo = new DowngradeInfo(),
+            DowngradeInfo = store.Cluster.DowngradeTarget is { } target
+                ? new DowngradeInfo { Enabled = true, TargetVersion = target }
+                : new DowngradeInfo(),
         };
         if (replica.Leader.Value == 0)
         {

@@ -3,6 +3,7 @@ using Keelson.Rpc.Metrics;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer.Gateway;
 using Keelson.StoreServer.KeysV2;
+using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Serving;
 using Microsoft.AspNetCore.Http;
@@ -21,7 +22,7 @@ internal sealed class HttpSurface : IHttpFallback
     private readonly JsonGateway? _gateway;
     private readonly LocalSettings _settings;
     private readonly DebugPages _debug;
-    private readonly Func<string> _clusterVersion;
+    private readonly ClusterMember _cluster;
 
     /// <param name="metrics">Behind /metrics.</param>
     /// <param name="health">Behind the health checks.</param>
@@ -33,7 +34,7 @@ internal sealed class HttpSurface : IHttpFallback
     {
         _settings = new LocalSettings(store, logger);
         _debug = new DebugPages(store);
-        _clusterVersion = () => store.Cluster.ClusterVersion;
+        _cluster = store.Cluster;
         _gateway = gateway;
         _metrics = metrics;
         _health = health;
@@ -87,6 +88,6 @@ internal sealed class HttpSurface : IHttpFallback
     }
 
     private string Versions() =>
-        $"{{\"etcdserver\":\"{EtcdVersion.Server}\",\"etcdcluster\":\"{_clusterVersion()}\","
-        + $"\"storage\":\"{EtcdVersion.Storage}\"}}";
+        $"{{\"etcdserver\":\"{EtcdVersion.Server}\",\"etcdcluster\":\"{_cluster.ClusterVersion}\","
+        + $"\"storage\":\"{_cluster.StorageVersion}\"}}";
 }

@@ -254,4 +254,10 @@ internal static partial class LogMessages
 
     [LoggerMessage(87, LogLevel.Information, "etcd's files were taken over and are not used; they may be deleted")]
     public static partial void KeptEtcdsFiles(this ILogger logger, string etcdFiles);
+
+    [LoggerMessage(88, LogLevel.Information, "The server is ready to downgrade")]
+    public static partial void HandedBack(this ILogger logger, string etcdFiles);
+
+    [LoggerMessage(89, LogLevel.Warning, "etcd cannot start on this directory")]
+    public static partial void CannotHandBack(this ILogger logger, string reason);
 }

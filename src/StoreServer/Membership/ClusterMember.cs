@@ -58,6 +58,12 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>The version that all members have at least; likewise.</summary>
     public string ClusterVersion { get; private set; } = EtcdVersion.Cluster;
 
+    /// <inheritdoc cref="MemberRoster.DowngradeTarget"/>
+    public string? DowngradeTarget { get; private set; }
+
+    /// <summary>The version of etcd for which backups are written.</summary>
+    public string StorageVersion => DowngradeTarget ?? EtcdVersion.Storage;
+
     /// <inheritdoc cref="MemberRoster.Understood"/>
     public bool Understands(RequestFeatures features) => _understood.HasFlag(features);
 
@@ -215,7 +221,8 @@ internal sealed class ClusterMember : IAsyncDisposable
             _users.Follow(engine);
             var roster = MemberRoster.Read(engine);
             IsLearner = roster.Find(Identity.Member)?.IsLearner == true;
-            ClusterVersion = roster.ClusterVersion;
+            DowngradeTarget = roster.DowngradeTarget;
+            ClusterVersion = roster.DowngradeTarget ?? roster.ClusterVersion;
             _understood = roster.Understood;
             _network.Follow(roster);
             _reconciler?.Wake();

@@ -18,6 +18,7 @@ internal static class MemberRecord
     private const string ClientPrefix = "attributes/";
     private const string RemovedPrefix = "removed/";
     private const string VersionPrefix = "version/";
+    private const string DowngradeName = "downgrade";
 
     /// <summary>
     /// Beside etcd's fields: the <see cref="RequestFeatures"/> that the member's program understands. A program from
@@ -49,6 +50,12 @@ internal static class MemberRecord
     public static void WriteVersion(ProtoBuffer request, MemberId id, string version) => SettingsApplier.Write(
         request, NameOf(VersionPrefix, id), System.Text.Encoding.ASCII.GetBytes(version));
 
+    /// <summary>Adds to a Settings request which version the cluster goes back to; null for none.</summary>
+    public static void WriteDowngrade(ProtoBuffer request, string? target) => SettingsApplier.Write(
+        request,
+        System.Text.Encoding.ASCII.GetBytes(DowngradeName),
+        target is null ? null : System.Text.Encoding.ASCII.GetBytes(target));
+
     /// <summary>Adds to a Settings request that a member is gone for ever.</summary>
     public static void WriteRemoved(ProtoBuffer request, Member member)
     {
@@ -64,7 +71,7 @@ internal static class MemberRecord
     /// <summary>The settings that say something of members: there may be many others.</summary>
     public static IReadOnlyList<(byte[] Name, byte[] Value)> ReadSettings(ISettings settings) =>
     [
-        .. new[] { PeerPrefix, ClientPrefix, RemovedPrefix, VersionPrefix, ConfigurationSetting.Prefix }
+        .. new[] { PeerPrefix, ClientPrefix, RemovedPrefix, VersionPrefix, DowngradeName, ConfigurationSetting.Prefix }
             .SelectMany(prefix => settings.List(System.Text.Encoding.ASCII.GetBytes(prefix)))
             .Select(static setting => (setting.Key, setting.Value)),
     ];
@@ -89,6 +96,8 @@ internal static class MemberRecord
             Understood = Find(settings, ClientPrefix).Aggregate(
                 RequestFeatures.All, static (all, setting) => all & ReadUnderstood(setting.Value)),
             ClusterVersion = ClusterVersions.Agree(members.Select(member => FindVersion(settings, member))),
+            DowngradeTarget = Find(settings, DowngradeName)
+                .Select(static setting => System.Text.Encoding.ASCII.GetString(setting.Value)).FirstOrDefault(),
         };
     }
 

@@ -21,6 +21,9 @@ internal sealed record MemberRoster(
     /// <summary>What all members can do.</summary>
     public string ClusterVersion { get; init; } = Options.EtcdVersion.Cluster;
 
+    /// <summary>The version that the cluster goes back to; null unless a downgrade is enabled.</summary>
+    public string? DowngradeTarget { get; init; }
+
     public static MemberRoster Empty { get; } = new(default, [], [], null);
 
     /// <summary>

@@ -14,8 +14,8 @@ internal static class EtcdVersion
     /// </summary>
     public const string Cluster = "3.6.0";
 
-    /// <summary>The first version that wrote the store's files as they are now.</summary>
-    public const string OldestFormat = "3.6.0";
+    /// <summary>The oldest etcd whose files this program can write.</summary>
+    public const string OldestFormat = "3.5.0";
 
     /// <summary>StatusResponse.storageVersion and /version's storage.</summary>
     public const string Storage = "3.6.0";

@@ -30,7 +30,7 @@ internal static class FeatureFlags
             static (options, value) => options with { LearnersMax = value.Number }),
         Flag.WithoutEffect("downgrade-check-time", FlagKind.Duration, "5s",
             "Time between looks at a downgrade.",
-            "no older version can read these files, so there is none to look at"),
+            "it lasts until it is canceled or etcd takes the place of this program"),
         Flag.WithoutEffect("wait-cluster-ready-timeout", FlagKind.Duration, "5s",
             "How long to wait for a majority before serving.",
             "a member serves when there is one"),

@@ -40,7 +40,12 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
             DeleteUnfinished();
         }
 
-        if (!Directory.Exists(EtcdsFiles))
+        if (mark?.Stage == TakeoverMark.HandedBack && HasStore)
+        {
+            RequireUnchanged(mark);
+            new EtcdHandback(directory, options.LogDirectory).TakeBack(disk);
+        }
+        else if (!Directory.Exists(EtcdsFiles))
         {
             RequireNoLogOfEtcd();
         }

@@ -16,6 +16,9 @@ internal sealed record TakeoverMark(string Stage, long Applied)
     /// <summary>The store has all that etcd's files have.</summary>
     public const string TakenOver = "taken-over";
 
+    /// <summary>The store has written etcd's files at its last stop, for a downgrade.</summary>
+    public const string HandedBack = "handed-back";
+
     /// <summary>Null if there is none.</summary>
     public static TakeoverMark? Read(string directory) =>
         NoteFile.Read(directory, FileName) is [string stage, string number]

@@ -16,7 +16,8 @@ internal sealed class BackupStream : IDisposable
     /// Takes ownership of the snapshot. Calculates the size of the file first, which reads the whole history once.
     /// </summary>
     /// <exception cref="StoreException">Compacted: a step took too long. Stopped.</exception>
-    public BackupStream(Snapshot snapshot, IReadOnlyList<BackupMember> members)
+    public BackupStream(
+        Snapshot snapshot, IReadOnlyList<BackupMember> members, Func<BackupState, BackupState>? adapt = null)
     {
         _snapshot = snapshot;
         try
@@ -32,6 +33,7 @@ internal sealed class BackupStream : IDisposable
                 Alarms = small.ReadAlarms(),
                 Users = UserTransfer.Read(snapshot),
             };
+            state = adapt?.Invoke(state) ?? state;
             _writer = new BoltWriter(new BackupSource(state, () => SnapshotHistory.KeptByCompaction(snapshot)));
         }
         catch

@@ -18,11 +18,12 @@ internal sealed class StoreSnapshots(
 
     /// <summary>Starts a backup of the current state; reads the history once before it returns.</summary>
     /// <param name="members">The cluster's members, as the backup shall name them.</param>
+    /// <param name="adapt">Changes what it has beside the keys.</param>
     /// <exception cref="StoreException">Compacted: a step took longer than any may. Stopped.</exception>
-    public BackupStream Begin(IReadOnlyList<BackupMember> members)
+    public BackupStream Begin(IReadOnlyList<BackupMember> members, Func<BackupState, BackupState>? adapt = null)
     {
         AwaitWritten();
-        return new BackupStream(OpenSnapshot(), members);
+        return new BackupStream(OpenSnapshot(), members, adapt);
     }
 
     /// <summary>etcd's HashKV; reads the history through the revision.</summary>
