@@ -36,6 +36,7 @@ internal static class Program
         {
             UpCommand.Create(),
             StoreCommand.Create(),
+            GatewayCommand.Create(),
             ImportCommand.Create(),
             MirrorCommand.Create(),
             ApiServerCommand.Create(),

@@ -20,7 +20,10 @@ internal static class StoreCommand
     /// <param name="program">The path by which it was started.</param>
     /// <param name="arguments">Behind it.</param>
     public static string[]? FindFlags(string program, string[] arguments) =>
-        IsEtcd(program) ? arguments : TakesAll(arguments) ? arguments[1..] : null;
+        arguments is [GatewayCommand.Name, ..] ? null
+        : IsEtcd(program) ? arguments
+        : TakesAll(arguments) ? arguments[1..]
+        : null;
 
     /// <summary>Whether the program was started by etcd's name.</summary>
     public static bool IsEtcd(string program) => Path.GetFileName(program) == "etcd";

@@ -19,18 +19,7 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
     /// <exception cref="IOException">The DNS does not answer, or not with this member.</exception>
     public async Task<string> FindAsync(CancellationToken cancellationToken)
     {
-        string suffix = options.DiscoverySrvName.Length > 0 ? $"-{options.DiscoverySrvName}" : "";
-        var faults = new List<string>();
-        List<SrvTarget> targets =
-        [
-            .. await AskAsync("https", $"_etcd-server-ssl{suffix}", faults, cancellationToken),
-            .. await AskAsync("http", $"_etcd-server{suffix}", faults, cancellationToken),
-        ];
-        if (targets.Count == 0)
-        {
-            throw new IOException(string.Join('\n', faults));
-        }
-
+        IReadOnlyList<SrvTarget> targets = await FindTargetsAsync("_etcd-server", cancellationToken);
         var own = new List<SrvTarget>();
         foreach (EndpointUrl url in options.InitialAdvertisePeerUrls)
         {
@@ -40,6 +29,20 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
         string cluster = SrvCluster.Describe(options.Name, own, targets);
         logger.FoundCluster(options.DiscoverySrv, cluster);
         return cluster;
+    }
+
+    /// <summary>What the records of a service name, those with TLS first.</summary>
+    /// <exception cref="IOException">The DNS names none.</exception>
+    public async Task<IReadOnlyList<SrvTarget>> FindTargetsAsync(string service, CancellationToken cancellationToken)
+    {
+        string suffix = options.DiscoverySrvName.Length > 0 ? $"-{options.DiscoverySrvName}" : "";
+        var faults = new List<string>();
+        List<SrvTarget> targets =
+        [
+            .. await AskAsync("https", $"{service}-ssl{suffix}", faults, cancellationToken),
+            .. await AskAsync("http", $"{service}{suffix}", faults, cancellationToken),
+        ];
+        return targets.Count > 0 ? targets : throw new IOException(string.Join('\n', faults));
     }
 
     /// <summary>
@@ -69,7 +72,11 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
                 IPAddress[] addresses = await ResolveAsync(host, cancellationToken);
                 if (addresses.Length > 0)
                 {
-                    targets.Add(new SrvTarget(scheme, host, record.Port, addresses));
+                    targets.Add(new SrvTarget(scheme, host, record.Port, addresses)
+                    {
+                        Priority = record.Priority,
+                        Weight = record.Weight,
+                    });
                 }
             }
 

@@ -7,4 +7,11 @@ namespace Keelson.StoreServer.Discovery;
 /// <param name="Host">Without the dot at its end.</param>
 /// <param name="Port">Its peer port.</param>
 /// <param name="Addresses">What the host resolves to.</param>
-internal sealed record SrvTarget(string Scheme, string Host, int Port, IReadOnlyList<IPAddress> Addresses);
+internal sealed record SrvTarget(string Scheme, string Host, int Port, IReadOnlyList<IPAddress> Addresses)
+{
+    /// <summary>Those with a lower one are used first (RFC 2782).</summary>
+    public int Priority { get; init; }
+
+    /// <summary>Its share among those of the same priority.</summary>
+    public int Weight { get; init; }
+}

@@ -29,7 +29,7 @@ internal static class FloorLaw
         new("Keelson.StoreServer",
             ["Logging"], ["Options", "Replication"], ["CatchUp", "Certificates", "Metrics"], ["Peers"],
             ["Membership"], ["Access", "Discovery"], ["Serving", "Takeover"], ["Gateway"], ["KeysV2"],
-            ["Http", "Handlers"], [Floors.Top]),
+            ["Http", "Handlers"], ["Proxies"], [Floors.Top]),
         new("Keelson.Store",
             ["Bytes.cs", "BytesJsonConverter.cs", "FileFormat.cs", "KeyRange.cs", "LeaseGrant.cs",
                 "StoreDamageException.cs", "StoreError.cs", "StoreException.cs", "StoreVersionException.cs",

@@ -1,0 +1,33 @@
+using System.CommandLine;
+using Keelson.Cli.Tools;
+using Keelson.StoreServer.Proxies;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary><c>keelson gateway start</c>: etcd's TCP gateway, with its flags.</summary>
+internal static class GatewayCommand
+{
+    public const string Name = "gateway";
+
+    public static Command Create()
+    {
+        var shared = new ProxyFlags();
+        var authorities = new Option<string?>("--trusted-ca-file")
+        {
+            Description = "Who signs the certificates of members that the DNS names.",
+        };
+        Option<string> retryDelay = ProxyFlags.Duration(
+            "--retry-delay", "1m", "How long a member that was not reached is tried only after the others.");
+        var start = new Command("start", "Runs the gateway.") { authorities, retryDelay };
+        start.SetAction((flags, _) => ProxyFlags.RunAsync(isDebug: false, async (logger, stopping) =>
+        {
+            IReadOnlyList<ProxyTarget> targets =
+                await shared.FindTargetsAsync(flags, flags.GetValue(authorities), isSecure: false, logger, stopping);
+            return targets.FirstOrDefault(static target => target.Url.Port < 0) is { } socket
+                ? throw new IOException($"--endpoints takes host:port, not \"{socket.Url}\"")
+                : await TcpGateway.StartAsync(
+                    shared.ReadListen(flags), targets, flags.ReadDuration(retryDelay), logger);
+        }));
+        return shared.Create(Name, "One address for a store's members: passes connections on to them.", start);
+    }
+}

@@ -1,0 +1,42 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Keelson.StoreServer.Proxies;
+
+/// <summary>A proxy that leads to itself would use up all connections with the first client.</summary>
+internal static class OwnAddress
+{
+    /// <exception cref="IOException">One of the targets is the proxy.</exception>
+    public static async Task RefuseAsync(IPEndPoint listen, IEnumerable<Uri> targets)
+    {
+        bool isAny = listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any);
+        foreach (Uri target in targets.Where(target => target.Port == listen.Port))
+        {
+            if ((await ResolveAsync(target)).Any(each => each.Equals(listen.Address) || (isAny && IsLocal(each))))
+            {
+                throw new IOException(
+                    $"the endpoint {target.Authority} is the address on which this proxy listens ({listen}): name the "
+                    + "members in --endpoints, or choose another --listen-addr");
+            }
+        }
+    }
+
+    private static bool IsLocal(IPAddress address) => IPAddress.IsLoopback(address)
+        || System.Net.NetworkInformation.IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses()
+            .Any(own => own.Address.Equals(address));
+
+    private static async Task<IPAddress[]> ResolveAsync(Uri target)
+    {
+        try
+        {
+            return IPAddress.TryParse(target.IdnHost, out IPAddress? address)
+                ? [address]
+                : await Dns.GetHostAddressesAsync(target.IdnHost);
+        }
+        catch (SocketException)
+        {
+            // The name may be known later.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Keelson.Rpc.Certificates;
+using Keelson.StoreServer.Discovery;
+using Keelson.StoreServer.Options;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.StoreServer.Proxies;
+
+/// <summary>Asks the DNS where the members serve clients: the records _etcd-client-ssl and _etcd-client.</summary>
+/// <param name="Domain">--discovery-srv.</param>
+/// <param name="Name">--discovery-srv-name; may be empty.</param>
+public sealed record ProxyDiscovery(string Domain, string Name)
+{
+    private static readonly TimeSpan ProofMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>Whether a member counts without a certificate for the domain.</summary>
+    public bool IsInsecure { get; init; }
+
+    /// <summary>Who signs those; null for the machine's authorities.</summary>
+    public string? AuthorityFile { get; init; }
+
+    /// <inheritdoc cref="StoreServerOptions.DiscoveryNameServer"/>
+    internal IPEndPoint? NameServer { get; init; }
+
+    /// <exception cref="IOException">There is none, or none that proves who it is.</exception>
+    public async Task<IReadOnlyList<ProxyTarget>> FindAsync(ILogger logger, CancellationToken cancellationToken)
+    {
+        var options = new StoreServerOptions
+        {
+            DiscoverySrv = Domain,
+            DiscoverySrvName = Name,
+            DiscoveryNameServer = NameServer,
+        };
+        List<ProxyTarget> targets = [];
+        foreach (SrvTarget found in
+            await new SrvMembers(options, logger).FindTargetsAsync("_etcd-client", cancellationToken))
+        {
+            Uri url = new UriBuilder(found.Scheme, found.Host, found.Port).Uri;
+            if (!IsInsecure && await FindFaultAsync(found, cancellationToken) is { } fault)
+            {
+                logger.IgnoredTarget(url.Authority, fault);
+                continue;
+            }
+
+            targets.Add(new ProxyTarget(url) { Priority = found.Priority, Weight = found.Weight });
+        }
+
+        return targets.Count > 0 ? targets : throw new IOException(
+            $"expected members with a certificate for {Domain}, found none among those that the DNS names: "
+            + "--insecure-discovery takes them without one");
+    }
+
+    /// <summary>Anybody may have written the record (etcd 3.6, transport/tls.go: ValidateSecureEndpoints).</summary>
+    private async Task<string?> FindFaultAsync(SrvTarget target, CancellationToken cancellationToken)
+    {
+        if (target.Scheme != "https")
+        {
+            return "it has no TLS";
+        }
+
+        SslClientAuthenticationOptions tls = ClientTls.Read(AuthorityFile, null, null);
+        tls.TargetHost = Domain;
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        late.CancelAfter(ProofMax);
+        try
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync([.. target.Addresses], target.Port, late.Token);
+            await using var stream = new SslStream(client.GetStream());
+            await stream.AuthenticateAsClientAsync(tls, late.Token);
+            return null;
+        }
+        catch (Exception exception) when (exception
+            is SocketException or IOException or AuthenticationException or OperationCanceledException)
+        {
+            return exception.Message;
+        }
+    }
+}

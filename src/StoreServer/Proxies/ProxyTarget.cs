@@ -1,0 +1,12 @@
+namespace Keelson.StoreServer.Proxies;
+
+/// <summary>A member that a proxy leads to.</summary>
+/// <param name="Url">Where it serves clients.</param>
+public sealed record ProxyTarget(Uri Url)
+{
+    /// <inheritdoc cref="Discovery.SrvTarget.Priority"/>
+    public int Priority { get; init; }
+
+    /// <inheritdoc cref="Discovery.SrvTarget.Weight"/>
+    public int Weight { get; init; }
+}
