@@ -37,6 +37,7 @@ internal static class Program
             UpCommand.Create(),
             StoreCommand.Create(),
             GatewayCommand.Create(),
+            GrpcProxyCommand.Create(),
             ImportCommand.Create(),
             MirrorCommand.Create(),
             ApiServerCommand.Create(),

@@ -20,7 +20,7 @@ internal static class StoreCommand
     /// <param name="program">The path by which it was started.</param>
     /// <param name="arguments">Behind it.</param>
     public static string[]? FindFlags(string program, string[] arguments) =>
-        arguments is [GatewayCommand.Name, ..] ? null
+        arguments is [GatewayCommand.Name or GrpcProxyCommand.Name, ..] ? null
         : IsEtcd(program) ? arguments
         : TakesAll(arguments) ? arguments[1..]
         : null;

@@ -56,6 +56,9 @@ public sealed class ApiSchema
     /// <summary>The calls of etcd's API. Loaded when it is first used.</summary>
     public static ApiSchema Etcd => Loaded.Value;
 
+    /// <summary>The paths of all calls.</summary>
+    public IEnumerable<string> Methods => _calls.Keys;
+
     /// <param name="method">Such as <c>/etcdserverpb.KV/Range</c>.</param>
     public CallSchema Of(string method) => _calls[method];
 

@@ -13,4 +13,16 @@ internal static partial class ProxyLogMessages
 
     [LoggerMessage(102, LogLevel.Warning, "ignoring discovered endpoint")]
     public static partial void IgnoredTarget(this ILogger logger, string endpoint, string reason);
+
+    [LoggerMessage(103, LogLevel.Information, "the members have changed; using their addresses")]
+    public static partial void Synchronized(this ILogger logger, IEnumerable<string> endpoints);
+
+    [LoggerMessage(104, LogLevel.Information, "registered session with lease")]
+    public static partial void Registered(this ILogger logger, string addr, long leaseTtl);
+
+    [LoggerMessage(105, LogLevel.Warning, "cannot register this proxy; trying again")]
+    public static partial void CannotRegister(this ILogger logger, string error);
+
+    [LoggerMessage(106, LogLevel.Information, "finished call")]
+    public static partial void Forwarded(this ILogger logger, string method, string peer, string code);
 }

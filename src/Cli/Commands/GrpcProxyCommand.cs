@@ -1,0 +1,142 @@
+using System.CommandLine;
+using System.Net.Security;
+using Keelson.Cli.Tools;
+using Keelson.Etcd.Client;
+using Keelson.Rpc.Certificates;
+using Keelson.StoreServer.Logging;
+using Keelson.StoreServer.Proxies;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary><c>keelson grpc-proxy start</c>: etcd's gRPC proxy, with its flags.</summary>
+internal sealed class GrpcProxyCommand
+{
+    public const string Name = "grpc-proxy";
+
+    private readonly Command _start = new("start", "Runs the proxy.");
+    private readonly ProxyFlags _shared = new();
+    private readonly ProxyServingFlags _serving = new();
+
+    private GrpcProxyCommand()
+    {
+        Option[] options =
+        [
+            RoleOptions.Text("--namespace", "", "Put before every key; clients do not see it."),
+            RoleOptions.Text("--advertise-client-url", "127.0.0.1:23790", "In member lists; empty: the members."),
+            RoleOptions.Text("--resolver-prefix", "", "Where proxies register, so that each lists all of them."),
+            new Option<long>("--resolver-ttl") { Description = "Seconds that a registration outlives its proxy." }
+                .Between(0, int.MaxValue, "seconds"),
+            new Option<int?>("--max-recv-bytes") { Description = "The largest answer." }
+                .Between(1, int.MaxValue, "bytes"),
+            ProxyFlags.Duration("--endpoints-auto-sync-interval", "0s", "How often members are asked for addresses."),
+            ProxyFlags.Duration("--dial-keepalive-time", "0s", "How often members are pinged (0: every 30 s)."),
+            ProxyFlags.Duration("--dial-keepalive-timeout", "20s", "How long such a ping may stay unanswered."),
+            new Option<string?>("--cacert") { Description = "Who signs the members' certificates." },
+            new Option<string?>("--cert") { Description = "The certificate shown to members; without a common name." },
+            new Option<string?>("--key") { Description = "Its key." },
+            Switch("--insecure-skip-tls-verify", "Take any certificate of a member."),
+            Switch("--experimental-serializable-ordering", "Serializable reads never go back in time."),
+            Switch("--experimental-enable-grpc-logging", "Log each call."),
+            Switch("--debug", "Log more."),
+            Switch("--permit-without-stream", "No effect: connections are pinged while they have calls."),
+            Switch("--enable-pprof", "No effect: only members serve profiles."),
+            RoleOptions.Text("--experimental-leasing-prefix", "", "Refused: no reads are served from leased keys.")
+                .Accepting(static text => text.Length == 0, "no value, since this proxy leases no keys"),
+        ];
+        Array.ForEach(options, _start.Add);
+        _serving.AddTo(_start);
+        _start.Validators.Add(static result =>
+        {
+            bool hasSeconds = result.GetResult("--resolver-ttl")?.Tokens is [.., { Value: not "0" }];
+            bool hasPrefix = result.GetValue<string>("--resolver-prefix") is { Length: > 0 };
+            if (hasSeconds != hasPrefix || (hasPrefix && result.GetValue<string>("--advertise-client-url") is ""))
+            {
+                result.AddError("--resolver-prefix, --resolver-ttl and --advertise-client-url go together");
+            }
+        });
+        _start.SetAction((flags, _) => ProxyFlags.RunAsync(
+            flags.GetValue<bool>("--debug"), (logger, stopping) => StartAsync(flags, logger, stopping)));
+    }
+
+    public static Command Create()
+    {
+        var proxy = new GrpcProxyCommand();
+        return proxy._shared.Create(
+            Name, "Stands between clients and a store's members: shared watches, namespaces, TLS.", proxy._start);
+    }
+
+    private static Option<bool> Switch(string name, string description) => new(name) { Description = description };
+
+    private async Task<IAsyncDisposable> StartAsync(ParseResult flags, ILogger logger, CancellationToken stopping)
+    {
+        logger.LogWarnings(((string[])["--permit-without-stream", "--enable-pprof"]).Where(flags.GetValue<bool>)
+            .Select(static name => $"{name} has no effect"));
+        var options = new GrpcProxyOptions
+        {
+            Serving = _serving.Read(flags, _shared.ReadListen(flags), logger),
+            Members = await ReadMembersAsync(flags, logger, stopping),
+            SyncInterval = ReadDuration(flags, "--endpoints-auto-sync-interval"),
+            Namespace = flags.GetRequiredValue<string>("--namespace"),
+            Advertised = flags.GetRequiredValue<string>("--advertise-client-url"),
+            ResolverPrefix = flags.GetRequiredValue<string>("--resolver-prefix"),
+            ResolverSeconds = flags.GetValue<long>("--resolver-ttl"),
+            AnswerBytesMax = flags.GetValue<int?>("--max-recv-bytes") ?? int.MaxValue,
+            OrdersReads = flags.GetValue<bool>("--experimental-serializable-ordering"),
+            LogsCalls = flags.GetValue<bool>("--experimental-enable-grpc-logging"),
+        };
+        return await GrpcProxy.StartAsync(options, logger);
+    }
+
+    private async Task<EtcdChannelOptions> ReadMembersAsync(
+        ParseResult flags, ILogger logger, CancellationToken stopping)
+    {
+        string? authorities = FileOf(flags, "--cacert");
+        string? certificate = FileOf(flags, "--cert");
+        bool acceptsAny = flags.GetValue<bool>("--insecure-skip-tls-verify");
+        Func<SslClientAuthenticationOptions> tls = ClientTls.Follow(authorities, certificate, FileOf(flags, "--key"));
+        RequireNoUser(tls(), certificate);
+        bool isSecure = authorities is not null || certificate is not null || acceptsAny;
+        IReadOnlyList<ProxyTarget> targets =
+            await _shared.FindTargetsAsync(flags, authorities, isSecure, logger, stopping);
+        var members = new EtcdChannelOptions
+        {
+            Endpoints = [.. targets.Select(static target => target.Url)],
+            TlsPerConnection = acceptsAny ? () => AcceptingAny(tls()) : tls,
+        };
+        return members with
+        {
+            KeepAliveInterval = ReadPingTime(flags, "--dial-keepalive-time") ?? members.KeepAliveInterval,
+            KeepAliveTimeout = ReadPingTime(flags, "--dial-keepalive-timeout") ?? members.KeepAliveTimeout,
+        };
+    }
+
+    private static SslClientAuthenticationOptions AcceptingAny(SslClientAuthenticationOptions tls)
+    {
+        ClientTls.AcceptAny(tls);
+        return tls;
+    }
+
+    /// <summary>A member takes the common name for the user, and every client would have that user's rights.</summary>
+    private static void RequireNoUser(SslClientAuthenticationOptions tls, string? file)
+    {
+        if (tls.ClientCertificateContext?.TargetCertificate is { } own
+            && CertificateSubject.Read(own.SubjectName.RawData).Name is { Length: > 0 } user)
+        {
+            throw new IOException(
+                $"cert has non empty Common Name ({user}): {file}. All clients of the proxy would act as this user: "
+                + "give it a certificate without one");
+        }
+    }
+
+    private static string? FileOf(ParseResult flags, string name) =>
+        flags.GetValue<string?>(name) is { Length: > 0 } path ? path : null;
+
+    /// <summary>Null for zero. .NET pings once a second at most.</summary>
+    private TimeSpan? ReadPingTime(ParseResult flags, string name) => ReadDuration(flags, name) is { Ticks: > 0 } time
+        ? TimeSpan.FromSeconds(Math.Max(1, time.TotalSeconds))
+        : null;
+
+    private TimeSpan ReadDuration(ParseResult flags, string name) =>
+        flags.ReadDuration((Option<string>)_start.Options.Single(option => option.Name == name));
+}

@@ -1,0 +1,103 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Keelson.Etcd.Client;
+using Keelson.Rpc;
+using Keelson.Rpc.Server;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.StoreServer.Proxies;
+
+/// <summary>Passes a call on to a member, and its answers back.</summary>
+internal sealed class ForwardedCalls(
+    Upstream upstream, KeyNamespace keys, GrpcProxyOptions options, ILogger logger, CancellationToken stopping)
+    : IUnaryHandler, IStreamHandler
+{
+    private const string RangePath = "/etcdserverpb.KV/Range";
+
+    private readonly ReadOrder? _order = options.OrdersReads ? new ReadOrder() : null;
+
+    public async ValueTask<RpcStatus> HandleAsync(
+        RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
+    {
+        try
+        {
+            byte[] message = keys.Enter(call.Method, request.ToArray());
+            RpcResult<byte[]> answer = await (_order?.CallAsync(call.Method, message, Send) ?? Send(message));
+            return Log(call, answer.IsOK ? Write(call, answer.Value, response) : answer.Status);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return Log(call, RpcStatus.MalformedRequest);
+        }
+
+        ValueTask<RpcResult<byte[]>> Send(byte[] bytes) => upstream.CallAsync(
+            call.Method,
+            bytes,
+            Upstream.OptionsOf(call) with
+            {
+                Retry = call.Method == RangePath ? RetryRule.IfUnavailable : RetryRule.IfNeverSent,
+            },
+            call.CancellationToken);
+    }
+
+    public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, stopping);
+        using AsyncDuplexStreamingCall<byte[], byte[]> member =
+            upstream.Open(call.Method, Upstream.OptionsOf(call), ending.Token);
+        _ = PassRequestsAsync(call.Method, requests, member.RequestStream);
+        try
+        {
+            RpcStatus status = RpcStatus.OK;
+            while (status.IsOK && await member.ResponseStream.MoveNext(CancellationToken.None))
+            {
+                status = Write(call, member.ResponseStream.Current, responses.Begin());
+                status = !status.IsOK || await responses.SendAsync() ? status : call.CancellationStatus;
+            }
+
+            return Log(call, status);
+        }
+        catch (RpcException exception)
+        {
+            bool hasLeft = call.CancellationToken.IsCancellationRequested;
+            return Log(call, hasLeft ? call.CancellationStatus : Upstream.EndOf(exception));
+        }
+    }
+
+    /// <summary>Ends with the call, whose status the other direction has.</summary>
+    private async Task PassRequestsAsync(string path, IMessageReader requests, IClientStreamWriter<byte[]> member)
+    {
+        try
+        {
+            while (await requests.ReadAsync() is { } request
+                && await CallStatus.TrySendAsync(member, keys.Enter(path, request.ToArray())))
+            {
+            }
+        }
+        finally
+        {
+            await member.CompleteAsync();
+        }
+    }
+
+    private RpcStatus Write(RpcCall call, byte[] answer, IBufferWriter<byte> response)
+    {
+        if (answer.Length > options.AnswerBytesMax)
+        {
+            return RpcStatus.RequestTooLarge(answer.Length, options.AnswerBytesMax);
+        }
+
+        response.Write(keys.Leave(call.Method, answer));
+        return RpcStatus.OK;
+    }
+
+    private RpcStatus Log(RpcCall call, RpcStatus status)
+    {
+        if (options.LogsCalls)
+        {
+            logger.Forwarded(call.Method, call.Peer, $"{status.Code}");
+        }
+
+        return status;
+    }
+}

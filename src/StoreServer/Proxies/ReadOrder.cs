@@ -1,0 +1,68 @@
+using Google.Protobuf;
+using Keelson.Etcd;
+using Keelson.Rpc;
+
+namespace Keelson.StoreServer.Proxies;
+
+/// <summary>
+/// Keeps serializable reads from going back in time when they reach a member that lags: such a read is made again as a
+/// linearizable one. Any thread.
+/// </summary>
+internal sealed class ReadOrder
+{
+    private const string KeyValues = "/etcdserverpb.KV/";
+
+    private long _seen;
+
+    public async ValueTask<RpcResult<byte[]>> CallAsync(
+        string path, byte[] request, Func<byte[], ValueTask<RpcResult<byte[]>>> send)
+    {
+        long seen = Volatile.Read(ref _seen);
+        RpcResult<byte[]> answer = await send(request);
+        if (!answer.IsOK || !path.StartsWith(KeyValues, StringComparison.Ordinal))
+        {
+            return answer;
+        }
+
+        if (RevisionOf(answer.Value) < seen && ToLinearizable(path, request) is { } again)
+        {
+            answer = await send(again);
+        }
+
+        long revision = answer.IsOK ? RevisionOf(answer.Value) : 0;
+        while (revision > seen)
+        {
+            seen = Interlocked.CompareExchange(ref _seen, revision, seen);
+        }
+
+        return answer;
+    }
+
+    /// <summary>Every answer begins with its header, and this message has nothing else.</summary>
+    private static long RevisionOf(byte[] answer) =>
+        CompactionResponse.Parser.WithDiscardUnknownFields(true).ParseFrom(answer).Header?.Revision ?? 0;
+
+    /// <summary>Null for what may write, which must not happen twice.</summary>
+    private static byte[]? ToLinearizable(string path, byte[] request)
+    {
+        if (path == KeyValues + "Range")
+        {
+            RangeRequest range = RangeRequest.Parser.ParseFrom(request);
+            range.Serializable = false;
+            return range.ToByteArray();
+        }
+
+        TxnRequest? txn = path == KeyValues + "Txn" ? TxnRequest.Parser.ParseFrom(request) : null;
+        if (txn is null || txn.Success.Concat(txn.Failure).Any(static operation => operation.RequestRange is null))
+        {
+            return null;
+        }
+
+        foreach (RequestOp operation in txn.Success.Concat(txn.Failure))
+        {
+            operation.RequestRange.Serializable = false;
+        }
+
+        return txn.ToByteArray();
+    }
+}

@@ -1,0 +1,119 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Keelson.Etcd;
+using Keelson.Etcd.Client;
+using Keelson.Rpc;
+
+namespace Keelson.StoreServer.Proxies;
+
+/// <summary>One watch at a member, and the watches of clients that get its answers.</summary>
+/// <param name="feeds">Its lock guards everything but <see cref="RunAsync"/>.</param>
+/// <param name="name">Under which others find it; null if it is for one watch alone.</param>
+/// <param name="member">The stream that has only this watch.</param>
+internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStreamingCall<byte[], byte[]> member)
+{
+    public const string Path = "/etcdserverpb.Watch/Watch";
+
+    /// <summary>Of an answer about the whole stream, and of a refusal.</summary>
+    public const long NoWatch = -1;
+
+    private static readonly byte[] ProgressRequest = new WatchRequest { ProgressRequest = new() }.ToByteArray();
+
+    private readonly HashSet<(WatchClient Client, long Id)> _watches = [];
+    private readonly TaskCompletionSource _created = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task _asking = Task.CompletedTask;
+    private bool _isClosed;
+
+    public int Count => _watches.Count;
+
+    /// <summary>Completes when the member has answered the watch's creation, or cannot any more.</summary>
+    public Task Created => _created.Task;
+
+    /// <summary>Its revision is the last one whose changes were passed on; null before the first answer.</summary>
+    public ResponseHeader? Header { get; private set; }
+
+    public void Add(WatchClient client, long id)
+    {
+        _watches.Add((client, id));
+        if (Header is not null)
+        {
+            client.Send(new WatchResponse { Header = Header, WatchId = id, Created = true });
+        }
+    }
+
+    public void Remove(WatchClient client, long id)
+    {
+        if (_watches.Remove((client, id)) && _watches.Count == 0)
+        {
+            Close();
+        }
+    }
+
+    /// <summary>One question at a time: its answer goes to all.</summary>
+    public void AskForProgress()
+    {
+        if (_asking.IsCompleted)
+        {
+            _asking = Task.Run(() => CallStatus.TrySendAsync(member.RequestStream, ProgressRequest).AsTask());
+        }
+    }
+
+    /// <summary>When the member goes, the clients' streams end, and they resume where they were.</summary>
+    public async Task RunAsync(byte[] request, KeyNamespace keys)
+    {
+        RpcStatus end = EtcdErrors.ServerStopped;
+        try
+        {
+            await CallStatus.TrySendAsync(member.RequestStream, request);
+            while (await member.ResponseStream.MoveNext(CancellationToken.None))
+            {
+                await Pass(keys.Leave(Path, member.ResponseStream.Current));
+            }
+        }
+        catch (RpcException exception)
+        {
+            end = Upstream.EndOf(exception);
+        }
+        finally
+        {
+            lock (feeds.Gate)
+            {
+                _watches.ToList().ForEach(watch => watch.Client.End(end));
+                Close();
+            }
+        }
+    }
+
+    /// <summary>A watch alone goes at its client's pace. A shared one waits for nobody.</summary>
+    private Task Pass(byte[] bytes)
+    {
+        WatchResponse answer = WatchResponse.Parser.ParseFrom(bytes);
+        Task sent = Task.CompletedTask;
+        lock (feeds.Gate)
+        {
+            Header = new ResponseHeader(answer.Header ?? new ResponseHeader());
+            Header.Revision = answer.Events.Count > 0 ? answer.Events[^1].Kv.ModRevision : Header.Revision;
+            feeds.CoalescedEvents.Add((long)answer.Events.Count * Math.Max(0, Count - 1));
+            foreach ((WatchClient client, long id) in _watches.ToArray())
+            {
+                sent = client.Take(id, answer, bytes);
+            }
+        }
+
+        _created.TrySetResult();
+        return name is null ? sent : Task.CompletedTask;
+    }
+
+    private void Close()
+    {
+        if (!_isClosed && name is not null)
+        {
+            feeds.Forget(name);
+        }
+
+        _isClosed = true;
+        _created.TrySetResult();
+        // Not under the lock: whoever waits for the stream goes on at once.
+        _ = Task.Run(member.Dispose);
+    }
+}
