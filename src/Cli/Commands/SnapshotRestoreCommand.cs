@@ -93,7 +93,7 @@ internal static class SnapshotRestoreCommand
         SnapshotRestore.RequireEmpty(directory);
         bool isLogApart = LogDirectory.WillBeApart(directory, wal);
         RestoreResult restored;
-        switch (ReadMember(result))
+        switch (ReadMember(result, directory))
         {
             case OptionsReading.Refuse refuse:
                 await Console.Error.WriteLineAsync(string.Join('\n', refuse.Faults));
@@ -116,7 +116,7 @@ internal static class SnapshotRestoreCommand
     }
 
     /// <summary>Null if no flag describes a cluster.</summary>
-    private static OptionsReading? ReadMember(ParseResult result)
+    private static OptionsReading? ReadMember(ParseResult result, string directory)
     {
         string[] flags =
         [
@@ -124,7 +124,7 @@ internal static class SnapshotRestoreCommand
                 .SelectMany(option => new[] { option.Name, result.GetValue(option)! }),
         ];
         return flags.Length == 0 ? null : OptionsReader.Read(
-            ["--name", result.GetRequiredValue(NameOption), .. flags],
+            ["--name", result.GetRequiredValue(NameOption), "--data-dir", directory, .. flags],
             new Dictionary<string, string>(),
             static _ => "");
     }

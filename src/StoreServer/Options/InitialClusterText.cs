@@ -11,7 +11,8 @@ internal static class InitialClusterText
         }
 
         string? fault = Parse(options.InitialCluster, out SortedDictionary<string, SortedSet<string>> urlsByName);
-        return fault is null ? Compare(options, urlsByName) : [fault];
+        // As in etcd, the list counts only for the first start: a member that was added later may not be in it.
+        return fault is not null ? [fault] : DataDirectory.HasMember(options) ? [] : Compare(options, urlsByName);
     }
 
     /// <summary>Null, or what is wrong with the text.</summary>

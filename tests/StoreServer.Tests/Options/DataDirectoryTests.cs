@@ -40,6 +40,17 @@ public sealed class DataDirectoryTests
         Assert.That(() => Prepare(path), Throws.InstanceOf<IOException>().With.Message.Contains("is a file"));
     }
 
+    [TestCase("identity")]
+    [TestCase("member/snap/db")]
+    public void FirstMembers_WithoutThisOne_AreRefusedOnlyAtTheFirstStart(string file)
+    {
+        var options = new StoreServerOptions { DataDirectory = _root, InitialCluster = "other=http://127.0.0.1:1" };
+        Assert.That(options.Validate(), Has.One.Contains("couldn't find local name"));
+        Directory.CreateDirectory(Path.Combine(_root, "member/snap"));
+        File.WriteAllText(Path.Combine(_root, file), "");
+        Assert.That(options.Validate(), Is.Empty);
+    }
+
     private static string Prepare(string path) =>
         DataDirectory.Prepare(new StoreServerOptions { DataDirectory = path });
 }
