@@ -157,6 +157,10 @@ internal sealed class DiskReserveTests
     {
         await using var store = new SmallDiskStore();
         await store.PutAsync("key");
+        // A start on a full disk needs it.
+        await TestWait.UntilAsync(
+            () => store.Disk.List().Count(static name => name.StartsWith("log-0", StringComparison.Ordinal)) > 1,
+            "the next log segment is prepared");
         FillAt(store, file);
         await store.ReopenAsync();
         Assert.That(store.Failure, Is.Null);
