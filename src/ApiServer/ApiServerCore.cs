@@ -29,6 +29,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly TokenSigner _signer;
     private readonly EventHub _hub;
     private readonly AccessControl _access;
+    private readonly AuthenticationTrust _trust;
     private readonly ServerMetrics _metrics;
     private readonly InFlightLimits _limits;
     private readonly ObjectCounts _counts;
@@ -60,6 +61,8 @@ internal sealed class ApiServerCore : IAsyncDisposable
         var authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub));
         _access = new AccessControl(
             policy, authorizer, authentication, new BootstrapRoles(Writer, kinds, time, logger), time);
+        _trust = new AuthenticationTrust(
+            Writer, kinds, options.Certificates.Clients.Certificate.ExportCertificatePem());
         Kinds.Withdrawn += _hub.Keep;
         _limits = new InFlightLimits(options.ReadsInFlightMax, options.WritesInFlightMax)
         {
@@ -155,8 +158,9 @@ internal sealed class ApiServerCore : IAsyncDisposable
         // Some default roles belong to these namespaces.
         await SystemObjects.CreateAsync(Writer, _served, _time);
         await _access.StartAsync();
+        await _trust.WriteAsync(_stop.Token);
         _running = Task.WhenAll(
             _limits.RunAsync(_time, _stop.Token), _counts.RunAsync(_time, _stop.Token),
-            _compactor.RunAsync(_stop.Token));
+            _compactor.RunAsync(_stop.Token), _trust.RunAsync(_time, _stop.Token));
     }
 }

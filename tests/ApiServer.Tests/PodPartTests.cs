@@ -174,6 +174,13 @@ public sealed class PodPartTests
         Assert.That(text, message is null ? Is.Not.Null : Does.Contain(message));
     }
 
+    [Test]
+    public async Task NegativeGracePeriod_IsStoredAsOneSecond()
+    {
+        JsonNode pod = await CreateAsync("hasty", """ "terminationGracePeriodSeconds":-1, """);
+        Assert.That((int?)pod["spec"]!["terminationGracePeriodSeconds"], Is.EqualTo(1));
+    }
+
     /// <summary>Simulated nodes have no agent that listens.</summary>
     [TestCase("log")]
     [TestCase("exec?command=ls")]

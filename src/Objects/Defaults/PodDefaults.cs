@@ -14,6 +14,12 @@ internal static class PodDefaults
     {
         PodSpec spec = pod.Spec;
         spec.EnableServiceLinks ??= true;
+        // Templates keep what they were given (kubernetes, pkg/apis/core/v1/conversion.go).
+        if (spec.TerminationGracePeriodSeconds < 0)
+        {
+            spec.TerminationGracePeriodSeconds = 1;
+        }
+
         Complete(spec.InitContainers, spec.HostNetwork);
         Complete(spec.Containers, spec.HostNetwork);
         if (spec.Resources is { Limits.Count: > 0 } resources)
