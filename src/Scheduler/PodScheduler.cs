@@ -1,7 +1,9 @@
 using Keelson.Client.Caches;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.PolicyV1;
+using Keelson.Objects.StorageV1;
 using Keelson.Scheduler.Decisions;
+using Keelson.Scheduler.Pods;
 using Keelson.Scheduler.Writes;
 
 namespace Keelson.Scheduler;
@@ -29,6 +31,7 @@ public sealed class PodScheduler
         _core = new SchedulerCore(options.Name, options.Random)
         {
             Budgets = () => budgets.List(),
+            Storage = FollowStorage(informers),
             SiblingsOf = new Siblings(
                 informers.For<Service>().Lister,
                 informers.For<ReplicaSet>().Lister,
@@ -70,6 +73,22 @@ public sealed class PodScheduler
         {
             // Another scheduler leads, or the process ends.
         }
+    }
+
+    private StorageLookup FollowStorage(SharedInformers informers)
+    {
+        ILister<T> Follow<T>()
+            where T : KubernetesObject, IDescribedKind
+        {
+            void Wake(SchedulerCore scheduler, T changed) => scheduler.StorageChanged(Now);
+            informers.For<T>().AddHandler(_changes.HandlerOf<T>(static _ => "storage", Wake, Wake));
+            return informers.For<T>().Lister;
+        }
+
+        ILister<PersistentVolume> volumes = Follow<PersistentVolume>();
+        ILister<StorageClass> classes = Follow<StorageClass>();
+        return new StorageLookup(
+            Follow<PersistentVolumeClaim>().Find, name => volumes.Find("", name), name => classes.Find("", name));
     }
 
     /// <summary>A failure with one object must not leave all other pods without a node.</summary>

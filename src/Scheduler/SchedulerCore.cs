@@ -4,6 +4,7 @@ using Keelson.Objects.PolicyV1;
 using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Decisions;
 using Keelson.Scheduler.Filters;
+using Keelson.Scheduler.Pods;
 using Keelson.Scheduler.Queue;
 
 namespace Keelson.Scheduler;
@@ -37,6 +38,8 @@ internal sealed class SchedulerCore(string name, IRandom random)
     /// <summary>Selects the pods that belong together with a pod; null if there are none.</summary>
     public Func<Pod, LabelSelector?> SiblingsOf { get; init; } = static _ => null;
 
+    public StorageLookup Storage { get; init; } = StorageLookup.Empty;
+
     public int Waiting => _queue.Count;
 
     public void PutNode(Node node) => _relieved.Add(_cluster.Nodes.Put(node));
@@ -45,6 +48,8 @@ internal sealed class SchedulerCore(string name, IRandom random)
 
     public void PutNamespace(string space, IReadOnlyDictionary<string, string>? labels) =>
         _cluster.Counts.PutSpace(space, labels);
+
+    public void StorageChanged(TimeSpan now) => _queue.WakeClaimants(now);
 
     public void PutPod(Pod pod, TimeSpan now)
     {
@@ -149,7 +154,17 @@ internal sealed class SchedulerCore(string name, IRandom random)
 
     private Decision Place(QueuedPod queued, TimeSpan now)
     {
-        int node = new Placement(_cluster, random).Find(queued.Profile, out NodeFilter[] filters);
+        PodClaims? claims = PodClaims.HasAny(queued.Pod) ? new PodClaims(queued.Pod, Storage) : null;
+        if ((queued.Profile.Needs.Nodes.Names is { Count: 0 } ? "pod affinity terms conflict" : claims?.Obstacle)
+            is { } obstacle)
+        {
+            queued.SetAside(now);
+            _nominated.Remove(queued.Uid);
+            return new Decision.Wait(queued.Pod, FitReport.Write(_cluster.Nodes.Count, obstacle));
+        }
+
+        VolumeFilter? volumes = claims is null ? null : new VolumeFilter(queued.Pod, claims, _cluster);
+        int node = new Placement(_cluster, random).Find(queued.Profile, volumes, out NodeFilter[] filters);
         if (node < 0)
         {
             return Refuse(queued, filters, now);
@@ -184,15 +199,19 @@ internal sealed class SchedulerCore(string name, IRandom random)
             : null;
         if (obstacle is not null)
         {
-            return new Decision.Wait(queued.Pod, $"{reason} preemption: not eligible due to {obstacle}");
+            string why = $"{reason} {FitReport.NoDevices} preemption: not eligible due to {obstacle}";
+            return new Decision.Wait(queued.Pod, why)
+            {
+                Node = _nominated.TryGetValue(queued.Uid, out PodRow? own) ? nodes.Names[own.Node] : "",
+            };
         }
 
-        var preemption = new Preemption(_cluster, Budgets());
+        var preemption = new Preemption(_cluster, Budgets(), filters.OfType<VolumeFilter>().FirstOrDefault());
         int first = (int)(random.Next() % (ulong)nodes.Length);
         if (preemption.Find(queued.Profile, filters, first) is not { } plan)
         {
             _nominated.Remove(queued.Uid);
-            return new Decision.Wait(queued.Pod, $"{reason} {preemption.Explain()}");
+            return new Decision.Wait(queued.Pod, $"{reason} {FitReport.NoDevices} {preemption.Explain()}");
         }
 
         _nominated[queued.Uid] = new PodRow(queued.Uid, queued.Profile, plan.Node) { Pod = queued.Pod };

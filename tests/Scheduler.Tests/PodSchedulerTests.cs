@@ -77,6 +77,32 @@ public sealed class PodSchedulerTests
         await _client.DeleteAsync(lesser, new DeleteOptions { GracePeriodSeconds = 0 });
         Pod bound = await WaitAsync(urgent, static seen => seen.Spec.NodeName.Length > 0);
         Assert.That((nominated.Status.NominatedNodeName, bound.Spec.NodeName), Is.EqualTo(("only", "only")));
+        Assert.That(bound.Status.NominatedNodeName, Is.EqualTo("only"));
+    }
+
+    [Test]
+    public async Task Pod_WaitsForItsClaim_ThenGoesToItsVolume_AndKeepsOthersFromIt()
+    {
+        const string Claim = "'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'hold'}}]";
+        await _client.CreateAsync(Samples.Node("near", cpu: "1"));
+        await _client.CreateAsync(Samples.Node("far", cpu: "8"));
+        Pod pod = await _client.CreateAsync(Samples.Pod("cpu=500m", Claim));
+        Pod waiting = await WaitForReasonAsync(pod, "persistentvolumeclaim \"hold\" not found");
+        Assert.That(ConditionOf(waiting)!.ObservedGeneration, Is.EqualTo(1));
+        await _client.CreateAsync(Samples.Read<PersistentVolumeClaim>("""
+            {'metadata':{'name':'hold','namespace':'default'},'spec':{'accessModes':['ReadWriteOncePod'],
+            'volumeName':'disk','resources':{'requests':{'storage':'1Gi'}}}}
+            """));
+        await WaitForReasonAsync(pod, "pod has unbound immediate PersistentVolumeClaims");
+        await _client.CreateAsync(Samples.Read<PersistentVolume>("""
+            {'metadata':{'name':'disk'},'spec':{'accessModes':['ReadWriteOncePod'],'capacity':{'storage':'1Gi'},
+            'local':{'path':'/disk'},'claimRef':{'namespace':'default','name':'hold'},
+            'nodeAffinity':{'required':{'nodeSelectorTerms':[{'matchExpressions':[
+            {'key':'kubernetes.io/hostname','operator':'In','values':['near']}]}]}}}}
+            """));
+        Pod bound = await WaitAsync(pod, static seen => seen.Spec.NodeName.Length > 0);
+        Assert.That(bound.Spec.NodeName, Is.EqualTo("near"));
+        await WaitForReasonAsync(await _client.CreateAsync(Samples.Pod("", Claim)), "already in-use by another pod");
     }
 
     /// <summary>A pod that asked for a resource nobody had named once ended the scheduler.</summary>
@@ -94,6 +120,9 @@ public sealed class PodSchedulerTests
 
     private static PodCondition? ConditionOf(Pod pod) =>
         pod.Status.Conditions?.Find(static condition => condition.Type == "PodScheduled");
+
+    private Task<Pod> WaitForReasonAsync(Pod pod, string part) =>
+        WaitAsync(pod, seen => ConditionOf(seen)?.Message.Contains(part, StringComparison.Ordinal) == true);
 
     private async Task<Pod> WaitAsync(Pod pod, Func<Pod, bool> isReached)
     {

@@ -38,6 +38,9 @@ internal static class Samples
             """);
     }
 
+    public static T Read<T>(string json)
+        where T : KubernetesObject, IDescribedKind => (T)Read(T.Definition, json);
+
     private static string Map(string text) => string.Join(
         ',', text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(pair => $"'{pair.Replace("=", "':'")}'"));
 

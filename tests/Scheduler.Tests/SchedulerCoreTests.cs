@@ -29,7 +29,8 @@ public sealed class SchedulerCoreTests
         string?[] nodes = [Place(Samples.Pod("cpu=700m")), Place(Samples.Pod("cpu=700m"))];
         Assert.That(nodes, Is.EquivalentTo(new[] { "a", "b" }));
         Assert.That(ReasonOf(Samples.Pod("cpu=700m")), Is.EqualTo(
-            "0/2 nodes are available: 2 Insufficient cpu. preemption: 0/2 nodes are available: "
+            "0/2 nodes are available: 2 Insufficient cpu. no new claims to deallocate, "
+            + "preemption: 0/2 nodes are available: "
             + "2 No preemption victims found for incoming pod."));
     }
 
@@ -60,7 +61,7 @@ public sealed class SchedulerCoreTests
     private static IEnumerable<TestCaseData> Refusals()
     {
         yield return Case("'unschedulable':true", "", "1 node(s) were unschedulable");
-        yield return Case(Taint, "", "1 node(s) had untolerated taint {dedicated: db}");
+        yield return Case(Taint, "", "1 node(s) had untolerated taint(s)");
         yield return Case("", "'nodeSelector':{'disk':'ssd'}", "1 node(s) didn't match Pod's node affinity/selector");
         yield return Case("", $$"""
             'topologySpreadConstraints':[{'maxSkew':1,'topologyKey':'rack','whenUnsatisfiable':'DoNotSchedule',
@@ -80,7 +81,7 @@ public sealed class SchedulerCoreTests
     {
         AddNodes(Samples.Node("a", spec: node));
         Assert.That(ReasonOf(Samples.Pod(spec: pod)), Is.EqualTo(
-            $"0/1 nodes are available: {reason}. preemption: 0/1 nodes are available: "
+            $"0/1 nodes are available: {reason}. no new claims to deallocate, preemption: 0/1 nodes are available: "
             + "1 Preemption is not helpful for scheduling."));
     }
 

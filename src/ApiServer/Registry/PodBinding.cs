@@ -56,7 +56,6 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
         }
 
         pod.Spec.NodeName = binding.Target.Name;
-        pod.Status.NominatedNodeName = "";
         PodConditions.Set(
             pod.Status, new PodCondition { Type = "PodScheduled", Status = "True" }, ObjectLifecycle.Now(time));
         return pod;

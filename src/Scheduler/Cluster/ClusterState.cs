@@ -13,6 +13,8 @@ internal sealed class ClusterState
 
     public PodCounts Counts { get; } = new();
 
+    public IEnumerable<PodRow> Pods => _pods.Values;
+
     public PodProfile ProfileOf(Pod pod, LabelSelector? siblings)
     {
         PodProfile profile = _profiles.Of(pod, siblings, Nodes.Resources);

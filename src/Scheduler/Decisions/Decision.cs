@@ -16,5 +16,9 @@ internal abstract record Decision(Pod Pod)
     public sealed record Preempt(Pod Pod, string Node, IReadOnlyList<PodRow> Victims, string Reason) : Decision(Pod);
 
     /// <summary>It waits until the cluster changes.</summary>
-    public sealed record Wait(Pod Pod, string Reason) : Decision(Pod);
+    public sealed record Wait(Pod Pod, string Reason) : Decision(Pod)
+    {
+        /// <summary>Where its victims are still leaving; empty if nowhere.</summary>
+        public string Node { get; init; } = "";
+    }
 }

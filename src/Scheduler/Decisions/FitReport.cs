@@ -11,6 +11,11 @@ internal static class FitReport
 {
     public const string NoNodes = "no nodes available to schedule pods";
 
+    /// <summary>
+    /// What upstream's plugin for devices says before each word about preemption. Programs match whole messages.
+    /// </summary>
+    public const string NoDevices = "no new claims to deallocate,";
+
     public static string Write(NodeTable nodes, NodeFilter[] filters)
     {
         if (nodes.Count == 0)
@@ -35,6 +40,10 @@ internal static class FitReport
 
         return Write(nodes.Count, counts);
     }
+
+    /// <summary>For a pod that is refused before any node is looked at. The last words are upstream's, too.</summary>
+    public static string Write(int nodes, string obstacle) =>
+        nodes == 0 ? NoNodes : $"0/{nodes} nodes are available: {obstacle}. not found";
 
     public static string Write(int nodes, IReadOnlyDictionary<string, int> reasons)
     {

@@ -9,7 +9,8 @@ namespace Keelson.Scheduler.Decisions;
 /// Makes room for a pod that fits nowhere, by removing pods of lower priority from one node (scheduler,
 /// framework/preemption and plugins/defaultpreemption).
 /// </summary>
-internal sealed class Preemption(ClusterState cluster, IReadOnlyList<PodDisruptionBudget> budgets)
+internal sealed class Preemption(
+    ClusterState cluster, IReadOnlyList<PodDisruptionBudget> budgets, VolumeFilter? volumes)
 {
     /// <summary>So many nodes are tried at least, and a tenth of all.</summary>
     private const int CandidatesMin = 100;
@@ -100,7 +101,7 @@ internal sealed class Preemption(ClusterState cluster, IReadOnlyList<PodDisrupti
     }
 
     private NodeFilter? FindRefusal(PodProfile pod, int node) =>
-        Array.Find(NodeFilters.For(pod, cluster), filter => !filter.Admits(node));
+        Array.Find(NodeFilters.For(pod, cluster, volumes), filter => !filter.Admits(node));
 
     /// <summary>Higher priority comes first, then the older pod.</summary>
     private static (int, DateTimeOffset) Importance(PodRow pod) =>

@@ -6,7 +6,7 @@ namespace Keelson.Scheduler.Filters;
 /// <summary>The rules that concern a pod, in upstream's order.</summary>
 internal static class NodeFilters
 {
-    public static NodeFilter[] For(PodProfile pod, ClusterState cluster)
+    public static NodeFilter[] For(PodProfile pod, ClusterState cluster, VolumeFilter? volumes = null)
     {
         PodNeeds needs = pod.Needs;
         pod.Answers.Refresh(cluster.Nodes);
@@ -17,6 +17,11 @@ internal static class NodeFilters
         }
 
         filters.Add(new ResourceFilter(needs, cluster.Nodes));
+        if (volumes is not null)
+        {
+            filters.Add(volumes);
+        }
+
         if (needs.RequiredSpread.Length > 0)
         {
             filters.Add(new SpreadFilter(pod, cluster));

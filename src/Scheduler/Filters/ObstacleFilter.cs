@@ -14,14 +14,10 @@ internal sealed class ObstacleFilter(PodProfile pod, NodeTable nodes) : NodeFilt
     /// <summary>The first obstacle counts.</summary>
     public override IEnumerable<string> Explain(int node) =>
     [
-        _obstacles[node].HasFlag(NodeObstacle.Cordoned) ? "node(s) were unschedulable"
-            : _obstacles[node].HasFlag(NodeObstacle.Taint) ? DescribeTaint(nodes.Objects[node]!)
+        pod.Needs.Nodes.Names?.Contains(nodes.Names[node]) == false ? "node(s) didn't satisfy plugin(s) [NodeAffinity]"
+            : _obstacles[node].HasFlag(NodeObstacle.Cordoned) ? "node(s) were unschedulable"
+            // Whoever may read a pod need not be allowed to know the taints of nodes.
+            : _obstacles[node].HasFlag(NodeObstacle.Taint) ? "node(s) had untolerated taint(s)"
             : "node(s) didn't match Pod's node affinity/selector",
     ];
-
-    private string DescribeTaint(Node node)
-    {
-        Taint taint = pod.Needs.Tolerance.FindObstacle(node)!;
-        return $"node(s) had untolerated taint {{{taint.Key}: {taint.Value}}}";
-    }
 }

@@ -1,4 +1,5 @@
 using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Queue;
 
@@ -109,6 +110,16 @@ internal sealed class PodQueue
             {
                 Ready(queued, now);
             }
+        }
+    }
+
+    /// <summary>Claims or volumes have changed: the pods that have claims are tried again.</summary>
+    public void WakeClaimants(TimeSpan now)
+    {
+        foreach (QueuedPod queued in _pods.Values.Where(
+            static one => one.Place == QueuePlace.Unschedulable && PodClaims.HasAny(one.Pod)))
+        {
+            Ready(queued, now);
         }
     }
 

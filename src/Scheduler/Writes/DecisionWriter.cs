@@ -63,7 +63,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
                     break;
                 case Decision.Wait wait:
                     _events.Warning(pod, "FailedScheduling", wait.Reason);
-                    await SendAsync(PodStatusPatch.Waiting(pod, wait.Reason, "", _options.Time));
+                    await SendAsync(PodStatusPatch.Waiting(pod, wait.Reason, wait.Node, _options.Time));
                     break;
             }
         }

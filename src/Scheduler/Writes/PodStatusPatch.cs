@@ -15,7 +15,8 @@ internal static class PodStatusPatch
     public static ApiRequest? Waiting(Pod pod, string reason, string node, TimeProvider time)
     {
         PodCondition? before = pod.Status.Conditions?.Find(static condition => condition.Type == "PodScheduled");
-        if (before?.Status == "False" && before.Message == reason && pod.Status.NominatedNodeName == node)
+        if (before?.Status == "False" && before.Message == reason && pod.Status.NominatedNodeName == node
+            && before.ObservedGeneration == pod.Metadata.Generation)
         {
             return null;
         }
@@ -54,7 +55,7 @@ internal static class PodStatusPatch
         json.Property("conditions");
         json.BeginArray();
         json.Separate();
-        Write(json, condition);
+        Write(json, condition, pod.Metadata.Generation);
         json.EndArray();
         // null removes the field.
         json.Property("nominatedNodeName");
@@ -73,7 +74,7 @@ internal static class PodStatusPatch
         };
     }
 
-    private static void Write(JsonWriter json, PodCondition condition)
+    private static void Write(JsonWriter json, PodCondition condition, long generation)
     {
         json.BeginObject();
         foreach ((string name, string value) in new[]
@@ -86,6 +87,8 @@ internal static class PodStatusPatch
             json.Text(value);
         }
 
+        json.Property("observedGeneration");
+        json.Number(generation);
         json.Property("lastTransitionTime");
         json.Time(condition.LastTransitionTime!.Value, withMicroseconds: false);
         json.EndObject();
