@@ -7,6 +7,7 @@ using Keelson.Controllers.Jobs;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Namespaces;
 using Keelson.Controllers.NodeLifecycle;
+using Keelson.Controllers.NodeSettings;
 using Keelson.Controllers.PodGarbage;
 using Keelson.Controllers.ReplicaSets;
 using Keelson.Controllers.RoleAggregation;
@@ -42,6 +43,8 @@ public sealed class ControllerHost : IAsyncDisposable
             "ttl-after-finished-controller", static (watches, _) => new FinishedJobController(watches)),
         ["endpointslice-controller"] = new(
             "endpointslice-controller", static (watches, _) => new EndpointSliceController(watches)),
+        ["endpointslice-mirroring-controller"] = new(
+            "endpointslicemirroring-controller", static (watches, _) => new MirroringController(watches)),
         ["endpoints-controller"] = new(
             "endpoint-controller", static (watches, _) => new EndpointsController(watches)),
         ["clusterrole-aggregation-controller"] = new(
@@ -49,6 +52,9 @@ public sealed class ControllerHost : IAsyncDisposable
         ["node-lifecycle-controller"] = new(
             "node-controller",
             static (watches, options) => new NodeLifecycleController(watches, options.Time, options.Evictions)),
+        ["node-ipam-controller"] = new(
+            "node-controller", static (watches, options) => new PodRangeController(watches, options.ClusterCidr)),
+        ["ttl-controller"] = new("ttl-controller", static (watches, _) => new NodeTtlController(watches)),
         ["taint-eviction-controller"] = new(
             "node-controller", static (watches, _) => new TaintEvictionController(watches)),
         ["pod-garbage-collector-controller"] = new(

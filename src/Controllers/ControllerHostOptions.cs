@@ -1,3 +1,4 @@
+using System.Net;
 using Keelson.Client.Caches;
 using Keelson.Controllers.NodeLifecycle;
 using Microsoft.Extensions.Logging;
@@ -25,6 +26,9 @@ public sealed record ControllerHostOptions
 
     /// <summary>How fast nodes that are not ready lose their pods.</summary>
     public EvictionLimits Evictions { get; init; } = new();
+
+    /// <summary>The addresses of all pods, of which each node gets a range; null if none does.</summary>
+    public IPNetwork? ClusterCidr { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Net;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
 using Keelson.Client;
@@ -21,36 +23,56 @@ internal static class ControllersCommand
         {
             Description = "Certificates, in PEM form, by which pods recognise the API server.",
         };
+        var range = new Option<IPNetwork?>("--cluster-cidr")
+        {
+            Description = "The addresses of all pods, such as 10.244.0.0/16. With it, each node gets a podCIDR.",
+            CustomParser = ReadRange,
+        };
         var command = new Command("controllers", "The controllers alone; several may run, and one of them works.")
         {
             roots,
+            range,
         };
         options.AddTo(command);
         evictions.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Controllers", options, flags, async (session, stop) =>
         {
             string certificates = flags.GetValue(roots) is { } file ? await File.ReadAllTextAsync(file, stop) : "";
-            await session.LeadAsync(
-                Lease, client => term => WorkAsync(session, client, certificates, evictions.Read(flags), term), stop);
+            var settings = new Settings(certificates, evictions.Read(flags), flags.GetValue(range));
+            await session.LeadAsync(Lease, client => term => WorkAsync(session, client, settings, term), stop);
         }));
         return command;
+    }
+
+    private static IPNetwork? ReadRange(ArgumentResult given)
+    {
+        if (IPNetwork.TryParse(given.Tokens[0].Value, out IPNetwork range))
+        {
+            return range;
+        }
+
+        given.AddError($"--cluster-cidr: \"{given.Tokens[0].Value}\" is not one range such as 10.244.0.0/16");
+        return null;
     }
 
     /// <summary>
     /// Others may have led before, and old caches may not show yet what they have written: each term has its own.
     /// </summary>
     private static async Task WorkAsync(
-        ClusterSession session, ApiClient client, string certificates, EvictionLimits evictions, CancellationToken term)
+        ClusterSession session, ApiClient client, Settings settings, CancellationToken term)
     {
         await using var informers = new SharedInformers(session.Client, TimeProvider.System, session.Logger);
         await using var controllers = new ControllerHost(new ControllerHostOptions
         {
             ClientOf = _ => client,
             Informers = informers,
-            RootCertificates = certificates,
-            Evictions = evictions,
+            RootCertificates = settings.Certificates,
+            Evictions = settings.Evictions,
+            ClusterCidr = settings.ClusterCidr,
             Logger = session.Logger,
         });
         await controllers.RunAsync(term);
     }
+
+    private sealed record Settings(string Certificates, EvictionLimits Evictions, IPNetwork? ClusterCidr);
 }

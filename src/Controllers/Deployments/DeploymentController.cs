@@ -25,7 +25,7 @@ internal sealed class DeploymentController : IController
         watches.Follow<Pod>(WaitingFor);
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now) =>
+    public Plan PlanFor(ObjectKey key, Moment now) =>
         _deployments.Find(key.Namespace, key.Name) is { } deployment
             ? DeploymentPlan.Of(
                 deployment,

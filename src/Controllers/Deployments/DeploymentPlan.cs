@@ -22,7 +22,7 @@ internal static class DeploymentPlan
         IEnumerable<ReplicaSet> sets,
         IEnumerable<Pod> pods,
         Func<string, bool> isTaken,
-        DateTimeOffset now)
+        Moment now)
     {
         Claims<ReplicaSet> claims =
             Claims<ReplicaSet>.Of(deployment, LabelSelectors.Read(deployment.Spec.Selector ?? new()), sets);

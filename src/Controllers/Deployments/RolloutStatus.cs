@@ -1,3 +1,4 @@
+using Keelson.Controllers.Plans;
 using Keelson.Objects.AppsV1;
 
 namespace Keelson.Controllers.Deployments;
@@ -8,7 +9,7 @@ namespace Keelson.Controllers.Deployments;
 /// </summary>
 /// <param name="rollout">After the next step.</param>
 /// <param name="now">The current time.</param>
-internal sealed class RolloutStatus(Rollout rollout, DateTimeOffset now)
+internal sealed class RolloutStatus(Rollout rollout, Moment now)
 {
     private readonly Deployment _deployment = rollout.Deployment;
     private readonly DeploymentStatus _status = Count(rollout);
@@ -62,7 +63,7 @@ internal sealed class RolloutStatus(Rollout rollout, DateTimeOffset now)
         Deadline is { } deadline && !_deployment.Spec.Paused && !IsComplete
         && Conditions.Find(_status, Conditions.Progressing) is { Reason: not Conditions.TimedOut } progress
             // Times are stored in seconds.
-            ? Max(TimeSpan.Zero, (progress.LastUpdateTime ?? now) + deadline - now) + TimeSpan.FromSeconds(1)
+            ? Max(TimeSpan.Zero, deadline - now.Since(progress.LastUpdateTime ?? now.Date)) + TimeSpan.FromSeconds(1)
             : null;
 
     private static TimeSpan? DeadlineOf(Deployment deployment) =>
@@ -158,7 +159,7 @@ internal sealed class RolloutStatus(Rollout rollout, DateTimeOffset now)
         {
             Conditions.Renew(_status, Progress("True", Conditions.Updated, $"{Subject} is progressing."));
         }
-        else if (before is not null && before.Reason != Conditions.Complete && before.LastUpdateTime + deadline < now)
+        else if (before is { Reason: not Conditions.Complete, LastUpdateTime: { } last } && now.Since(last) > deadline)
         {
             Conditions.Set(_status, Progress("False", Conditions.TimedOut, $"{Subject} has timed out progressing."));
         }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Keelson.Client.Caches;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
@@ -16,6 +17,9 @@ internal sealed class EndpointsController : IController
     private readonly ServicePods _pods;
     private readonly TriggerTimes _triggers = new();
 
+    /// <summary>Services that were seen. When one goes, so do its Endpoints, whoever has written them.</summary>
+    private readonly ConcurrentDictionary<ObjectKey, bool> _served = new();
+
     public EndpointsController(Watches watches)
     {
         _services = watches.Follow<Service>();
@@ -24,18 +28,26 @@ internal sealed class EndpointsController : IController
         watches.Follow<Pod>(_pods.ServicesOf);
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now)
+    public Plan PlanFor(ObjectKey key, Moment now)
     {
         Endpoints? endpoints = _endpoints.Find(key.Namespace, key.Name);
         if (_services.Find(key.Namespace, key.Name) is not { } service)
         {
             _triggers.Forget(key);
-            // Those that people have made for themselves stay.
-            return endpoints?.Metadata.Labels?.GetValueOrDefault(EndpointsPlan.ManagerLabel) == EndpointsPlan.Manager
-                ? new Plan { Writes = [new Write.Delete(endpoints)] }
-                : Plan.Nothing;
+            if (endpoints is null)
+            {
+                _served.TryRemove(key, out _);
+                return Plan.Nothing;
+            }
+
+            // Those that people have made without a service stay.
+            return _served.ContainsKey(key)
+                || endpoints.Metadata.Labels?.GetValueOrDefault(EndpointsPlan.ManagerLabel) == EndpointsPlan.Manager
+                    ? new Plan { Writes = [new Write.Delete(endpoints)] }
+                    : Plan.Nothing;
         }
 
+        _served[key] = true;
         if (service.Spec.Selector is null or { Count: 0 } || service.Spec.Type == "ExternalName")
         {
             return Plan.Nothing;

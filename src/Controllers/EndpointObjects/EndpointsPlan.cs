@@ -68,32 +68,22 @@ internal static class EndpointsPlan
         }
     }
 
-    /// <summary>Pods with the same ports share a subset.</summary>
-    private static IEnumerable<EndpointSubset> Divide(Service service, IEnumerable<Pod> pods) => pods
-        .Select(pod => (Pod: pod, Ports: PortsOf(service, pod)))
-        .Where(next => next.Ports.Count > 0 || service.Spec.Ports is null or [])
-        .GroupBy(static next => KeyOf(next.Ports))
-        .OrderBy(static group => group.Key, StringComparer.Ordinal)
-        .Select(group => new EndpointSubset
-        {
-            Addresses = [.. AddressesOf(service, group.Select(static next => next.Pod), areReady: true)],
-            NotReadyAddresses = [.. AddressesOf(service, group.Select(static next => next.Pod), areReady: false)],
-            Ports = group.First().Ports,
-        });
+    /// <summary>A pod that has none of the service's ports is left out.</summary>
+    private static IEnumerable<EndpointSubset> Divide(Service service, IEnumerable<Pod> pods) => EndpointSubsets.Repack(
+        from pod in pods
+        let ports = PortsOf(service, pod)
+        where ports.Count > 0 || service.Spec.Ports is null or []
+        select IsReady(service, pod)
+            ? new EndpointSubset { Addresses = [AddressOf(service, pod)], Ports = ports }
+            : new EndpointSubset { NotReadyAddresses = [AddressOf(service, pod)], Ports = ports });
 
-    private static string KeyOf(List<EndpointPort> ports) =>
-        string.Join(' ', ports.Select(static port => $"{port.Name}:{port.Port}/{port.Protocol}"));
-
-    private static IEnumerable<EndpointAddress> AddressesOf(Service service, IEnumerable<Pod> pods, bool areReady) =>
-        pods.Where(pod => IsReady(service, pod) == areReady)
-            .OrderBy(static pod => pod.Status.PodIP, StringComparer.Ordinal)
-            .Select(pod => new EndpointAddress
-            {
-                Ip = pod.Status.PodIP,
-                Hostname = ServicePorts.HostnameOf(pod, service),
-                NodeName = pod.Spec.NodeName,
-                TargetRef = ServicePorts.ReferenceTo(pod),
-            });
+    private static EndpointAddress AddressOf(Service service, Pod pod) => new()
+    {
+        Ip = pod.Status.PodIP,
+        Hostname = ServicePorts.HostnameOf(pod, service),
+        NodeName = pod.Spec.NodeName,
+        TargetRef = ServicePorts.ReferenceTo(pod),
+    };
 
     private static bool IsReady(Service service, Pod pod) =>
         service.Spec.PublishNotReadyAddresses || PodStates.IsReady(pod);

@@ -28,7 +28,7 @@ internal sealed class EndpointSliceController : IController
         watches.Follow<Pod>(_pods.ServicesOf);
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now)
+    public Plan PlanFor(ObjectKey key, Moment now)
     {
         if (_services.Find(key.Namespace, key.Name) is not
             { Metadata.DeletionTimestamp: null, Spec.Selector.Count: > 0 } service)

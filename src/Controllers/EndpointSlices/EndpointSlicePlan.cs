@@ -15,7 +15,7 @@ internal static class EndpointSlicePlan
 {
     public const string ServiceLabel = "kubernetes.io/service-name";
 
-    private const string ManagerLabel = "endpointslice.kubernetes.io/managed-by";
+    public const string ManagerLabel = "endpointslice.kubernetes.io/managed-by";
     private const string Manager = "endpointslice-controller.k8s.io";
     private const string HeadlessLabel = "service.kubernetes.io/headless";
 

@@ -86,7 +86,7 @@ internal static class SlicePacking
         return copy;
     }
 
-    private static string KeyOf(IEnumerable<EndpointPort> ports) => string.Join(
+    public static string KeyOf(IEnumerable<EndpointPort> ports) => string.Join(
         ' ', ports.Select(static port => $"{port.Name}/{port.Protocol}/{port.Port}/{port.AppProtocol}")
             .Order(StringComparer.Ordinal));
 }

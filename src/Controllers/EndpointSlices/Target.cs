@@ -13,9 +13,7 @@ internal sealed record Target(Endpoint Endpoint, List<EndpointPort> Ports)
 {
     private const string ZoneLabel = "topology.kubernetes.io/zone";
 
-    /// <summary>
-    /// Null if the pod has no address of the family, or none of the service's ports, or if its node is gone.
-    /// </summary>
+    /// <summary>Null if the pod has no address of the family, or if its node is gone.</summary>
     public static Target? Of(Service service, Pod pod, string family, Func<string, Node?> nodeOf)
     {
         Node? node = nodeOf(pod.Spec.NodeName);
@@ -24,8 +22,7 @@ internal sealed record Target(Endpoint Endpoint, List<EndpointPort> Ports)
         [
             .. (service.Spec.Ports ?? []).Select(port => PortOf(port, pod)).OfType<EndpointPort>(),
         ];
-        bool hasPorts = ports.Count > 0 || (ServicePorts.IsHeadless(service) && service.Spec.Ports is null or []);
-        return addresses.Length == 0 || !hasPorts || (node is null && !service.Spec.PublishNotReadyAddresses)
+        return addresses.Length == 0 || (node is null && !service.Spec.PublishNotReadyAddresses)
             ? null
             : new Target(Describe(service, pod, addresses, node), ports);
     }

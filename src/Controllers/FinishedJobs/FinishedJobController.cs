@@ -10,6 +10,6 @@ internal sealed class FinishedJobController(Watches watches) : IController
 {
     private readonly ILister<Job> _jobs = watches.Follow<Job>();
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now) =>
+    public Plan PlanFor(ObjectKey key, Moment now) =>
         _jobs.Find(key.Namespace, key.Name) is { } job ? FinishedJobPlan.Of(job, now) : Plan.Nothing;
 }

@@ -9,7 +9,7 @@ namespace Keelson.Controllers.FinishedJobs;
 /// </summary>
 internal static class FinishedJobPlan
 {
-    public static Plan Of(Job job, DateTimeOffset now)
+    public static Plan Of(Job job, Moment now)
     {
         DateTimeOffset? end = job.Status.Conditions?.Find(static condition =>
             condition is { Type: "Complete" or "Failed", Status: "True" })?.LastTransitionTime;
@@ -19,7 +19,7 @@ internal static class FinishedJobPlan
             return Plan.Nothing;
         }
 
-        TimeSpan left = finished.AddSeconds(seconds) - now;
+        TimeSpan left = TimeSpan.FromSeconds(seconds) - now.Since(finished);
         // The time may have been changed in the meantime, so that an update in between must prevent the deletion.
         return left > TimeSpan.Zero
             ? new Plan { Again = left }

@@ -27,6 +27,8 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         DeletableKinds.Follow(watches, this);
     }
 
+    public string EventSource => "garbage-collector-controller";
+
     public void Visit<T>(SharedInformer<T> informer, IWatchedCache cache)
         where T : KubernetesObject
     {
@@ -37,7 +39,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
 
     public void Leave(IWatchedCache cache) => _caches.Remove(cache);
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now)
+    public Plan PlanFor(ObjectKey key, Moment now)
     {
         (string resource, ObjectKey place) = KindKeys.Read(key);
         if (_caches.Find(resource)?.Find(place.Namespace, place.Name) is not { } item)
@@ -52,7 +54,14 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         }
 
         IEnumerable<OwnerReference> owners = item.Metadata.OwnerReferences ?? [];
-        return GarbagePlan.Of(item, [.. owners.Select(owner => StateOf(item, owner))], DependentsOf(item));
+        OwnerState[] states = [.. owners.Select(owner => StateOf(item, owner))];
+        Plan plan = GarbagePlan.Of(item, states, DependentsOf(item));
+        return item.Metadata.DeletionTimestamp is null && Array.Exists(states, owner => IsElsewhere(item, owner))
+            ? plan with
+            {
+                Reports = [.. states.Where(owner => IsElsewhere(item, owner)).Select(owner => Explain(item, owner))],
+            }
+            : plan;
     }
 
     public void Look(KubernetesObject value) => _watches.Add(KindKeys.Of(value));
@@ -88,6 +97,20 @@ internal sealed class GarbageCollector : IController, IKindVisitor
 
     private static IEnumerable<string> OwnersOf(KubernetesObject value) =>
         (value.Metadata.OwnerReferences ?? []).Select(static owner => owner.Uid).Distinct();
+
+    private static Report Explain(KubernetesObject item, OwnerState owner) => Report.Warning(
+        item,
+        "OwnerRefInvalidNamespace",
+        $"ownerRef [{owner.Reference.ApiVersion}/{owner.Reference.Kind}, namespace: {item.Metadata.Namespace}, "
+        + $"name: {owner.Reference.Name}, uid: {owner.Reference.Uid}] "
+        + $"does not exist in namespace \"{item.Metadata.Namespace}\"");
+
+    /// <summary>The owner is in another namespace, where it does not count. People should learn why.</summary>
+    private bool IsElsewhere(KubernetesObject item, OwnerState owner) =>
+        (owner.Presence == OwnerPresence.Missing || item.Metadata.Namespace.Length == 0)
+        && CacheOf(owner.Reference) is { Kind.IsNamespaced: true } cache
+        && cache.List("").Any(other =>
+            other.Metadata.Uid == owner.Reference.Uid && other.Metadata.Namespace != item.Metadata.Namespace);
 
     private IEnumerable<KubernetesObject> DependentsOf(KubernetesObject value) =>
         _caches.All.SelectMany(cache => cache.ByIndex(OwnerIndex, value.Metadata.Uid));

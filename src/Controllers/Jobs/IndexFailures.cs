@@ -1,3 +1,4 @@
+using Keelson.Controllers.Plans;
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
 
@@ -24,7 +25,9 @@ internal sealed class IndexFailures
         ILookup<int, Pod> failed = pods.Where(pod => JobPods.IsHeld(pod) && PodEnds.HasFailed(job, pod))
             .ToLookup(CompletionIndexes.Of);
         Failed = CompletionIndexes.Read(job.Status.FailedIndexes ?? "", count);
-        Failed.UnionWith(failed.Where(index => index.Key >= 0 && index.Key < count && index.Any(IsLast))
+        // The pods that a decided job ends are not the fault of their indexes.
+        bool isDecided = JobEnding.Known(job.Status) is not null;
+        Failed.UnionWith(failed.Where(index => !isDecided && index.Key >= 0 && index.Key < count && index.Any(IsLast))
             .Select(static index => index.Key));
         Failed.ExceptWith(succeeded);
         HashSet<int> settled =
@@ -32,7 +35,7 @@ internal sealed class IndexFailures
             .. Failed, .. succeeded, .. pods.Where(Pods.PodStates.IsActive).Select(CompletionIndexes.Of),
         ];
         // A job that is decided replaces no pods.
-        bool isOpen = job.Metadata.DeletionTimestamp is null && JobEnding.Known(job.Status) is null;
+        bool isOpen = job.Metadata.DeletionTimestamp is null && !isDecided;
         Awaiting = failed.Where(index => isOpen && index.Key >= 0 && index.Key < count && !settled.Contains(index.Key))
             .ToDictionary(static index => index.Key, LastOf);
     }
@@ -44,7 +47,7 @@ internal sealed class IndexFailures
     public IReadOnlyDictionary<int, Pod> Awaiting { get; }
 
     /// <summary>How long the index's next pod has to wait.</summary>
-    public TimeSpan PauseBefore(int index, DateTimeOffset now) =>
+    public TimeSpan PauseBefore(int index, Moment now) =>
         Awaiting.TryGetValue(index, out Pod? last)
             ? JobBackoff.Left(TotalOf(last) + 1, PodEnds.TimeOf(last), now)
             : TimeSpan.Zero;

@@ -1,3 +1,4 @@
+using Keelson.Controllers.Plans;
 using Keelson.Controllers.Pods;
 using Keelson.Objects.CoreV1;
 
@@ -10,7 +11,7 @@ internal static class JobBackoff
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
 
     /// <summary>For a job whose pods are all alike: nothing if one may begin now.</summary>
-    public static TimeSpan Left(IEnumerable<Pod> pods, DateTimeOffset now)
+    public static TimeSpan Left(IEnumerable<Pod> pods, Moment now)
     {
         Pod[] ended = [.. pods.Where(static pod => PodStates.HasEnded(pod) && !IsUnwanted(pod))];
         DateTimeOffset success = ended.Where(static pod => pod.Status.Phase == "Succeeded")
@@ -26,10 +27,10 @@ internal static class JobBackoff
     /// <param name="failures">In a row; at least one.</param>
     /// <param name="last">When the last one was.</param>
     /// <param name="now">The current time.</param>
-    public static TimeSpan Left(int failures, DateTimeOffset last, DateTimeOffset now)
+    public static TimeSpan Left(int failures, DateTimeOffset last, Moment now)
     {
         TimeSpan delay = First * Math.Pow(2, Math.Min(failures - 1, 10));
-        TimeSpan left = last + (delay < Longest ? delay : Longest) - now;
+        TimeSpan left = (delay < Longest ? delay : Longest) - now.Since(last);
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 

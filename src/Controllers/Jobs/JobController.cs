@@ -12,7 +12,6 @@ namespace Keelson.Controllers.Jobs;
 internal sealed class JobController : IController
 {
     private const string HeldIndex = "job";
-    private const string NameLabel = "batch.kubernetes.io/job-name";
 
     private readonly ILister<Job> _jobs;
     private readonly Children<Job, Pod> _pods;
@@ -20,7 +19,7 @@ internal sealed class JobController : IController
 
     public JobController(Watches watches)
     {
-        _jobs = watches.Follow<Job>();
+        _jobs = watches.Follow<Job>(static job => [ObjectKey.Of(job), OrphansIn(job.Metadata.Namespace)]);
         _pods = watches.FollowChildren<Job, Pod>(_jobs, static (job, pod) =>
             LabelSelectors.Matches(job.Spec.Selector, pod.Metadata.Labels));
         _held = watches.ReadBy<Pod>(HeldIndex, static pod => JobsHolding(pod).Select(static job => job.ToString()));
@@ -28,27 +27,39 @@ internal sealed class JobController : IController
         watches.Follow<Pod>(static pod => Owners.ControllerOf(pod) is null ? JobsHolding(pod) : []);
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now)
+    public Plan PlanFor(ObjectKey key, Moment now)
     {
+        IReadOnlyList<Pod> held = _held.ByIndex(HeldIndex, key.ToString());
+        if (key == OrphansIn(key.Namespace))
+        {
+            return JobPlan.Release(held.Where(pod => !_jobs.List(key.Namespace).Any(job => WillAdopt(job, pod))));
+        }
+
         Job? job = _jobs.Find(key.Namespace, key.Name);
-        Pod[] left =
-        [
-            .. _held.ByIndex(HeldIndex, key.ToString()).Where(pod => job is null
-                || (Owners.ControllerOf(pod) is { } owner
-                    ? owner.Uid != job.Metadata.Uid
-                    : !LabelSelectors.Matches(job.Spec.Selector, pod.Metadata.Labels))),
-        ];
+        Pod[] left = [.. held.Where(pod => job is null || !Owners.IsControlledBy(pod, job))];
         return left.Length > 0 ? JobPlan.Release(left)
-            : job is null || job.Spec.ManagedBy is not (null or "kubernetes.io/job-controller") ? Plan.Nothing
+            : job is null || !IsOurs(job) ? Plan.Nothing
             : JobPlan.Of(job, _pods.WithOrphans(job), now);
     }
 
+    /// <summary>The key for the pods without a controller. No job has an empty name.</summary>
+    private static ObjectKey OrphansIn(string space) => new(space, "");
+
+    private static bool IsOurs(Job job) => job.Spec.ManagedBy is null or "kubernetes.io/job-controller";
+
+    private static bool WillAdopt(Job job, Pod pod) =>
+        IsOurs(job) && !JobProgress.IsFinished(job.Status) && job.Metadata.DeletionTimestamp is null
+        && pod.Metadata.DeletionTimestamp is null && LabelSelectors.Matches(job.Spec.Selector, pod.Metadata.Labels);
+
     /// <summary>
-    /// Pods with the finalizer, by the names of their jobs, which may be gone and have left them behind.
+    /// Pods with the finalizer, by the names of their jobs, which may be gone and have left them behind. Labels say
+    /// nothing: people take them away, and adopted pods never had them.
     /// </summary>
-    private static IEnumerable<ObjectKey> JobsHolding(Pod pod) =>
-        JobPods.IsHeld(pod)
-        && (Owners.ControllerOf(pod)?.Name ?? pod.Metadata.Labels?.GetValueOrDefault(NameLabel)) is { } job
-            ? [new ObjectKey(pod.Metadata.Namespace, job)]
-            : [];
+    private static IEnumerable<ObjectKey> JobsHolding(Pod pod) => !JobPods.IsHeld(pod) ? []
+        : Owners.ControllerOf(pod) switch
+        {
+            null => [OrphansIn(pod.Metadata.Namespace)],
+            { Kind: "Job", ApiVersion: "batch/v1" } job => [new ObjectKey(pod.Metadata.Namespace, job.Name)],
+            _ => [],
+        };
 }

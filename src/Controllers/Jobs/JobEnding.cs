@@ -1,3 +1,4 @@
+using Keelson.Controllers.Plans;
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
 
@@ -13,14 +14,14 @@ internal sealed record JobEnding(bool IsSuccess, string Reason, string Message)
     public const string Succeeding = "SuccessCriteriaMet";
 
     /// <summary>Null while the job has work to do.</summary>
-    public static JobEnding? Of(Job job, JobPods pods, DateTimeOffset now) =>
+    public static JobEnding? Of(Job job, JobPods pods, Moment now) =>
         Known(job.Status) ?? PolicyOf(job, pods) ?? LimitOf(job, pods) ?? DeadlineOf(job, now)
         ?? IndexesOf(job, pods) ?? EnoughOf(job, pods) ?? CompletionOf(job, pods);
 
     /// <summary>When the deadline passes; null if the job has none, or does not run.</summary>
-    public static TimeSpan? UntilDeadline(Job job, DateTimeOffset now) =>
+    public static TimeSpan? UntilDeadline(Job job, Moment now) =>
         job.Spec is { Suspend: not true, ActiveDeadlineSeconds: { } seconds } && job.Status.StartTime is { } start
-            ? start + Seconds.ToTimeSpan(seconds) - now
+            ? Seconds.ToTimeSpan(seconds) - now.Since(start)
             : null;
 
     /// <summary>What the status says already: a decision is never taken back.</summary>
@@ -46,7 +47,7 @@ internal sealed record JobEnding(bool IsSuccess, string Reason, string Message)
             : null;
     }
 
-    private static JobEnding? DeadlineOf(Job job, DateTimeOffset now) => UntilDeadline(job, now) <= TimeSpan.Zero
+    private static JobEnding? DeadlineOf(Job job, Moment now) => UntilDeadline(job, now) <= TimeSpan.Zero
         ? new JobEnding(false, "DeadlineExceeded", "Job was active longer than specified deadline")
         : null;
 

@@ -13,7 +13,7 @@ internal static class JobPlan
     /// <param name="job">What is wanted.</param>
     /// <param name="candidates">At least its pods, and those in its namespace without a controller.</param>
     /// <param name="now">The current time.</param>
-    public static Plan Of(Job job, IEnumerable<Pod> candidates, DateTimeOffset now)
+    public static Plan Of(Job job, IEnumerable<Pod> candidates, Moment now)
     {
         if (JobProgress.IsFinished(job.Status))
         {
@@ -24,6 +24,14 @@ internal static class JobPlan
             job, LabelSelectors.Read(job.Spec.Selector ?? new()), candidates, JobPods.Finalizer);
         var pods = new JobPods(job, claims.Kept);
         JobEnding? ending = JobEnding.Of(job, pods, now);
+        if (ending is { IsSuccess: false })
+        {
+            pods = new JobPods(job, claims.Kept, isFailing: true);
+        }
+
+        // Pods that a job no longer needs have not failed, however they end.
+        IEnumerable<Pod> spared =
+            ending is { IsSuccess: true } || job.Metadata.DeletionTimestamp is not null ? pods.Undecided : [];
         (JobStatus status, Report? news) = JobProgress.Of(job, pods, ending, now);
         (IEnumerable<Write> changes, TimeSpan? again) =
             job.Metadata.DeletionTimestamp is not null ? ([], null)
@@ -34,7 +42,7 @@ internal static class JobPlan
             // A decision must be stored before the pods that led to it may go.
             Writes =
             [
-                .. claims.Writes, .. WriteStatus(job, status, news), .. changes,
+                .. claims.Writes, .. WriteStatus(job, status, news), .. spared.Select(JobPods.Release), .. changes,
                 .. pods.Countable.Select(JobPods.Release),
             ],
             Again = again ?? (ending is null ? JobEnding.UntilDeadline(job, now) : null),

@@ -9,20 +9,24 @@ internal static class JobPodTemplate
 {
     private const string Variable = "JOB_COMPLETION_INDEX";
 
+    /// <summary>The server cuts the beginning of a generated name to this length, and would cut the index.</summary>
+    private const int PrefixMax = 58;
+
     /// <param name="job">The owner.</param>
     /// <param name="index">Null for a job without indexes.</param>
     /// <param name="failures">Of the job's indexes, if each has a limit.</param>
     public static Pod Create(Job job, int? index, IndexFailures? failures)
     {
         Pod pod = PodsToCreate.Of(job, job.Spec.Template);
-        pod.Metadata.Finalizers = [.. pod.Metadata.Finalizers ?? [], JobPods.Finalizer];
+        pod.Metadata.Finalizers = [.. (pod.Metadata.Finalizers ?? []).Union([JobPods.Finalizer])];
         if (index is { } number)
         {
             string text = number.ToString(CultureInfo.InvariantCulture);
             (pod.Metadata.Annotations ??= [])[CompletionIndexes.Annotation] = text;
             (pod.Metadata.Labels ??= [])[CompletionIndexes.Annotation] = text;
             failures?.PassOn(number, pod.Metadata.Annotations);
-            pod.Metadata.GenerateName = $"{job.Metadata.Name}-{text}-";
+            string name = job.Metadata.Name;
+            pod.Metadata.GenerateName = $"{name[..Math.Min(name.Length, PrefixMax - text.Length - 2)]}-{text}-";
             pod.Spec.Hostname = $"{job.Metadata.Name}-{text}";
             foreach (Container container in (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers ?? []))
             {

@@ -18,12 +18,17 @@ internal sealed class JobPods
     private const int UncountedMax = 500;
 
     private readonly Job _job;
+    private readonly bool _isFailing;
     private readonly HashSet<string> _listed;
     private readonly SortedSet<int> _stored;
 
-    public JobPods(Job job, IReadOnlyList<Pod> pods)
+    /// <param name="job">With its stored status.</param>
+    /// <param name="pods">Its pods.</param>
+    /// <param name="isFailing">The job has failed, and with it all pods that have not succeeded yet.</param>
+    public JobPods(Job job, IReadOnlyList<Pod> pods, bool isFailing = false)
     {
         _job = job;
+        _isFailing = isFailing;
         All = pods;
         Active = [.. pods.Where(PodStates.IsActive)];
         Ending = [.. pods.Where(static pod => !PodStates.HasEnded(pod) && pod.Metadata.DeletionTimestamp is not null)];
@@ -86,6 +91,9 @@ internal sealed class JobPods
     public IEnumerable<Pod> Countable => All.Where(pod =>
         IsHeld(pod) && (HasFailed(pod) || PodStates.HasEnded(pod)) && IsTold(pod) && !IsAwaiting(pod));
 
+    /// <summary>Pods that would count, and have neither succeeded nor failed yet.</summary>
+    public IEnumerable<Pod> Undecided => All.Where(pod => IsHeld(pod) && !HasFailed(pod) && !PodStates.HasEnded(pod));
+
     public static bool IsHeld(Pod pod) => pod.Metadata.Finalizers?.Contains(Finalizer) == true;
 
     /// <summary>Lets a pod go without counting it, or after that.</summary>
@@ -93,7 +101,7 @@ internal sealed class JobPods
         {"metadata":{"uid":"{{{pod.Metadata.Uid}}}","$deleteFromPrimitiveList/finalizers":["{{{Finalizer}}}"]}}
         """);
 
-    private bool HasFailed(Pod pod) => PodEnds.HasFailed(_job, pod);
+    private bool HasFailed(Pod pod) => PodEnds.HasFailed(_job, pod) || (_isFailing && pod.Status.Phase != "Succeeded");
 
     private bool IsAwaiting(Pod pod) =>
         Failures?.Awaiting.GetValueOrDefault(CompletionIndexes.Of(pod))?.Metadata.Uid == pod.Metadata.Uid;
@@ -105,14 +113,17 @@ internal sealed class JobPods
     private IEnumerable<string> Uids(Pod[] pods, bool hasFailed) =>
         pods.Where(pod => HasFailed(pod) == hasFailed && !IsIgnored(pod)).Select(static pod => pod.Metadata.Uid);
 
-    private bool IsIgnored(Pod pod) =>
-        HasFailed(pod) && PodFailureRules.Match(_job.Spec.PodFailurePolicy, pod).Action == PodFailureRules.Ignore;
+    private bool IsIgnored(Pod pod) => HasFailed(pod)
+        && ((IsIndexed && !Exists(CompletionIndexes.Of(pod)))
+            || PodFailureRules.Match(_job.Spec.PodFailurePolicy, pod).Action == PodFailureRules.Ignore);
+
+    private bool Exists(int index) => index >= 0 && index < _job.Spec.Completions;
 
     /// <summary>Of pods that were given up while they ended, a late success does not count.</summary>
     private IEnumerable<int> NewIndexes() => !IsIndexed ? [] : All
         .Where(pod => IsHeld(pod) && pod.Status.Phase == "Succeeded" && !_listed.Contains(pod.Metadata.Uid))
-        .Select(CompletionIndexes.Of).Where(index => index >= 0 && index < _job.Spec.Completions);
+        .Select(CompletionIndexes.Of).Where(Exists);
 
     /// <summary>An index that no longer exists needs no place in the status.</summary>
-    private bool IsStored(int index) => index < 0 || index >= _job.Spec.Completions || _stored.Contains(index);
+    private bool IsStored(int index) => !Exists(index) || _stored.Contains(index);
 }

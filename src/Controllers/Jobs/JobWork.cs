@@ -16,7 +16,7 @@ internal static class JobWork
     /// <param name="pods">Its pods.</param>
     /// <param name="now">The current time.</param>
     /// <returns>The writes, and when more may follow.</returns>
-    public static (IEnumerable<Write> Writes, TimeSpan? Again) Next(Job job, JobPods pods, DateTimeOffset now)
+    public static (IEnumerable<Write> Writes, TimeSpan? Again) Next(Job job, JobPods pods, Moment now)
     {
         int wanted = WantedActive(job, pods);
         Pod[] surplus = [.. Surplus(job, pods, wanted, now).Take(ChangesMax)];
@@ -41,12 +41,12 @@ internal static class JobWork
         return job.Spec.Suspend == true ? 0
             : job.Spec.Completions is { } completions ? Math.Clamp(completions - pods.Succeeded, 0, parallel)
             // One success is enough: no pod begins after it.
-            : pods.Succeeded > 0 ? Math.Min(pods.Active.Count, parallel)
+            : pods.Succeeded > 0 ? pods.Active.Count
             : parallel;
     }
 
     /// <summary>Pods whose index is done, gone or taken by another go in any case.</summary>
-    private static IEnumerable<Pod> Surplus(Job job, JobPods pods, int wanted, DateTimeOffset now)
+    private static IEnumerable<Pod> Surplus(Job job, JobPods pods, int wanted, Moment now)
     {
         HashSet<int> seen = [.. pods.Indexes];
         Pod[] useless = !pods.IsIndexed ? [] :
@@ -62,7 +62,7 @@ internal static class JobWork
 
     /// <summary>After failures the job waits as a whole, or each index for itself.</summary>
     private static (IEnumerable<Write> Writes, TimeSpan? Again) Begin(
-        Job job, JobPods pods, int count, DateTimeOffset now)
+        Job job, JobPods pods, int count, Moment now)
     {
         TimeSpan pause = pods.Failures is null ? JobBackoff.Left(pods.All, now) : TimeSpan.Zero;
         (int? Index, TimeSpan Pause)[] next =

@@ -31,8 +31,8 @@ internal static class PodFailureRules
         string name = $"{pod.Metadata.Namespace}/{pod.Metadata.Name}";
         if (rule.OnExitCodes is { } codes)
         {
-            ContainerStatus? failed = (pod.Status.InitContainerStatuses ?? [])
-                .Concat(pod.Status.ContainerStatuses ?? []).FirstOrDefault(container => IsMatch(codes, container));
+            ContainerStatus? failed = (pod.Status.ContainerStatuses ?? [])
+                .Concat(pod.Status.InitContainerStatuses ?? []).FirstOrDefault(container => IsMatch(codes, container));
             return failed?.State.Terminated is { ExitCode: var code }
                 ? $"Container {failed.Name} for pod {name} failed with exit code {code}"
                 : null;

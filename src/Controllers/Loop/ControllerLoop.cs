@@ -22,6 +22,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private readonly Workqueue<ObjectKey> _queue;
     private readonly OwnWrites _ownWrites;
     private readonly IController _controller;
+    private readonly PlanClock _clock;
     private readonly PlanExecutor _executor;
     private readonly EventRecorder _recorder;
     private readonly ControllerServices _services;
@@ -37,9 +38,10 @@ internal sealed class ControllerLoop : IAsyncDisposable
         var watches = new Watches(services.Informers, _queue, services.Kinds);
         _ownWrites = new OwnWrites(watches);
         _controller = create(watches);
+        _clock = new PlanClock(services.Time);
         ApiClient client = services.ClientOf(name);
         _recorder = new EventRecorder(
-            client, new EventSource { Component = name }, services.Time, services.Logger);
+            client, new EventSource { Component = _controller.EventSource ?? name }, services.Time, services.Logger);
         _executor = new PlanExecutor(client, _recorder);
     }
 
@@ -105,7 +107,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
 
     private async Task PlanAsync(ObjectKey key, CancellationToken stop)
     {
-        Plan plan = _controller.PlanFor(key, _services.Time.GetUtcNow());
+        Plan plan = _clock.Ask(_controller, key);
         List<(Write Write, long Version)> written = [];
         Outcome outcome;
         try

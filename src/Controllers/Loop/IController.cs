@@ -8,7 +8,10 @@ namespace Keelson.Controllers.Loop;
 /// </summary>
 internal interface IController
 {
+    /// <summary>Who its events are from; null for the name of its service account.</summary>
+    string? EventSource => null;
+
     /// <param name="key">An object that something has happened to; it may be gone.</param>
     /// <param name="now">The current time.</param>
-    Plan PlanFor(ObjectKey key, DateTimeOffset now);
+    Plan PlanFor(ObjectKey key, Moment now);
 }

@@ -11,9 +11,13 @@ internal static class NamespaceConditions
 {
     /// <param name="before">The conditions so far.</param>
     /// <param name="content">What is still in the namespace.</param>
+    /// <param name="failure">Why pods could not be deleted; null if nothing went wrong.</param>
     /// <param name="now">The current time.</param>
     public static List<NamespaceCondition> Of(
-        List<NamespaceCondition> before, IReadOnlyCollection<KubernetesObject> content, DateTimeOffset now)
+        List<NamespaceCondition> before,
+        IReadOnlyCollection<KubernetesObject> content,
+        string? failure,
+        DateTimeOffset now)
     {
         string resources = string.Join(", ", content.GroupBy(static value => KindKeys.ResourceOf(value.Kind))
             .Select(static kind => $"{kind.Key}. has {kind.Count()} resource instances").Order(StringComparer.Ordinal));
@@ -26,10 +30,12 @@ internal static class NamespaceConditions
                 ("ResourcesDiscovered", "All resources successfully discovered")),
             Choose(before, now, "NamespaceDeletionGroupVersionParsingFailure", isSo: false,
                 ("ParsedGroupVersions", "All legacy kube types successfully parsed")),
-            Choose(before, now, "NamespaceDeletionContentFailure", isSo: false,
-                ("ContentDeleted", "All content successfully deleted, may be waiting on finalization")),
-            Choose(before, now, "NamespaceContentRemaining", isSo: true,
-                ("SomeResourcesRemain", $"Some resources are remaining: {resources}")),
+            Choose(before, now, "NamespaceDeletionContentFailure", isSo: failure is not null, failure is null
+                ? ("ContentDeleted", "All content successfully deleted, may be waiting on finalization")
+                : ("ContentDeletionFailed", $"Failed to delete all resource types, 1 remaining: {failure}")),
+            Choose(before, now, "NamespaceContentRemaining", isSo: content.Count > 0, content.Count == 0
+                ? ("ContentRemoved", "All content successfully removed")
+                : ("SomeResourcesRemain", $"Some resources are remaining: {resources}")),
             finalizers.Length == 0
                 ? Choose(before, now, "NamespaceFinalizersRemaining", isSo: false,
                     ("ContentHasNoFinalizers", "All content-preserving finalizers finished"))

@@ -32,7 +32,7 @@ internal sealed class NamespaceController : IController, IKindVisitor
 
     public void Leave(IWatchedCache cache) => _caches.Remove(cache);
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now) =>
+    public Plan PlanFor(ObjectKey key, Moment now) =>
         _spaces.Find("", key.Name) is { Metadata.DeletionTimestamp: not null } space
             ? NamespacePlan.Of(
                 space,

@@ -1,5 +1,6 @@
 using Keelson.Controllers.Kinds;
 using Keelson.Controllers.Plans;
+using Keelson.Controllers.Pods;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.Namespaces;
@@ -20,25 +21,63 @@ internal static class NamespacePlan
         Namespace space,
         IReadOnlyCollection<KubernetesObject> content,
         IReadOnlyCollection<KindDescription> kinds,
-        DateTimeOffset now)
+        Moment now)
     {
         if (space.Metadata.DeletionTimestamp is null || space.Spec.Finalizers?.Contains(Finalizer) != true)
         {
             return Plan.Nothing;
         }
 
-        IEnumerable<Write> deletions = content.Where(static value => value.Metadata.DeletionTimestamp is null)
-            .DistinctBy(static value => value.Kind).Select(static value => new Write.DeleteCollection(value));
-        return content.Count > 0
-            ? new Plan { Writes = [.. deletions, .. WriteStatus(space, content, now)] }
-            : new Plan { Writes = [.. Finish(space, kinds)] };
+        Pod[] pods = [.. content.OfType<Pod>()];
+        if (pods.Length > 0)
+        {
+            return EndPods(space, pods, now);
+        }
+
+        Write[] status = WriteStatus(space, content, failure: null, now);
+        if (content.Count > 0)
+        {
+            Write noPods = new Write.ConfirmNone(KindKeys.Identity(Pod.Definition, PlaceOf(space), ""));
+            Write[] deletions = [.. Delete(content)];
+            return new Plan { Writes = deletions.Length > 0 ? [noPods, .. deletions, .. status] : status };
+        }
+
+        // A namespace that others still hold must not go on naming what is gone.
+        bool stays = space.Spec.Finalizers.Count > 1 || space.Metadata.Finalizers is { Count: > 0 };
+        return new Plan { Writes = stays && status.Length > 0 ? status : [.. Finish(space, kinds)] };
+    }
+
+    private static ObjectKey PlaceOf(Namespace space) => new(space.Metadata.Name, "");
+
+    private static IEnumerable<Write> Delete(IEnumerable<KubernetesObject> content) => content
+        .Where(static value => value.Metadata.DeletionTimestamp is null)
+        .DistinctBy(static value => value.Kind).Select(static value => new Write.DeleteCollection(value));
+
+    /// <summary>
+    /// Pods go first: until they have ended, they need what they read and the policies that protect them. Upstream
+    /// names no content in this time, and reports a failure when pods outlast their grace for no visible reason.
+    /// </summary>
+    private static Plan EndPods(Namespace space, Pod[] pods, Moment now)
+    {
+        long grace = pods.Max(static pod => PodStates.HasEnded(pod) ? 0 : pod.Spec.TerminationGracePeriodSeconds) ?? 0;
+        TimeSpan left = Seconds.ToTimeSpan(grace) - now.Since(space.Metadata.DeletionTimestamp!.Value);
+        bool isLate = left <= TimeSpan.Zero && Array.TrueForAll(
+            pods, static pod => pod.Metadata is { DeletionTimestamp: not null, Finalizers: null or [] });
+        string? failure = isLate
+            ? $"unexpected items still remain in namespace: {space.Metadata.Name} for gvr: /v1, Resource=pods"
+            : null;
+        return new Plan
+        {
+            Writes = [.. Delete(pods), .. WriteStatus(space, [], failure, now)],
+            Again = left > TimeSpan.Zero ? left : null,
+        };
     }
 
     /// <summary>Caches may be behind, so the server itself has the last word.</summary>
     private static IEnumerable<Write> Finish(Namespace space, IReadOnlyCollection<KindDescription> kinds)
     {
         HashSet<string> known = [.. kinds.Select(KindKeys.ResourceOf)];
-        var place = new ObjectKey(space.Metadata.Name, "");
+        ObjectKey place = PlaceOf(space);
         Namespace copy = space.Clone();
         copy.Spec.Finalizers!.Remove(Finalizer);
         return
@@ -51,11 +90,11 @@ internal static class NamespacePlan
         ];
     }
 
-    private static IEnumerable<Write> WriteStatus(
-        Namespace space, IReadOnlyCollection<KubernetesObject> content, DateTimeOffset now)
+    private static Write[] WriteStatus(
+        Namespace space, IReadOnlyCollection<KubernetesObject> content, string? failure, DateTimeOffset now)
     {
         Namespace copy = space.Clone();
-        copy.Status.Conditions = NamespaceConditions.Of(space.Status.Conditions ?? [], content, now);
+        copy.Status.Conditions = NamespaceConditions.Of(space.Status.Conditions ?? [], content, failure, now);
         return copy.DeepEquals(space) ? [] : [new Write.UpdateStatus(copy)];
     }
 }

@@ -13,15 +13,15 @@ internal sealed class EvictionTurns(ILister<Node> nodes, Heartbeats heartbeats, 
     private static readonly TimeSpan StateAge = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<(string Region, string Zone), DateTimeOffset> _next = [];
+    private readonly Dictionary<(string Region, string Zone), TimeSpan> _next = [];
     private Dictionary<(string Region, string Zone), ZoneHealth> _zones = [];
-    private DateTimeOffset _stateTime;
+    private TimeSpan? _stateTime;
     private bool _isOut;
 
     /// <summary>Takes the zone's turn if it has come.</summary>
     /// <param name="node">Not ready.</param>
-    /// <param name="now">The current time.</param>
-    public Eviction For(Node node, DateTimeOffset now)
+    /// <param name="now">By the clock that nobody sets.</param>
+    public Eviction For(Node node, TimeSpan now)
     {
         lock (_lock)
         {
@@ -38,12 +38,12 @@ internal sealed class EvictionTurns(ILister<Node> nodes, Heartbeats heartbeats, 
                 return Eviction.Later;
             }
 
-            _next[zone] = now.AddSeconds(1 / rate);
+            _next[zone] = now + TimeSpan.FromSeconds(Math.Min(1 / rate, int.MaxValue));
             return Eviction.Now;
         }
     }
 
-    private void Look(DateTimeOffset now)
+    private void Look(TimeSpan now)
     {
         if (now - _stateTime < StateAge)
         {

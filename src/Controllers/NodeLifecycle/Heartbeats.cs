@@ -6,17 +6,17 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.NodeLifecycle;
 
 /// <summary>
-/// When each node was last heard of, by the clock of this process: nodes' clocks may be wrong. A heartbeat is a renewal
-/// of the node's lease, or a new time in its status. It concerns no key, because nothing follows from it.
+/// When each node was last heard of, by this process's clock that nobody sets: dates may be wrong or jump. A heartbeat
+/// is a renewal of the node's lease, or a new time in its status. It concerns no key, because nothing follows from it.
 /// </summary>
 internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IObjectHandler<Node>
 {
     private const string Space = "kube-node-lease";
 
-    private readonly ConcurrentDictionary<string, DateTimeOffset> _lastSeen = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _lastSeen = new(StringComparer.Ordinal);
 
     /// <summary>A node without a lease counts from when it was asked for first.</summary>
-    public DateTimeOffset LastSeen(string node) => _lastSeen.GetOrAdd(node, time.GetUtcNow());
+    public TimeSpan SilenceOf(string node) => time.GetElapsedTime(_lastSeen.GetOrAdd(node, time.GetTimestamp()));
 
     /// <summary>All nodes get their full time again.</summary>
     public void Renew()
@@ -62,5 +62,5 @@ internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IOb
     private static DateTimeOffset? TimeOf(Node node) =>
         node.Status.Conditions?.Find(static condition => condition.Type == "Ready")?.LastHeartbeatTime;
 
-    private void See(string node) => _lastSeen[node] = time.GetUtcNow();
+    private void See(string node) => _lastSeen[node] = time.GetTimestamp();
 }

@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using Keelson.Client.Caches;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Pods;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
 
 namespace Keelson.Controllers.NodeLifecycle;
 
@@ -18,6 +20,9 @@ internal sealed class NodeLifecycleController : IController
     private readonly ILister<Node> _nodes;
     private readonly ILister<Pod> _pods;
 
+    /// <summary>The uids of the nodes whose coming was reported, by name.</summary>
+    private readonly ConcurrentDictionary<string, string> _known = new(StringComparer.Ordinal);
+
     public NodeLifecycleController(Watches watches, TimeProvider time, EvictionLimits limits)
     {
         _heartbeats = new Heartbeats(time);
@@ -28,18 +33,31 @@ internal sealed class NodeLifecycleController : IController
         watches.Read<Node>().AddHandler(_heartbeats);
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now)
+    public Plan PlanFor(ObjectKey key, Moment now)
     {
         if (_nodes.Find("", key.Name) is not { } node)
         {
-            return Plan.Nothing;
+            return _known.TryRemove(key.Name, out string? uid)
+                ? new Plan { Reports = [Tell(key.Name, uid, "RemovingNode", $"Removing Node {key.Name} from")] }
+                : Plan.Nothing;
         }
 
         bool isDown = NodeTaints.IsDown(node);
-        Eviction eviction = isDown ? _turns.For(node, now) : Eviction.Later;
+        Eviction eviction = isDown ? _turns.For(node, now.Elapsed) : Eviction.Later;
         Plan plan = NodePlan.Of(
-            node, _pods.ByIndex(PodsByNode.Name, key.Name), _heartbeats.LastSeen(key.Name), eviction, now);
+            node, _pods.ByIndex(PodsByNode.Name, key.Name), _heartbeats.SilenceOf(key.Name), eviction, now);
+        if (_known.TryAdd(key.Name, node.Metadata.Uid))
+        {
+            Report news = Tell(key.Name, node.Metadata.Uid, "RegisteredNode", $"Registered Node {key.Name} in");
+            plan = plan with { Reports = [news] };
+        }
+
         // What happens to a node that is not ready also depends on the others.
         return isDown && !(plan.Again < Interval) ? plan with { Again = Interval } : plan;
     }
+
+    private static Report Tell(string name, string uid, string reason, string what) => Report.Normal(
+        new Node { Metadata = new ObjectMeta { Name = name, Uid = uid } },
+        reason,
+        $"Node {name} event: {what} Controller");
 }

@@ -18,15 +18,19 @@ internal static class NodePlan
 
     private static readonly string[] Reported = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
+    /// <summary>Old manifests still select nodes by the older names.</summary>
+    private static readonly (string Name, string Older)[] OlderLabels =
+        [("kubernetes.io/os", "beta.kubernetes.io/os"), ("kubernetes.io/arch", "beta.kubernetes.io/arch")];
+
     /// <param name="node">To look after.</param>
     /// <param name="pods">On the node.</param>
-    /// <param name="lastSeen">When it last gave a sign of life.</param>
+    /// <param name="silence">Since its last sign of life.</param>
     /// <param name="eviction">Whether it may lose its pods if it is not ready.</param>
     /// <param name="now">The current time.</param>
     public static Plan Of(
-        Node node, IEnumerable<Pod> pods, DateTimeOffset lastSeen, Eviction eviction, DateTimeOffset now)
+        Node node, IEnumerable<Pod> pods, TimeSpan silence, Eviction eviction, DateTimeOffset now)
     {
-        TimeSpan left = lastSeen + (NodeTaints.StatusOf(node, "Ready").Length == 0 ? StartGrace : Grace) - now;
+        TimeSpan left = (NodeTaints.StatusOf(node, "Ready").Length == 0 ? StartGrace : Grace) - silence;
         if (left <= TimeSpan.Zero && Array.Exists(Reported, type => NodeTaints.StatusOf(node, type) != "Unknown"))
         {
             // The taints follow when the status has come back.
@@ -37,7 +41,7 @@ internal static class NodePlan
         {
             Writes =
             [
-                .. Taint(node, NodeTaints.Of(node, eviction, now)),
+                .. Mark(node, NodeTaints.Of(node, eviction, now)),
                 .. NodeTaints.StatusOf(node, "Ready") == "Unknown"
                     ? pods.Where(PodStates.IsReady).Select(pod => MarkNotReady(pod, now))
                     : [],
@@ -75,22 +79,26 @@ internal static class NodePlan
 
         return new Write.UpdateStatus(copy)
         {
-            Done = Report.Normal(
-                node, "NodeNotReady", $"Node {node.Metadata.Name} status is now: NodeNotReady"),
+            Done = NodeTaints.StatusOf(node, "Ready") != "True" ? null
+                : Report.Normal(node, "NodeNotReady", $"Node {node.Metadata.Name} status is now: NodeNotReady"),
         };
     }
 
-    private static IEnumerable<Write> Taint(Node node, List<Taint> taints)
+    private static IEnumerable<Write> Mark(Node node, List<Taint> taints)
     {
         List<Taint> before = node.Spec.Taints ?? [];
+        Dictionary<string, string> labels = node.Metadata.Labels ?? [];
+        (string Name, string Older)[] outdated = Array.FindAll(OlderLabels, label =>
+            labels.TryGetValue(label.Name, out string? value) && labels.GetValueOrDefault(label.Older) != value);
         // Taints that stay are the same objects.
-        if (taints.Count == before.Count && taints.TrueForAll(before.Contains))
+        if (outdated.Length == 0 && taints.Count == before.Count && taints.TrueForAll(before.Contains))
         {
             return [];
         }
 
         Node copy = node.Clone();
         copy.Spec.Taints = taints;
+        Array.ForEach(outdated, label => copy.Metadata.Labels![label.Older] = labels[label.Name]);
         return [new Write.Update(copy)];
     }
 

@@ -16,7 +16,7 @@ internal sealed record Claims<T>(IReadOnlyList<T> Kept, IReadOnlyList<Write> Wri
     /// <param name="owner">Whose objects are wanted.</param>
     /// <param name="selector">All requirements must hold.</param>
     /// <param name="candidates">At least the owner's objects, and those without a controller.</param>
-    /// <param name="finalizer">Adopted objects get it; null for none.</param>
+    /// <param name="finalizer">Adopted objects get it, and released ones lose it; null for none.</param>
     public static Claims<T> Of(
         KubernetesObject owner,
         IReadOnlyList<LabelRequirement> selector,
@@ -42,7 +42,7 @@ internal sealed record Claims<T>(IReadOnlyList<T> Kept, IReadOnlyList<Write> Wri
             }
             else if (controller?.Uid == owner.Metadata.Uid && !isEnding)
             {
-                releases.Add(Release(owner, value));
+                releases.Add(Release(owner, value, finalizer));
             }
         }
 
@@ -76,8 +76,12 @@ internal sealed record Claims<T>(IReadOnlyList<T> Kept, IReadOnlyList<Write> Wri
             """);
     }
 
-    private static Write.Patch Release(KubernetesObject owner, T value) => new(value, $$$"""
-        {"metadata":{"uid":"{{{value.Metadata.Uid}}}",
-        "ownerReferences":[{"$patch":"delete","uid":"{{{owner.Metadata.Uid}}}"}]}}
-        """);
+    private static Write.Patch Release(KubernetesObject owner, T value, string? finalizer)
+    {
+        string finalizers = finalizer is null ? "" : $"\"$deleteFromPrimitiveList/finalizers\":[\"{finalizer}\"],";
+        return new Write.Patch(value, $$$"""
+            {"metadata":{"uid":"{{{value.Metadata.Uid}}}",{{{finalizers}}}
+            "ownerReferences":[{"$patch":"delete","uid":"{{{owner.Metadata.Uid}}}"}]}}
+            """);
+    }
 }

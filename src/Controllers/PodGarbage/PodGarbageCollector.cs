@@ -10,7 +10,7 @@ internal sealed class PodGarbageCollector : IController
 {
     private readonly ILister<Pod> _pods;
     private readonly ILister<Node> _nodes;
-    private Dictionary<string, DateTimeOffset> _missingSince = [];
+    private Dictionary<string, TimeSpan> _missingSince = [];
 
     public PodGarbageCollector(Watches watches)
     {
@@ -20,13 +20,13 @@ internal sealed class PodGarbageCollector : IController
         watches.Add(new ObjectKey("", "pods"));
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now)
+    public Plan PlanFor(ObjectKey key, Moment now)
     {
         IReadOnlyList<Pod> pods = _pods.List();
         var nodes = _nodes.List().ToDictionary(static node => node.Metadata.Name, StringComparer.Ordinal);
         _missingSince = pods.Select(static pod => pod.Spec.NodeName)
             .Where(name => name.Length > 0 && !nodes.ContainsKey(name)).Distinct()
-            .ToDictionary(static name => name, name => _missingSince.GetValueOrDefault(name, now));
+            .ToDictionary(static name => name, name => _missingSince.GetValueOrDefault(name, now.Elapsed));
         return PodGarbagePlan.Of(pods, nodes, _missingSince, now);
     }
 }

@@ -26,12 +26,12 @@ internal static class PodGarbagePlan
     public static Plan Of(
         IReadOnlyList<Pod> pods,
         IReadOnlyDictionary<string, Node> nodes,
-        IReadOnlyDictionary<string, DateTimeOffset> missingSince,
-        DateTimeOffset now)
+        IReadOnlyDictionary<string, TimeSpan> missingSince,
+        Moment now)
     {
         ILookup<string, Pod> orphans = pods
-            .Where(pod => missingSince.TryGetValue(pod.Spec.NodeName, out DateTimeOffset since)
-                && now - since >= NodeAbsenceMax)
+            .Where(pod => missingSince.TryGetValue(pod.Spec.NodeName, out TimeSpan since)
+                && now.Elapsed - since >= NodeAbsenceMax)
             .ToLookup(static pod => pod.Spec.NodeName, StringComparer.Ordinal);
         return new Plan
         {

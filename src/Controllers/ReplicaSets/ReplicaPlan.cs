@@ -17,7 +17,7 @@ internal static class ReplicaPlan
     /// <param name="related">Pods of the same Deployment, its own among them; they decide which pods go first.</param>
     /// <param name="now">The current time.</param>
     public static Plan Of(
-        ReplicaOwner owner, IEnumerable<Pod> pods, IEnumerable<Pod> related, DateTimeOffset now)
+        ReplicaOwner owner, IEnumerable<Pod> pods, IEnumerable<Pod> related, Moment now)
     {
         Claims<Pod> claims = Claims<Pod>.Of(owner.Object, owner.Selector, pods.Where(PodStates.IsActive));
         int missing = owner.Object.Metadata.DeletionTimestamp is null ? owner.Replicas - claims.Kept.Count : 0;
@@ -39,7 +39,7 @@ internal static class ReplicaPlan
     }
 
     private static IEnumerable<Write> Change(
-        ReplicaOwner owner, IReadOnlyCollection<Pod> pods, IEnumerable<Pod> related, DateTimeOffset now) =>
+        ReplicaOwner owner, IReadOnlyCollection<Pod> pods, IEnumerable<Pod> related, Moment now) =>
         pods.Count < owner.Replicas
             ? Enumerable.Repeat(
                 PodWrites.Create(owner.Object, PodsToCreate.Of(owner.Object, owner.Template)),
@@ -51,7 +51,7 @@ internal static class ReplicaPlan
         status.DeepEquals(owner.Status) ? [] : [new Write.UpdateStatus(owner.WithStatus(status))];
 
     /// <summary>Nothing happens when a pod has been ready for long enough, so the time has to be remembered.</summary>
-    private static TimeSpan? NextAvailability(ReplicaOwner owner, IEnumerable<Pod> pods, DateTimeOffset now) =>
+    private static TimeSpan? NextAvailability(ReplicaOwner owner, IEnumerable<Pod> pods, Moment now) =>
         pods.Select(pod => PodStates.UntilAvailable(pod, owner.MinReadySeconds, now))
             .Where(static left => left > TimeSpan.Zero).Min();
 }

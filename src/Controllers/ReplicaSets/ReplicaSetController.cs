@@ -23,7 +23,7 @@ internal sealed class ReplicaSetController : IController
             LabelSelectors.Matches(set.Spec.Selector, pod.Metadata.Labels));
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now) =>
+    public Plan PlanFor(ObjectKey key, Moment now) =>
         _sets.Find(key.Namespace, key.Name) is { } set
             ? ReplicaPlan.Of(ReplicaOwner.Of(set), _pods.WithOrphans(set), PodsBeside(set), now)
             : Plan.Nothing;

@@ -1,3 +1,4 @@
+using Keelson.Controllers.Plans;
 using Keelson.Controllers.Pods;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
@@ -13,7 +14,7 @@ internal static class ReplicaStatus
     /// <param name="owner">Whose status it is.</param>
     /// <param name="pods">Its active pods.</param>
     /// <param name="now">The current time.</param>
-    public static ReplicaSetStatus Of(ReplicaOwner owner, IReadOnlyCollection<Pod> pods, DateTimeOffset now) => new()
+    public static ReplicaSetStatus Of(ReplicaOwner owner, IReadOnlyCollection<Pod> pods, Moment now) => new()
     {
         Replicas = pods.Count,
         FullyLabeledReplicas = pods.Count(pod => HasLabels(pod, owner.Template.Metadata.Labels)),
@@ -32,7 +33,7 @@ internal static class ReplicaStatus
     /// <param name="refusal">The server's.</param>
     /// <param name="now">The current time.</param>
     public static ReplicaSetStatus WithFailure(
-        ReplicaOwner owner, IReadOnlyCollection<Pod> pods, ApiException refusal, DateTimeOffset now)
+        ReplicaOwner owner, IReadOnlyCollection<Pod> pods, ApiException refusal, Moment now)
     {
         ReplicaSetStatus status = Of(owner, pods, now);
         ReplicaSetCondition failure = owner.Status.Conditions?.Find(static condition => condition.Type == Failure)

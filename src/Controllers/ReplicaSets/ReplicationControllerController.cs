@@ -20,7 +20,7 @@ internal sealed class ReplicationControllerController : IController
             ReplicaOwner.Of(controller).Selector.All(requirement => requirement.Matches(pod.Metadata.Labels)));
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now) =>
+    public Plan PlanFor(ObjectKey key, Moment now) =>
         _controllers.Find(key.Namespace, key.Name) is { } controller
             ? ReplicaPlan.Of(
                 ReplicaOwner.Of(controller), _pods.WithOrphans(controller), _pods.Of(controller), now)

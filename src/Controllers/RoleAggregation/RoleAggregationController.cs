@@ -20,6 +20,6 @@ internal sealed class RoleAggregationController : IController
             .Select(ObjectKey.Of));
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now) =>
+    public Plan PlanFor(ObjectKey key, Moment now) =>
         _roles.Find("", key.Name) is { } role ? RoleAggregationPlan.Of(role, _roles.List()) : Plan.Nothing;
 }

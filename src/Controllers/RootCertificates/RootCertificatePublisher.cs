@@ -34,7 +34,7 @@ internal sealed class RootCertificatePublisher : IController
         _maps = watches.FollowNamed<ConfigMap>(Name, static map => [new ObjectKey("", map.Metadata.Namespace)]);
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now) =>
+    public Plan PlanFor(ObjectKey key, Moment now) =>
         _spaces.Find("", key.Name) is { } space
             ? Of(space, _maps.Find(key.Name, Name), _certificates)
             : Plan.Nothing;

@@ -24,7 +24,7 @@ internal sealed class ServiceAccountController : IController
             Default, static account => [new ObjectKey("", account.Metadata.Namespace)]);
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now) =>
+    public Plan PlanFor(ObjectKey key, Moment now) =>
         _spaces.Find("", key.Name) is { } space ? Of(space, _accounts.Find(key.Name, Default)) : Plan.Nothing;
 
     public static Plan Of(Namespace space, ServiceAccount? account) =>

@@ -22,8 +22,8 @@ internal static class ServicePorts
             .FirstOrDefault(other => other.Name == name && other.Protocol == port.Protocol)?.ContainerPortValue;
     }
 
-    /// <summary>The service has no address of its own; names lead to its pods.</summary>
-    public static bool IsHeadless(Service service) => service.Spec.ClusterIP is "" or "None";
+    /// <summary>The service wants no address of its own; names lead to its pods.</summary>
+    public static bool IsHeadless(Service service) => service.Spec.ClusterIP == "None";
 
     /// <summary>The pod's own name in DNS, which it has below a service that it names.</summary>
     public static string HostnameOf(Pod pod, Service service) =>

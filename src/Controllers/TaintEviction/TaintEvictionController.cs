@@ -13,9 +13,8 @@ internal sealed class TaintEvictionController : IController
     private readonly ILister<Node> _nodes;
     private readonly ILister<Pod> _pods;
 
-    /// <summary>By node: when its taints without a time were first seen.</summary>
-    private readonly ConcurrentDictionary<string, Dictionary<string, DateTimeOffset>> _seen =
-        new(StringComparer.Ordinal);
+    /// <summary>By node: the pods whose time on it runs out.</summary>
+    private readonly ConcurrentDictionary<string, IReadOnlyList<Countdown>> _countdowns = new(StringComparer.Ordinal);
 
     public TaintEvictionController(Watches watches)
     {
@@ -24,42 +23,25 @@ internal sealed class TaintEvictionController : IController
         watches.Follow<Pod>(pod => IsTainted(pod.Spec.NodeName) ? [new ObjectKey("", pod.Spec.NodeName)] : []);
     }
 
-    public Plan PlanFor(ObjectKey key, DateTimeOffset now)
+    public string EventSource => "taint-eviction-controller";
+
+    public Plan PlanFor(ObjectKey key, Moment now)
     {
+        _countdowns.TryRemove(key.Name, out IReadOnlyList<Countdown>? before);
         if (_nodes.Find("", key.Name) is not { } node)
         {
-            _seen.TryRemove(key.Name, out _);
             return Plan.Nothing;
         }
 
-        return TaintEvictionPlan.Of(Date(node, now), _pods.ByIndex(PodsByNode.Name, key.Name), now);
-    }
-
-    /// <summary>People set taints without a time. Theirs begin when they are seen.</summary>
-    private Node Date(Node node, DateTimeOffset now)
-    {
-        Taint[] undated = [.. (node.Spec.Taints ?? []).Where(static taint => taint.TimeAdded is null)];
-        if (undated.Length == 0)
+        (Plan plan, IReadOnlyList<Countdown> running) =
+            TaintEvictionPlan.Of(node, _pods.ByIndex(PodsByNode.Name, key.Name), before ?? [], now);
+        if (running.Count > 0)
         {
-            _seen.TryRemove(node.Metadata.Name, out _);
-            return node;
+            _countdowns[key.Name] = running;
         }
 
-        Dictionary<string, DateTimeOffset> before = _seen.GetValueOrDefault(node.Metadata.Name) ?? [];
-        Dictionary<string, DateTimeOffset> seen = undated.Select(taint => NameOf(node, taint)).Distinct()
-            .ToDictionary(static name => name, name => before.GetValueOrDefault(name, now));
-        _seen[node.Metadata.Name] = seen;
-        Node copy = node.Clone();
-        foreach (Taint taint in copy.Spec.Taints!)
-        {
-            taint.TimeAdded ??= seen[NameOf(node, taint)];
-        }
-
-        return copy;
+        return plan;
     }
-
-    /// <summary>Another node may get the name of one that is gone.</summary>
-    private static string NameOf(Node node, Taint taint) => $"{node.Metadata.Uid} {taint.Key} {taint.Effect}";
 
     private bool IsTainted(string node) =>
         node.Length > 0

@@ -11,62 +11,55 @@ namespace Keelson.Controllers.TaintEviction;
 /// </summary>
 internal static class TaintEvictionPlan
 {
+    private const string Reason = "TaintManagerEviction";
+
     /// <param name="node">With its taints; only those with the effect NoExecute count.</param>
     /// <param name="pods">On the node.</param>
+    /// <param name="before">The countdowns of the last plan.</param>
     /// <param name="now">The current time.</param>
-    public static Plan Of(Node node, IEnumerable<Pod> pods, DateTimeOffset now)
+    /// <remarks>
+    /// The date in a taint does not count. After a start of the controller, as after a night in which everything was
+    /// off, nodes have the full time to come back.
+    /// </remarks>
+    public static (Plan Plan, IReadOnlyList<Countdown> Countdowns) Of(
+        Node node, IReadOnlyList<Pod> pods, IReadOnlyList<Countdown> before, Moment now)
     {
         Taint[] taints = [.. (node.Spec.Taints ?? []).Where(static taint => taint.Effect == "NoExecute")];
-        if (taints.Length == 0)
-        {
-            return Plan.Nothing;
-        }
-
-        (Pod Pod, DateTimeOffset End)[] ends =
+        var starts = before.ToDictionary(static one => one.Pod.Metadata.Uid, static one => one.Start);
+        Countdown[] running =
         [
-            .. pods.Where(static pod => pod.Metadata.DeletionTimestamp is null && !PodStates.HasEnded(pod))
-                .Select(pod => (Pod: pod, End: EndOf(pod, taints)))
-                .Where(static next => next.End < DateTimeOffset.MaxValue),
+            .. from pod in pods
+               let length = LengthOf(pod, taints)
+               where length is not null
+               select new Countdown(pod, starts.GetValueOrDefault(pod.Metadata.Uid, now.Elapsed), length.Value),
         ];
-        return new Plan
+        IEnumerable<Countdown> cancelled = before.Where(one => one.End > now.Elapsed)
+            .ExceptBy(running.Select(static one => one.Pod.Metadata.Uid), static one => one.Pod.Metadata.Uid);
+        var plan = new Plan
         {
-            Writes = [.. ends.Where(next => next.End <= now).SelectMany(next => Evict(next.Pod, now))],
-            Again = ends.Where(next => next.End > now).Select(next => (TimeSpan?)(next.End - now)).Min(),
+            Writes =
+            [
+                .. running.Where(one => one.End <= now.Elapsed && one.Pod.Metadata.DeletionTimestamp is null)
+                    .SelectMany(one => Evict(one.Pod, now)),
+            ],
+            Reports =
+            [
+                .. cancelled.Select(static one =>
+                    Report.Normal(one.Pod, Reason, $"Cancelling deletion of Pod {ObjectKey.Of(one.Pod)}")),
+            ],
+            Again = running.Where(one => one.End > now.Elapsed).Min(one => (TimeSpan?)(one.End - now.Elapsed)),
         };
+        return (plan, running);
     }
 
-    /// <summary>
-    /// The pod's time on the node begins with the taint, or with the pod if the taint was there first.
-    /// </summary>
-    private static DateTimeOffset EndOf(Pod pod, Taint[] taints)
-    {
-        DateTimeOffset end = DateTimeOffset.MaxValue;
-        foreach (Taint taint in taints)
+    /// <summary>For each taint the first toleration that fits counts. Null if the pod may stay for ever.</summary>
+    private static TimeSpan? LengthOf(Pod pod, Taint[] taints) => taints.Min(taint =>
+        pod.Spec.Tolerations?.Find(toleration => Tolerations.Tolerates(toleration, taint)) switch
         {
-            Toleration[] fitting =
-                [.. (pod.Spec.Tolerations ?? []).Where(toleration => Tolerations.Tolerates(toleration, taint))];
-            if (fitting.Length == 0)
-            {
-                return DateTimeOffset.MinValue;
-            }
-
-            if (fitting.Min(static toleration => toleration.TolerationSeconds) is { } seconds)
-            {
-                DateTimeOffset own =
-                    Latest(taint.TimeAdded, BeginningOf(pod)) + Seconds.ToTimeSpan(Math.Max(0, seconds));
-                end = own < end ? own : end;
-            }
-        }
-
-        return end;
-    }
-
-    private static DateTimeOffset? BeginningOf(Pod pod) =>
-        pod.Status.Conditions?.Find(static condition => condition.Type == "PodScheduled")?.LastTransitionTime
-        ?? pod.Metadata.CreationTimestamp;
-
-    private static DateTimeOffset Latest(DateTimeOffset? one, DateTimeOffset? other) =>
-        (one > other ? one : other ?? one) ?? DateTimeOffset.MinValue;
+            null => TimeSpan.Zero,
+            { TolerationSeconds: { } seconds } => Seconds.ToTimeSpan(Math.Max(0, seconds)),
+            _ => (TimeSpan?)null,
+        });
 
     private static IEnumerable<Write> Evict(Pod pod, DateTimeOffset now) =>
     [
@@ -74,7 +67,7 @@ internal static class TaintEvictionPlan
             pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", now),
         new Write.Delete(pod)
         {
-            Done = Report.Normal(pod, "TaintManagerEviction", $"Marking for deletion Pod {ObjectKey.Of(pod)}"),
+            Done = Report.Normal(pod, Reason, $"Marking for deletion Pod {ObjectKey.Of(pod)}"),
         },
     ];
 }

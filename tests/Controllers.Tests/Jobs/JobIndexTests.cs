@@ -66,6 +66,26 @@ public sealed class JobIndexTests
             Is.EqualTo(deleted));
     }
 
+    [Test]
+    public void PodsThatAFailedJobEnds_CountAsFailed_ButNotTheirIndexes()
+    {
+        Job job = JobWithRetries(0);
+        job.Spec.MaxFailedIndexes = 0;
+        CountAndRelease(job, "0:Failed 1:Running");
+        Assert.That(job.Status.UncountedTerminatedPods!.Failed, Is.EqualTo(["uid-of-a", "uid-of-b"]));
+        Assert.That(CountAndRelease(job, "0:Failed 1:ending"), Is.EqualTo(["a", "b"]));
+        Assert.That(job.Status.FailedIndexes, Is.EqualTo("0"));
+    }
+
+    [Test]
+    public void PodsThatASuccessfulJobEnds_AreLetGoUncounted()
+    {
+        Job job = JobWithRetries(0);
+        job.Spec.SuccessPolicy = new SuccessPolicy { Rules = [new SuccessPolicyRule { SucceededCount = 1 }] };
+        Assert.That(CountAndRelease(job, "0:Succeeded 1:Running"), Is.EqualTo(["b"]));
+        Assert.That(job.Status.UncountedTerminatedPods!.Failed, Is.Empty);
+    }
+
     [TestCase("FailIndex", 1, "0", "")]
     [TestCase("Ignore", 1, "", "0/0+1")]
     [TestCase("Count", 1, "", "0/1")]

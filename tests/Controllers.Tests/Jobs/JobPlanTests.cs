@@ -13,7 +13,7 @@ public sealed class JobPlanTests
     [TestCase(3, 2, "Running", "create pod web-*")]
     [TestCase(3, 2, "Running Running", "")]
     [TestCase(3, 2, "Succeeded Succeeded", "create pod web-*")]
-    [TestCase(3, 2, "Succeeded Succeeded Running Running", "delete pod c")]
+    [TestCase(3, 2, "Succeeded Succeeded Running Running", "delete pod d")]
     [TestCase(3, 2, "Succeeded Succeeded Succeeded", "")]
     [TestCase(0, 2, "", "2 × create pod web-*", Description = "without a number of completions")]
     [TestCase(0, 2, "Succeeded Running", "", Description = "the last ones may finish")]

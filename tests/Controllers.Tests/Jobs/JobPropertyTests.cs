@@ -25,6 +25,7 @@ public sealed class JobPropertyTests
         sample.Spec.CompletionMode = random.Next(2) == 0 ? "Indexed" : "NonIndexed";
         cluster.Create(sample);
         Dictionary<string, string> ended = [];
+        HashSet<string> givenUp = [];
         for (int step = 0; !JobProgress.IsFinished(cluster.Find<Job>("web").Status); step++)
         {
             Assert.That(step, Is.LessThan(StepsMax), "there is no end");
@@ -32,11 +33,14 @@ public sealed class JobPropertyTests
             Job job = cluster.Find<Job>("web");
             Plan plan = JobPlan.Of(job, cluster.OwnedBy<Pod>(job), cluster.Now);
             cluster.Apply(plan with { Writes = [.. plan.Writes.Take(random.Next(plan.Writes.Count + 1))] });
+            // A job that fails takes the pods that still run with it, however they end.
+            givenUp.UnionWith(cluster.Find<Job>("web").Status.UncountedTerminatedPods?.Failed ?? []);
             foreach (Pod pod in cluster.All<Pod>().Where(static pod => !PodStates.HasEnded(pod)))
             {
                 string phase = EndAtRandom(cluster, pod, random);
-                // The job has given up those that it no longer holds.
-                ended[pod.Metadata.Uid] = JobPods.IsHeld(pod) ? phase : "";
+                // Those that it has let go without listing them do not count.
+                ended[pod.Metadata.Uid] =
+                    givenUp.Contains(pod.Metadata.Uid) ? "Failed" : JobPods.IsHeld(pod) ? phase : "";
             }
         }
 

@@ -110,7 +110,7 @@ public sealed class ControllerLoopTests
 
         public void Nudge() => _watches.Add(default);
 
-        public Plan PlanFor(ObjectKey key, DateTimeOffset now) => _pods.List().Count > 0
+        public Plan PlanFor(ObjectKey key, Moment now) => _pods.List().Count > 0
             ? Plan.Nothing
             : new Plan { Writes = [new Write.Create(new Pod())] };
     }

@@ -19,23 +19,41 @@ public sealed class NamespacePlanTests
     }
 
     [Test]
-    public void Content_IsDeletedByKind_AndNamed()
+    public void Pods_GoFirst_AndAreAFailureWhenTheyOutlastTheirGrace()
     {
-        Pod held = Samples.Pod("c");
+        Pod pod = Samples.Pod("a");
+        pod.Spec.TerminationGracePeriodSeconds = 30;
+        KubernetesObject[] content = [new ConfigMap { Metadata = Samples.Meta("m") }, pod];
+        Plan plan = NamespacePlan.Of(Deleted(), content, Kinds, Samples.Now);
+        Assert.That(plan.Writes.OfType<Write.DeleteCollection>().Single().Target, Is.SameAs(pod));
+        pod.Metadata.DeletionTimestamp = Samples.Now;
+        var space = (Namespace)plan.Writes[^1].Target;
+        Assert.That(NamespacePlan.Of(space, content, Kinds, Samples.Now.AddSeconds(29)).Writes, Is.Empty);
+        space = (Namespace)NamespacePlan.Of(space, content, Kinds, Samples.Now.AddSeconds(30)).Writes.Single().Target;
+        Assert.That(
+            space.Status.Conditions!.Single(static next => next.Status == "True").Reason,
+            Is.EqualTo("ContentDeletionFailed"));
+    }
+
+    [Test]
+    public void OtherContent_IsDeletedByKind_AndNamed()
+    {
+        var held = new Secret { Metadata = Samples.Meta("c") };
         held.Metadata.Finalizers = ["example.com/archive"];
-        var map = new ConfigMap { Metadata = Samples.Meta("m") };
-        KubernetesObject[] content = [Samples.Pod("a"), Samples.Pod("b"), held, map];
+        KubernetesObject[] content =
+            [new Secret { Metadata = Samples.Meta("a") }, held, new ConfigMap { Metadata = Samples.Meta("m") }];
         Plan plan = NamespacePlan.Of(Deleted(), content, Kinds, Samples.Now);
         Assert.That(
-            plan.Writes.OfType<Write.DeleteCollection>().Select(static write => write.Target.Kind.Name),
-            Is.EqualTo(new[] { "Pod", "ConfigMap" }));
+            plan.Writes.SkipLast(1).Select(static write => $"{write.GetType().Name} {write.Target.Kind.Name}"),
+            Is.EqualTo(new[] { "ConfirmNone Pod", "DeleteCollection Secret", "DeleteCollection ConfigMap" }));
         var space = (Namespace)plan.Writes[^1].Target;
         Assert.That(
             space.Status.Conditions!.FindAll(static next => next.Status == "True")
                 .ConvertAll(static next => next.Message),
             Is.EqualTo(new[]
             {
-                "Some resources are remaining: configmaps. has 1 resource instances, pods. has 3 resource instances",
+                "Some resources are remaining: "
+                    + "configmaps. has 1 resource instances, secrets. has 2 resource instances",
                 "Some content in the namespace has finalizers remaining: example.com/archive in 1 resource instances",
             }));
 
@@ -46,7 +64,9 @@ public sealed class NamespacePlanTests
     [Test]
     public void EmptyNamespace_GoesWhenTheServerAgrees()
     {
-        Plan plan = NamespacePlan.Of(Deleted(), [], Kinds, Samples.Now);
+        // Another finalizer keeps it, so its conditions say first that nothing is left.
+        var emptied = (Namespace)NamespacePlan.Of(Deleted(), [], Kinds, Samples.Now).Writes.Single().Target;
+        Plan plan = NamespacePlan.Of(emptied, [], Kinds, Samples.Now);
         Assert.That(
             plan.Writes.Select(static write => $"{write.GetType().Name} {write.Target.Kind.Name}"),
             Is.EqualTo(new[]

@@ -54,13 +54,13 @@ public sealed class EvictionTurnsTests
     {
         Add("a", "Unknown west", "Unknown east");
         var heartbeats = new Heartbeats(_time);
-        DateTimeOffset before = heartbeats.LastSeen("other");
+        heartbeats.SilenceOf("other");
         var turns = new EvictionTurns(_nodes, heartbeats, new EvictionLimits());
         Assert.That(Ask(turns), Is.All.EqualTo(Eviction.Never));
         _time.Pass(TimeSpan.FromMinutes(1));
         Add("b", "Ready west");
         Assert.That(Ask(turns), Is.All.EqualTo(Eviction.Now));
-        Assert.That(heartbeats.LastSeen("other"), Is.EqualTo(before.AddMinutes(1)), "all get their full time again");
+        Assert.That(heartbeats.SilenceOf("other"), Is.EqualTo(TimeSpan.Zero), "all get their full time again");
     }
 
     [Test]
@@ -79,7 +79,7 @@ public sealed class EvictionTurnsTests
     private Eviction[] Ask(EvictionTurns turns) =>
     [
         .. _nodes.List().Where(NodeTaints.IsDown).OrderBy(static node => node.Metadata.Name)
-            .Select(node => turns.For(node, _time.GetUtcNow())),
+            .Select(node => turns.For(node, _time.Passed)),
     ];
 
     private void Add(string prefix, params string[] nodes)

@@ -48,7 +48,7 @@ public sealed class NodePlanTests
     public void Eviction_WaitsForItsTurn()
     {
         Node node = NodeWith("Ready=False");
-        Plan plan = NodePlan.Of(node, [], Samples.Now, Eviction.Later, Samples.Now);
+        Plan plan = NodePlan.Of(node, [], TimeSpan.Zero, Eviction.Later, Samples.Now);
         Assert.That(NodeTaints.AwaitsEviction(node));
         Assert.That(Describe(plan), Is.EqualTo("not-ready:NoSchedule"));
     }
@@ -67,7 +67,7 @@ public sealed class NodePlanTests
     {
         Node node = (Node)PlanFor(NodeWith("Ready=Unknown"), 0).Writes[0].Target;
         Pod[] pods = [Samples.Pod("a"), Samples.Pod("b", state: "Pending")];
-        Plan plan = NodePlan.Of(node, pods, Samples.Now, Eviction.Now, Samples.Now);
+        Plan plan = NodePlan.Of(node, pods, TimeSpan.Zero, Eviction.Now, Samples.Now);
         Assert.That(plan.Writes.Select(static write => write.Target.Metadata.Name), Is.EqualTo(new[] { "a" }));
         Assert.That(((Write.Patch)plan.Writes[0]).Part, Is.EqualTo("status"));
     }
@@ -76,12 +76,12 @@ public sealed class NodePlanTests
     public void NodeInACutOffCluster_KeepsItsPods()
     {
         var evicted = (Node)PlanFor(NodeWith("Ready=Unknown"), 0).Writes[0].Target;
-        Plan plan = NodePlan.Of(evicted, [], Samples.Now, Eviction.Never, Samples.Now);
+        Plan plan = NodePlan.Of(evicted, [], TimeSpan.Zero, Eviction.Never, Samples.Now);
         Assert.That(Describe(plan), Is.EqualTo("unreachable:NoSchedule"));
     }
 
     private static Plan PlanFor(Node node, int silentSeconds) =>
-        NodePlan.Of(node, [], Samples.Now.AddSeconds(-silentSeconds), Eviction.Now, Samples.Now);
+        NodePlan.Of(node, [], TimeSpan.FromSeconds(silentSeconds), Eviction.Now, Samples.Now);
 
     private static Node NodeWith(string conditions)
     {

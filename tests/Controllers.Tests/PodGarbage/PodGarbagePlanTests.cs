@@ -53,5 +53,6 @@ public sealed class PodGarbagePlanTests
 
     private static Plan PlanFor(Pod[] pods, int missingSeconds = 0) => PodGarbagePlan.Of(
         pods, Nodes,
-        new Dictionary<string, DateTimeOffset> { ["gone"] = Samples.Now.AddSeconds(-missingSeconds) }, Samples.Now);
+        new Dictionary<string, TimeSpan> { ["gone"] = TimeSpan.Zero },
+        new Moment(Samples.Now, TimeSpan.FromSeconds(missingSeconds)));
 }

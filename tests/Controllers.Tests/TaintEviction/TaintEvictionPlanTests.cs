@@ -8,12 +8,12 @@ namespace Keelson.Controllers.Tests.TaintEviction;
 /// <summary>Goal: pods leave a tainted node when their toleration ends.</summary>
 public sealed class TaintEvictionPlanTests
 {
-    // The taint was set 100 seconds ago.
+    // The taint was first seen 100 seconds ago.
     [TestCase("", 0, Description = "no toleration")]
     [TestCase("down", null, Description = "for ever")]
     [TestCase("down 300", 200)]
     [TestCase("down 60", 0)]
-    [TestCase("down 300, * 150", 50, Description = "the shortest counts")]
+    [TestCase("down 300, * 150", 200, Description = "the first that fits counts")]
     [TestCase("other", 0)]
     public void Pod_StaysAsLongAsItTolerates(string tolerations, int? secondsLeft)
     {
@@ -28,7 +28,7 @@ public sealed class TaintEvictionPlanTests
                     TolerationSeconds = parts.Length > 1 ? long.Parse(parts[1]) : null,
                 }),
         ];
-        Plan plan = TaintEvictionPlan.Of(Tainted("NoExecute"), [pod], Samples.Now);
+        Plan plan = PlanLater("NoExecute", [pod]);
         Assert.That(plan.Writes.OfType<Write.Delete>().Any(), Is.EqualTo(secondsLeft == 0));
         Assert.That(plan.Again, Is.EqualTo(secondsLeft > 0 ? TimeSpan.FromSeconds(secondsLeft.Value) : null));
     }
@@ -36,7 +36,7 @@ public sealed class TaintEvictionPlanTests
     [Test]
     public void Eviction_TellsWhy()
     {
-        Plan plan = TaintEvictionPlan.Of(Tainted("NoExecute"), [Samples.Pod("a")], Samples.Now);
+        Plan plan = PlanLater("NoExecute", [Samples.Pod("a")]);
         Assert.That(((Write.Patch)plan.Writes[0]).Json, Does.Contain("DeletionByTaintManager"));
         Assert.That(PlanText.EventsOf(plan), Is.EqualTo(new[]
         {
@@ -46,16 +46,18 @@ public sealed class TaintEvictionPlanTests
 
     [Test]
     public void OtherEffects_EndNoPods() =>
-        Assert.That(TaintEvictionPlan.Of(Tainted("NoSchedule"), [Samples.Pod("a")], Samples.Now).Writes, Is.Empty);
+        Assert.That(PlanLater("NoSchedule", [Samples.Pod("a")]).Writes, Is.Empty);
 
     [Test]
-    public void PodThatCameLater_HasItsFullTime()
+    public void Countdown_BeginsWhenThePodIsSeen_AndIsCancelledWithTheTaint()
     {
         Pod pod = Samples.Pod("a");
-        pod.Metadata.CreationTimestamp = Samples.Now.AddSeconds(-10);
         pod.Spec.Tolerations = [new Toleration { Operator = "Exists", TolerationSeconds = 60 }];
+        var (first, running) = TaintEvictionPlan.Of(Tainted("NoExecute"), [pod], [], Samples.Now);
+        Assert.That(first.Again, Is.EqualTo(TimeSpan.FromSeconds(60)), "however old the taint is");
+        Plan next = TaintEvictionPlan.Of(Tainted("NoSchedule"), [pod], running, Samples.Now.AddSeconds(59)).Plan;
         Assert.That(
-            TaintEvictionPlan.Of(Tainted("NoExecute"), [pod], Samples.Now).Again, Is.EqualTo(TimeSpan.FromSeconds(50)));
+            PlanText.EventsOf(next), Is.EqualTo(["Normal TaintManagerEviction Cancelling deletion of Pod default/a"]));
     }
 
     [Test]
@@ -63,11 +65,17 @@ public sealed class TaintEvictionPlanTests
     {
         Pod endless = Samples.Pod("a");
         endless.Spec.Tolerations = [new Toleration { Operator = "Exists", TolerationSeconds = long.MaxValue }];
-        Plan plan = TaintEvictionPlan.Of(Tainted("NoExecute"), [endless, Samples.Pod("b")], Samples.Now);
+        Plan plan = PlanLater("NoExecute", [endless, Samples.Pod("b")]);
         Assert.That(
             plan.Writes.OfType<Write.Delete>().Select(static write => write.Target.Metadata.Name),
             Is.EqualTo(new[] { "b" }));
     }
+
+    private static Plan PlanLater(string effect, Pod[] pods) => TaintEvictionPlan.Of(
+        Tainted(effect),
+        pods,
+        TaintEvictionPlan.Of(Tainted(effect), pods, [], Samples.Now.AddSeconds(-100)).Countdowns,
+        Samples.Now).Plan;
 
     private static Node Tainted(string effect)
     {

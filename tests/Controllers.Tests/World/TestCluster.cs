@@ -1,3 +1,4 @@
+using System.Net;
 using Keelson.Client.Caches;
 using Keelson.Client.Tests;
 using Keelson.Controllers.Tests.Jobs;
@@ -20,7 +21,7 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
-    private TestCluster(TestServer server)
+    private TestCluster(TestServer server, TimeProvider time)
     {
         _server = server;
         Client = server.Connect();
@@ -31,6 +32,8 @@ internal sealed class TestCluster : IAsyncDisposable
                 $"system:serviceaccount:kube-system:{name}", "system:serviceaccounts", "system:authenticated"),
             Informers = _informers,
             RootCertificates = RootCertificates,
+            ClusterCidr = IPNetwork.Parse("10.244.0.0/16"),
+            Time = time,
         });
         _running = _manager.RunAsync(_stop.Token);
     }
@@ -38,7 +41,8 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>An administrator's.</summary>
     public ApiClient Client { get; }
 
-    public static async Task<TestCluster> StartAsync() => new(await TestServer.StartAsync());
+    public static async Task<TestCluster> StartAsync(TimeProvider? time = null) =>
+        new(await TestServer.StartAsync(), time ?? TimeProvider.System);
 
     /// <summary>Asks again until the answer is yes.</summary>
     /// <param name="expected">For the message if it never is.</param>

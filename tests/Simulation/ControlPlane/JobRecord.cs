@@ -25,6 +25,13 @@ internal sealed class JobRecord(Job job)
     {
         JobStatus before = Job.Status;
         Job = job;
+        if (job.Status.Conditions?.Exists(static one => one.Type == "FailureTarget") == true)
+        {
+            // A job that fails counts the pods that it sees running as failed, however they end.
+            _deleted.UnionWith((job.Status.UncountedTerminatedPods?.Failed ?? [])
+                .Where(uid => _pods.GetValueOrDefault(uid)?.Status.Phase != "Failed"));
+        }
+
         return (HasEnded(before) && !IsFinished) || TotalsOf(before).Zip(TotalsOf(job.Status)).Any(static total =>
             total.First > total.Second)
             ? $"{job.Metadata.Name} takes back what it has counted"

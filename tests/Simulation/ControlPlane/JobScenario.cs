@@ -1,3 +1,4 @@
+using Keelson.Client;
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -105,7 +106,14 @@ internal sealed class JobScenario(ClusterUser user, Verdict verdict) : IScenario
         if (pods.Count > 0 && user.Random.Below(2) == 0)
         {
             Pod pod = pods[user.Random.Below(pods.Count)];
-            await user.Client.DeleteAsync(pod);
+            try
+            {
+                await user.Client.DeleteAsync(pod);
+            }
+            catch (ApiException exception) when (exception.IsNotFound)
+            {
+                // It went with its job in the meantime.
+            }
         }
     }
 }

@@ -1,0 +1,68 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Numerics;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.NodeSettings;
+
+/// <summary>
+/// Gives each node a range of addresses for its pods, which network plugins read from <c>spec.podCIDR</c>
+/// (kubernetes, pkg/controller/nodeipam/ipam/range_allocator.go).
+/// </summary>
+internal static class PodRangePlan
+{
+    /// <summary>Such nodes choose the addresses of their pods themselves, and may be thousands.</summary>
+    private const string SimulatedLabel = "simulated.keelson/node";
+
+    /// <summary>Between looks at whether a node has left its range to one that waits.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
+
+    public static bool NeedsRange(Node node) => node.Spec.PodCIDR.Length == 0
+        && node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(SimulatedLabel) != true;
+
+    /// <param name="cluster">The addresses of all pods.</param>
+    /// <param name="nodes">All.</param>
+    public static Plan Of(IPNetwork cluster, IReadOnlyList<Node> nodes)
+    {
+        Node[] waiting = [.. nodes.Where(NeedsRange).OrderBy(static node => node.Metadata.CreationTimestamp)];
+        IPNetwork[] taken = [.. nodes.SelectMany(RangesOf)];
+        Write[] writes =
+        [
+            .. waiting.Zip(Divide(cluster).Where(range => !Array.Exists(taken, other => Overlap(range, other))), Give),
+        ];
+        return new Plan
+        {
+            Writes = writes,
+            Reports =
+            [
+                .. waiting.Skip(writes.Length).Select(static node => Report.Normal(
+                    node, "CIDRNotAvailable", $"Node {node.Metadata.Name} status is now: CIDRNotAvailable")),
+            ],
+            Again = writes.Length < waiting.Length ? Pause : null,
+        };
+    }
+
+    private static IEnumerable<IPNetwork> RangesOf(Node node) => (node.Spec.PodCIDRs ?? [node.Spec.PodCIDR])
+        .Select(static text => IPNetwork.TryParse(text, out IPNetwork range) ? range : (IPNetwork?)null)
+        .OfType<IPNetwork>();
+
+    private static bool Overlap(IPNetwork one, IPNetwork other) =>
+        one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
+
+    /// <summary>Into upstream's sizes, /24 and /64, and into no more than its 65,536 ranges.</summary>
+    private static IEnumerable<IPNetwork> Divide(IPNetwork cluster)
+    {
+        (int bits, int prefix) = cluster.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? (32, 24) : (128, 64);
+        prefix = Math.Max(prefix, cluster.PrefixLength);
+        var first = new BigInteger(cluster.BaseAddress.GetAddressBytes(), isUnsigned: true, isBigEndian: true);
+        for (int index = 0; index < 1 << Math.Min(prefix - cluster.PrefixLength, 16); index++)
+        {
+            byte[] digits = (first + ((BigInteger)index << (bits - prefix))).ToByteArray(true, isBigEndian: true);
+            yield return new IPNetwork(new IPAddress([.. new byte[(bits / 8) - digits.Length], .. digits]), prefix);
+        }
+    }
+
+    private static Write Give(Node node, IPNetwork range) =>
+        new Write.Patch(node, $$"""{"spec":{"podCIDR":"{{range}}","podCIDRs":["{{range}}"]} }""");
+}

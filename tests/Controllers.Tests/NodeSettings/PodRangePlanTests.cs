@@ -1,0 +1,28 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Keelson.Controllers.NodeSettings;
+using Keelson.Controllers.Plans;
+using Keelson.Controllers.Tests.World;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Tests.NodeSettings;
+
+/// <summary>Goal: no two nodes get the same addresses for their pods.</summary>
+public sealed class PodRangePlanTests
+{
+    [TestCase("10.244.0.0/16", "10.244.1.0/24", "10.244.0.0/24 10.244.2.0/24", 0)]
+    [TestCase("10.244.0.0/16", "10.244.0.0/23", "10.244.2.0/24 10.244.3.0/24", 0)]
+    [TestCase("10.244.0.0/23", "10.244.0.128/25", "10.244.1.0/24", 1)]
+    [TestCase("fd00::/48", "10.244.0.0/24", "fd00::/64 fd00:0:0:1::/64", 0)]
+    public void TwoNewNodes_GetTheFirstFreeRanges(string cluster, string taken, string expected, int left)
+    {
+        Node[] nodes = [.. "abc".Select(static name => new Node { Metadata = Samples.Meta($"{name}") })];
+        nodes[0].Spec.PodCIDR = taken;
+        Plan plan = PodRangePlan.Of(IPNetwork.Parse(cluster), nodes);
+        Assert.That(
+            plan.Writes.Cast<Write.Patch>()
+                .Select(static write => $"{JsonNode.Parse(write.Json)!["spec"]!["podCIDR"]}"),
+            Is.EqualTo(expected.Split(' ')));
+        Assert.That(plan.Reports, Has.Count.EqualTo(left));
+    }
+}
