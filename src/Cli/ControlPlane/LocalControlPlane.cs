@@ -19,6 +19,9 @@ namespace Keelson.Cli.ControlPlane;
 /// </summary>
 internal sealed class LocalControlPlane : IAsyncDisposable
 {
+    /// <summary>What the manifests of most network plugins expect.</summary>
+    private static readonly IPNetwork PodAddresses = IPNetwork.Parse("10.244.0.0/16");
+
     private readonly ApiServerNode _server;
     private readonly ILogger _logger;
     private readonly SharedInformers _informers;
@@ -35,10 +38,13 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         _informers = new SharedInformers(ClientOf("system:apiserver", "system:masters"), TimeProvider.System, logger);
     }
 
+    private static string MachineName => Environment.MachineName.ToLowerInvariant();
+
     public static async Task<LocalControlPlane> StartAsync(
         ApiServerNode server, ControlPlaneOptions options, ILogger logger)
     {
         var plane = new LocalControlPlane(server, logger);
+        await EarlierNodes.RetireAsync(plane.ClientOf("system:apiserver", "system:masters"), options, MachineName);
         if (options.HasControllers)
         {
             plane.StartControllers();
@@ -86,6 +92,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             ClientOf = name => ClientOf($"system:serviceaccount:kube-system:{name}"),
             Informers = _informers,
             RootCertificates = _server.RootCertificates,
+            ClusterCidr = PodAddresses,
             Logger = _logger,
         });
         _running.Add(_controllers.RunAsync(_stop.Token));
@@ -107,7 +114,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     {
         if (options.RuntimeEndpoint.Length > 0)
         {
-            string name = Environment.MachineName.ToLowerInvariant();
+            string name = MachineName;
             var machine = new MachineNodeOptions(name, options.RuntimeEndpoint)
             {
                 Pods = _informers.For<Pod>(),
