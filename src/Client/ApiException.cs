@@ -25,6 +25,10 @@ public sealed class ApiException(Status status)
     /// <summary>The object has changed since it was read.</summary>
     public bool IsConflict => Reason == "Conflict";
 
+    /// <summary>Nothing new is taken in the namespace, because it is being deleted.</summary>
+    public bool IsNamespaceTerminating =>
+        Status.Details?.Causes?.Exists(static cause => cause.Reason == "NamespaceTerminating") == true;
+
     /// <summary>The version that a list or a watch began at is no longer available.</summary>
     public bool IsExpired => Reason is "Expired" or "Gone";
 }

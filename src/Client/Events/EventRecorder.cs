@@ -141,6 +141,10 @@ public sealed class EventRecorder : IAsyncDisposable
                 await Task.Delay(Pause, _time, cancellation);
             }
         }
+        catch (ApiException exception) when (exception.IsNamespaceTerminating)
+        {
+            // Each pod of a namespace that is deleted has last events, and nobody is left to read them.
+        }
         catch (Exception exception)
         {
             _logger.EventFailed(value.InvolvedObject.Name, value.Reason, exception.Message);

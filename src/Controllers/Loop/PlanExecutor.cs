@@ -200,11 +200,8 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         "Conflict" or "AlreadyExists" => Outcome.Outdated,
         // A patch names the uid of its target, which cannot be changed: the target is another object by now.
         "Invalid" when write is Write.Patch => Outcome.Outdated,
-        _ => IsNamespaceEnding(refusal) ? Outcome.Void : Outcome.Refused,
+        _ => refusal.IsNamespaceTerminating ? Outcome.Void : Outcome.Refused,
     };
-
-    private static bool IsNamespaceEnding(ApiException refusal) =>
-        refusal.Status.Details?.Causes?.Exists(static cause => cause.Reason == "NamespaceTerminating") == true;
 
     private readonly record struct Answer(Outcome Outcome, KubernetesObject? Value, ApiException? Refusal)
     {

@@ -1,6 +1,7 @@
 using Keelson.Client.Events;
 using Keelson.Client.Tests.World;
 using Keelson.Objects.CoreV1;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.Client.Tests.Events;
@@ -107,6 +108,20 @@ public sealed class EventRecorderTests
         Assert.That((server.Objects.Count, requests), Is.EqualTo((1, 4)));
     });
 
+    [TestCase("NamespaceTerminating", 0)]
+    [TestCase("Other", 1)]
+    public void Refusal_IsLogged_UnlessTheNamespaceIsDeleted(string cause, int lines) => VirtualThread.Run(async time =>
+    {
+        ApiException refusal = StoredObjects.Refusal(403, "Forbidden");
+        refusal.Status.Details = new() { Causes = [new() { Reason = cause }] };
+        var server = new StoredObjects { OnRequest = (_, _) => throw refusal };
+        var log = new LineCounter();
+        var recorder = new EventRecorder(new ApiClient(server), new EventSource(), time, log);
+        recorder.Normal(Web, "Killing", "one");
+        await recorder.DisposeAsync();
+        Assert.That(log.Count, Is.EqualTo(lines));
+    });
+
     [Test]
     public void EndOfTheProgram_WritesWhatWaits_ButNotForEver() => VirtualThread.Run(async time =>
     {
@@ -144,5 +159,22 @@ public sealed class EventRecorderTests
         pod.Metadata.Name = "web";
         pod.Metadata.Uid = "u1";
         return pod;
+    }
+
+    private sealed class LineCounter : ILogger
+    {
+        public int Count { get; private set; }
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter) => Count++;
     }
 }
