@@ -24,7 +24,7 @@ internal sealed class StoreXmlRepository(IKeelsonStore store, string prefix) : I
         foreach (StoredElement chosen in found.Where(static each => each.DeletionOrder is not null)
             .OrderBy(static each => each.DeletionOrder))
         {
-            store.Delete(chosen.Key);
+            store.Delete(KeyRange.Single(chosen.Key));
         }
 
         return true;

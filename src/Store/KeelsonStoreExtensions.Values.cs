@@ -169,7 +169,7 @@ public static partial class KeelsonStoreExtensions
         var transaction = new Transaction
         {
             When = [Condition.Unchanged(before.Key, before.ModRevision)],
-            Then = [Operation.Delete(before.Key)],
+            Then = [Operation.Delete(KeyRange.Single(before.Key))],
             Otherwise = [Operation.Get(before.Key)],
         };
         TransactionResult result = await store.TransactAsync(transaction, cancellationToken);

@@ -135,7 +135,7 @@ public sealed class StoreCollection<T>
     public async ValueTask<bool> DeleteAsync(Bytes key, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        return (await _store.DeleteAsync(KeyOf(key), cancellationToken)).Deleted > 0;
+        return (await _store.DeleteAsync(KeyRange.Single(KeyOf(key)), cancellationToken)).Deleted > 0;
     }
 
     /// <summary>All keys and values in ascending order, at one revision.</summary>

@@ -28,13 +28,14 @@ internal sealed class PrefixWarningTests
     }
 
     [Test]
-    public void Key_ThatIsMeantOrExists_GetsNoWarning()
+    public async Task Key_ThatIsMeantOrExists_GetsNoWarning()
     {
         using var log = new Warnings();
-        using var store = KeyValueStore.OpenInMemory(new StoreOptions { LoggerFactory = log });
+        await using var store = KeyValueStore.OpenInMemory(new StoreOptions { LoggerFactory = log });
         store.Range(KeyRange.Single("jobs/"));
-        store.Delete("jobs");
-        store.Put("jobs/", "folder");
+        await store.DeleteAsync("jobs");
+        await store.GetCollection<int>("visits/").DeleteAsync("/about/");
+        await store.PutAsync("jobs/", "folder");
         Assert.That(store.Range(new RangeQuery { Keys = "jobs/" }).Count, Is.EqualTo(1));
         Assert.That(log.Lines, Is.Empty);
         Assert.That((KeyRange)"jobs/", Is.EqualTo(KeyRange.Single("jobs/")));
