@@ -110,6 +110,8 @@ public sealed partial class MovingTests
         from.Etcdctl("del", "x", "z").RequireSuccess();
         string granted = from.Etcdctl("lease", "grant", "500").RequireSuccess().Split(' ')[1];
         from.Etcdctl("put", $"leased {round}", "1", $"--lease={granted}").RequireSuccess();
+        // Before that it may not handle signals yet.
+        Assert.That(mirror.WaitForErrors("following: "), () => mirror.Errors);
         mirror.Terminate();
         _outputs.Add(mirror.WaitForEnd().RequireSuccess());
         Assert.That(Content(to), Is.EqualTo(Content(from)), () => mirror.Errors);
