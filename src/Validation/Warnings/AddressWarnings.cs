@@ -15,8 +15,8 @@ internal static class AddressWarnings
         yield return address.IsVersion6
             ? $"{field}: IPv6 address {GoStrings.Quote(text)} should be in RFC 5952 canonical format "
                 + $"({GoStrings.Quote(address.ToString())})"
-            : $"{field}: non-standard IP address {GoStrings.Quote(text)} is invalid: use "
-                + GoStrings.Quote(address.ToString());
+            : $"{field}: non-standard IP address {GoStrings.Quote(text)} will be considered invalid in a future "
+                + $"Kubernetes release: use {GoStrings.Quote(address.ToString())}";
     }
 
     public static IEnumerable<string> Of(List<string>? texts, FieldPath field) =>
