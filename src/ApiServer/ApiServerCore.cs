@@ -2,6 +2,7 @@ using Keelson.ApiServer.Access;
 using Keelson.ApiServer.Access.Bootstrap;
 using Keelson.ApiServer.Access.Nodes;
 using Keelson.ApiServer.Access.Reviews;
+using Keelson.ApiServer.Addresses;
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Edge;
 using Keelson.ApiServer.Hub;
@@ -27,6 +28,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly NodeLink _nodes;
     private readonly TokenSigner _signer;
+    private readonly ServiceAddresses _addresses;
     private readonly EventHub _hub;
     private readonly AccessControl _access;
     private readonly AuthenticationTrust _trust;
@@ -47,8 +49,14 @@ internal sealed class ApiServerCore : IAsyncDisposable
         Kinds = new KindCatalog(kinds);
         var policy = new PolicyView(storage, kinds, time, logger);
         var names = new RandomNames(options.Random);
+        _addresses = new ServiceAddresses(
+            new([.. options.ServiceRanges.Select(static range => range.ToString())], options.NodePorts, names),
+            store, kinds, time, logger);
         Writer = new ObjectWriter(
-            storage, new ObjectLifecycle(time, names), CreateAdmission(storage, policy, names, time));
+            storage, new ObjectLifecycle(time, names), CreateAdmission(storage, policy, names, time))
+        {
+            Claims = _addresses.Writer,
+        };
         _nodes = new NodeLink(options.Certificates.ReachNodes());
         _signer = new TokenSigner(options.Certificates.LoadTokenKey(), time);
         Authentication authentication = CreateAuthentication(options, storage, _signer, time);
@@ -122,8 +130,12 @@ internal sealed class ApiServerCore : IAsyncDisposable
         }
     }
 
+    /// <summary>Makes this server an endpoint of the service "kubernetes", once it is known where it listens.</summary>
+    public Task AnnounceAsync(System.Net.IPEndPoint own) => _addresses.AnnounceAsync(own, Writer);
+
     public async ValueTask DisposeAsync()
     {
+        await _addresses.DisposeAsync();
         await _stop.CancelAsync();
         await _running;
         await _hub.DisposeAsync();
@@ -135,13 +147,14 @@ internal sealed class ApiServerCore : IAsyncDisposable
     }
 
     /// <summary>The admission plugins in their order. A missing namespace is reported before any other error.</summary>
-    private static AdmissionChain CreateAdmission(
+    private AdmissionChain CreateAdmission(
         ObjectStorage storage, PolicyView policy, RandomNames names, TimeProvider time) => new(
     [
         new LeaseTerms(storage), new NamespaceLifecycle(storage),
         new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, time),
         new PodTolerations(), new PodRuntimeClass(storage),
         new CreateOnUpdate(policy), new RoleAdmission(policy), new DeviceAdminAccess(storage),
+        .. _addresses.Plugins,
     ]);
 
     private static Authentication CreateAuthentication(
@@ -157,6 +170,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _hub.Start();
         // Some default roles belong to these namespaces.
         await SystemObjects.CreateAsync(Writer, _served, _time);
+        await _addresses.StartAsync();
         await _access.StartAsync();
         await _trust.WriteAsync(_stop.Token);
         _running = Task.WhenAll(

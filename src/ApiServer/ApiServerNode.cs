@@ -40,7 +40,8 @@ public sealed class ApiServerNode : IAsyncDisposable
     private ApiServerNode(ApiServerOptions options, CertificateFiles certificates)
     {
         _address = options.AdvertisedAddress ?? ReachableBy(options.Listen.Address);
-        SslStreamCertificateContext serving = ServingTls.Load(certificates, _address);
+        SslStreamCertificateContext serving =
+            ServingTls.Load(certificates, "serving", [_address, .. options.ServiceRanges.Select(FirstAddressOf)]);
         _server = new HttpServer(new HttpServerOptions
         {
             Listen = [ListenAddress.Tcp(options.Listen, () => Tls(serving))],
@@ -55,7 +56,7 @@ public sealed class ApiServerNode : IAsyncDisposable
     }
 
     /// <summary>The URL for clients.</summary>
-    public string Address => $"https://{new IPEndPoint(_address, ((IPEndPoint)_server.EndPoints[0]).Port)}";
+    public string Address => $"https://{EndPoint}";
 
     /// <summary>By these, in PEM form, clients recognise the server.</summary>
     public string RootCertificates { get; }
@@ -65,6 +66,8 @@ public sealed class ApiServerNode : IAsyncDisposable
 
     /// <summary>The served kinds; they can change while the server runs.</summary>
     internal KindCatalog Kinds => _core!.Kinds;
+
+    private IPEndPoint EndPoint => new(_address, ((IPEndPoint)_server.EndPoints[0]).Port);
 
     /// <exception cref="IOException">
     /// The address is in use, the data directory is not writable, or the store does not answer.
@@ -78,6 +81,7 @@ public sealed class ApiServerNode : IAsyncDisposable
         {
             node._core = await ApiServerCore.StartAsync(options, store, node._server, TimeProvider.System, logger);
             await node._server.StartAsync(node._core.Application, CancellationToken.None);
+            await node._core.AnnounceAsync(node.EndPoint);
             Kubeconfig.Write(
                 node.KubeconfigPath, node.Address, certificates.Servers.Certificate, certificates.LoadAdmin());
             logger.ServingApi(node.Address);
@@ -117,6 +121,14 @@ public sealed class ApiServerNode : IAsyncDisposable
         listening.Equals(IPAddress.Any) ? IPAddress.Loopback
             : listening.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback
             : listening;
+
+    /// <summary>That of the service "kubernetes", by which pods reach the server.</summary>
+    private static IPAddress FirstAddressOf(IPNetwork range)
+    {
+        byte[] bytes = range.BaseAddress.GetAddressBytes();
+        bytes[^1] |= 1;
+        return new IPAddress(bytes);
+    }
 
     private static SslServerAuthenticationOptions Tls(SslStreamCertificateContext serving) => new()
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.ApiServer.Addresses;
 using Keelson.ApiServer.Certificates;
 using Keelson.Base.Seams;
 using Keelson.Rpc.Server;
@@ -39,6 +40,15 @@ public sealed record ApiServerOptions
     /// limit.
     /// </summary>
     public long HistoryBytesMax { get; init; } = 512 << 20;
+
+    /// <summary>
+    /// The network of the services' addresses, or one of each IP family with the primary one first. Once the store has
+    /// the ServiceCIDR "kubernetes", that counts, and this can only add the second family.
+    /// </summary>
+    public IReadOnlyList<IPNetwork> ServiceRanges { get; init; } = [IPNetwork.Parse("10.96.0.0/16")];
+
+    /// <summary>The ports that services can have on nodes. The default is kube-apiserver's.</summary>
+    public PortRange NodePorts { get; init; } = new(30000, 32767);
 
     /// <summary>File with static tokens (docs/operations/access.md); null for none.</summary>
     public string? TokenFile { get; init; }

@@ -127,14 +127,14 @@ public sealed class StrategyTests
     {
         JsonNode value = await SendAsync(HttpMethod.Post, $"{Core}/services", JsonNode.Parse(
             """
-            {"metadata":{"name":"typed"},"spec":{"type":"NodePort","clusterIP":"10.0.0.9","clusterIPs":["10.0.0.9"],
+            {"metadata":{"name":"typed"},"spec":{"type":"NodePort","clusterIP":"10.96.0.9","clusterIPs":["10.96.0.9"],
               "externalTrafficPolicy":"Cluster","ports":[{"port":80,"nodePort":30080}]}}
             """)!);
         value["spec"]!["type"] = "ClusterIP";
         value = await SendAsync(HttpMethod.Put, $"{Core}/services/typed", value);
         Assert.That(value["spec"]!["ports"]![0]!["nodePort"], Is.Null);
         Assert.That(value["spec"]!["externalTrafficPolicy"], Is.Null);
-        Assert.That((string?)value["spec"]!["clusterIP"], Is.EqualTo("10.0.0.9"));
+        Assert.That((string?)value["spec"]!["clusterIP"], Is.EqualTo("10.96.0.9"));
         value["spec"]!["type"] = "ExternalName";
         value["spec"]!["externalName"] = "example.com";
         value = await SendAsync(HttpMethod.Put, $"{Core}/services/typed", value);

@@ -18,7 +18,6 @@ public sealed class WarningTests
     [OneTimeTearDown]
     public async Task StopServer() => await _server.DisposeAsync();
 
-    [TestCase("services", """{"metadata":{"name":"warned"},"spec":{"ports":[{"port":80}]}}""", "cluster IP")]
     [TestCase("resourcequotas", """{"metadata":{"name":"warned"},"spec":{"hard":{"pods":"1"}}}""", "does not enforce")]
     [TestCase("limitranges", """{"metadata":{"name":"warned"},"spec":{"limits":[]}}""", "does not enforce")]
     public async Task Create_OfWhatIsNotCarriedOut_Warns(string plural, string body, string warning) =>

@@ -23,6 +23,9 @@ internal sealed class ApiServerCommandTests
     [TestCase("--event-ttl takes 0 or a time from one second on", "--event-ttl", "1 hour")]
     [TestCase("--etcd-compaction-interval takes 0 or a time", "--etcd-compaction-interval", "5ms")]
     [TestCase("--max-requests-inflight takes a number from 1 on", "--max-requests-inflight", "0")]
+    [TestCase("--service-cluster-ip-range takes a network", "--service-cluster-ip-range", "10.0.0.0/30")]
+    [TestCase("--service-cluster-ip-range takes a network", "--service-cluster-ip-range", "10.0.0.0/16,10.1.0.0/16")]
+    [TestCase("--service-node-port-range takes ports from 1", "--service-node-port-range", "32767-30000")]
     [TestCase("--log-level takes debug, info, warn", "--log-level", "loud")]
     public async Task Flag_ThatCannotBe_IsExplained_AndNothingStarts(string explanation, params string[] flags)
     {

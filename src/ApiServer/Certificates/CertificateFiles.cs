@@ -67,8 +67,8 @@ public sealed class CertificateFiles : IDisposable
     private DateTimeOffset Now => _time.GetUtcNow();
 
     /// <summary>The server's certificate, for its names and addresses.</summary>
-    internal X509Certificate2 LoadServing(IEnumerable<string> names, IEnumerable<IPAddress> addresses) =>
-        LoadServer("serving", "CN=keelson-apiserver", names, addresses);
+    internal X509Certificate2 LoadServing(string file, IEnumerable<string> names, IEnumerable<IPAddress> addresses) =>
+        LoadServer(file, "CN=keelson-apiserver", names, addresses);
 
     private X509Certificate2 LoadServer(
         string file, string subject, IEnumerable<string> names, IEnumerable<IPAddress> addresses)
@@ -112,7 +112,7 @@ public sealed class CertificateFiles : IDisposable
     {
         Keep("store-client", () => StoreClients.Sign(
             new X500DistinguishedName("CN=keelson-store-client"), Authority.ClientAuthentication, null, Now, Life));
-        SslStreamCertificateContext serving = ServingTls.Load(this, IPAddress.Loopback);
+        SslStreamCertificateContext serving = ServingTls.Load(this, "store-serving", []);
         return () => new SslServerAuthenticationOptions
         {
             ServerCertificateContext = serving,

@@ -17,11 +17,12 @@ internal static class ServingTls
     ];
 
     /// <param name="files">The certificates.</param>
-    /// <param name="address">The server's address.</param>
-    public static SslStreamCertificateContext Load(CertificateFiles files, IPAddress address)
+    /// <param name="file">The name under which it is kept.</param>
+    /// <param name="own">The server's addresses.</param>
+    public static SslStreamCertificateContext Load(CertificateFiles files, string file, IEnumerable<IPAddress> own)
     {
-        IPAddress[] addresses = [IPAddress.Loopback, IPAddress.IPv6Loopback, address];
+        IPAddress[] addresses = [IPAddress.Loopback, IPAddress.IPv6Loopback, .. own];
         return SslStreamCertificateContext.Create(
-            files.LoadServing(Names, addresses.Distinct()), additionalCertificates: null, offline: true);
+            files.LoadServing(file, Names, addresses.Distinct()), additionalCertificates: null, offline: true);
     }
 }

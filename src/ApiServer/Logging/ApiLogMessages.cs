@@ -17,6 +17,18 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1004, LogLevel.Warning, "old revisions could not be compacted; trying again later")]
     public static partial void CompactionFailed(this ILogger logger, string reason);
 
+    [LoggerMessage(1031, LogLevel.Warning, "the stored ServiceCIDR differs from the configured range, and is used")]
+    public static partial void ServiceRangeDiffers(this ILogger logger, string stored, string configured);
+
+    [LoggerMessage(1032, LogLevel.Warning, "a stored service cannot get its addresses or node ports")]
+    public static partial void ServiceIncomplete(this ILogger logger, string service, string reason);
+
+    [LoggerMessage(1033, LogLevel.Warning, "a stored service names an address that another has too; both keep it")]
+    public static partial void AddressNamedTwice(this ILogger logger, string address, string service);
+
+    [LoggerMessage(1034, LogLevel.Warning, "the service kubernetes could not be brought up to date; trying again")]
+    public static partial void KubernetesServiceNotKept(this ILogger logger, string reason);
+
     [LoggerMessage(1011, LogLevel.Error, "a role or binding cannot be read, and allows nothing")]
     public static partial void GrantUnreadable(this ILogger logger, Exception exception, string key);
 

@@ -22,6 +22,9 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
     private const string Modified =
         "the object has been modified; please apply your changes to the latest version and try again";
 
+    /// <summary>Null if objects are stored alone.</summary>
+    public IClaimWriter? Claims { get; init; }
+
     /// <summary>Creates an object under its given or a generated name.</summary>
     public async ValueTask<ApiResult<WriteResult>> CreateAsync(KubernetesObject value, WriteRequest request)
     {
@@ -353,15 +356,15 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
     private async ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted)
     {
         WriteRequest request = admitted.Write;
-        ApiResult<WriteOutcome> outcome = await storage.WriteAsync(
-            write with
-            {
-                Guards = admitted.Guards,
-                Further = admitted.Further,
-                IsDryRun = request.IsDryRun,
-                TimeToLive = request.Kind.Strategy.TimeToLive,
-            },
-            request.Cancellation);
+        write = write with
+        {
+            Guards = admitted.Guards,
+            Further = admitted.Further,
+            IsDryRun = request.IsDryRun,
+            TimeToLive = request.Kind.Strategy.TimeToLive,
+        };
+        ApiResult<WriteOutcome> outcome =
+            await (Claims?.WriteAsync(write, admitted) ?? storage.WriteAsync(write, request.Cancellation));
         if (outcome is { IsOK: true, Value.Happened: true } && !request.IsDryRun)
         {
             await admission.SettleAsync(request, outcome.Value.Revision);

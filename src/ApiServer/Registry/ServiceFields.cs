@@ -62,17 +62,23 @@ internal static class ServiceFields
         {
             service.Status = new ServiceStatus { Conditions = service.Status.Conditions };
         }
+
+        DropTrafficPolicy(spec);
     }
 
-    private static bool HasAddress(ServiceSpec spec) => spec.Type != "ExternalName";
+    /// <summary>Upstream stores it for an ExternalName, but hides it from every reader.</summary>
+    public static void DropTrafficPolicy(ServiceSpec spec) =>
+        spec.InternalTrafficPolicy = HasAddress(spec) ? spec.InternalTrafficPolicy : null;
 
-    private static bool HasNodePorts(ServiceSpec spec) => spec.Type is "NodePort" or Balanced;
+    public static bool HasAddress(ServiceSpec spec) => spec.Type != "ExternalName";
+
+    public static bool HasNodePorts(ServiceSpec spec) => spec.Type is "NodePort" or Balanced;
 
     /// <summary>The service is reachable from outside the cluster.</summary>
     private static bool IsExternal(ServiceSpec spec) =>
         HasNodePorts(spec) || (HasAddress(spec) && spec.ExternalIPs is { Count: > 0 });
 
-    private static bool HasHealthPort(ServiceSpec spec) =>
+    public static bool HasHealthPort(ServiceSpec spec) =>
         spec is { Type: Balanced, ExternalTrafficPolicy: "Local" };
 
     private static bool HasNewNodePort(ServiceSpec spec, ServiceSpec before)
@@ -113,5 +119,5 @@ internal static class ServiceFields
         }
     }
 
-    private static bool AreEqual(List<string>? left, List<string>? right) => (left ?? []).SequenceEqual(right ?? []);
+    public static bool AreEqual(List<string>? left, List<string>? right) => (left ?? []).SequenceEqual(right ?? []);
 }

@@ -20,15 +20,12 @@ internal sealed class ServiceStrategy : StatusStrategy<Service>
         ServiceFields.Align(((Service)value).Spec, new ServiceSpec());
     }
 
+    public override void Complete(KubernetesObject value) => ServiceFields.DropTrafficPolicy(((Service)value).Spec);
+
     public override void PrepareUpdate(KubernetesObject value, KubernetesObject before)
     {
         base.PrepareUpdate(value, before);
         ServiceFields.Align(((Service)value).Spec, ((Service)before).Spec);
         ServiceFields.Drop((Service)value, (Service)before);
     }
-
-    public override IEnumerable<string> Warn(KubernetesObject value) =>
-        value is Service { Spec: { ClusterIP: "", Type: not "ExternalName" } }
-            ? ["the service has no cluster IP: this server does not assign addresses yet"]
-            : [];
 }

@@ -31,6 +31,10 @@ internal sealed class RandomNames(IRandom? random)
         return new Guid(bytes).ToString();
     }
 
+    /// <summary>Not negative.</summary>
+    public int NewNumber() =>
+        random is null ? RandomNumberGenerator.GetInt32(int.MaxValue) : (int)(random.Next() % int.MaxValue);
+
     private string Suffix() => random is null
         ? RandomNumberGenerator.GetString(SuffixCharacters, SuffixLength)
         : string.Concat(Enumerable.Range(0, SuffixLength).Select(_ =>

@@ -68,7 +68,8 @@ internal static class ApiServerFlags
         Option[] all =
         [
             Servers, StoreAuthority, StoreCertificate, StoreKey, Address, Port, Advertised, Directory, Tokens,
-            EventLife, CompactionInterval, Reads, Writes, Level,
+            EventLife, CompactionInterval, Reads, Writes, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts,
+            Level,
         ];
         Array.ForEach(all, command.Options.Add);
         command.Validators.Add(static result =>
@@ -94,7 +95,7 @@ internal static class ApiServerFlags
             flags.GetValue(StoreAuthority), flags.GetValue(StoreCertificate), flags.GetValue(StoreKey)),
     };
 
-    public static ApiServerOptions ReadOptions(ParseResult flags, CertificateFiles certificates) => new()
+    public static ApiServerOptions ReadOptions(ParseResult flags, CertificateFiles certificates) => new ApiServerOptions
     {
         Listen = new IPEndPoint(IPAddress.Parse(flags.GetRequiredValue(Address)), flags.GetValue(Port)),
         AdvertisedAddress = flags.GetValue(Advertised) is { } address ? IPAddress.Parse(address) : null,
@@ -107,7 +108,7 @@ internal static class ApiServerFlags
         HistoryBytesMax = 0,
         ReadsInFlightMax = flags.GetValue(Reads),
         WritesInFlightMax = flags.GetValue(Writes),
-    };
+    }.WithServiceRanges(flags);
 
     private static bool IsAddress(string text) => IPAddress.TryParse(text, out _);
 

@@ -53,7 +53,7 @@ internal static class UpCommand
         var command = new Command("up", "Everything in one process, data in --data-dir.")
         {
             directory, apiPort, storePort, tokens, level, runtime, keepsPods, nodes,
-            withoutControllers, withoutScheduler,
+            withoutControllers, withoutScheduler, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts,
         };
         command.SetAction((result, _) => RunAsync(new Settings(
             Path.GetFullPath(result.GetRequiredValue(directory)),
@@ -62,6 +62,7 @@ internal static class UpCommand
             result.GetValue(tokens),
             result.GetRequiredValue(level))
         {
+            Flags = result,
             ControlPlane = new ControlPlaneOptions
             {
                 HasControllers = !result.GetValue(withoutControllers),
@@ -109,7 +110,7 @@ internal static class UpCommand
                     Certificates = certificates,
                     DataDirectory = directory,
                     TokenFile = settings.TokenFile,
-                }),
+                }.WithServiceRanges(settings.Flags)),
             settings);
     }
 
@@ -204,6 +205,8 @@ internal static class UpCommand
     /// <summary>The values of the options.</summary>
     private sealed record Settings(string Directory, int ApiPort, int? StorePort, string? TokenFile, string LogLevel)
     {
+        public required ParseResult Flags { get; init; }
+
         public required ControlPlaneOptions ControlPlane { get; init; }
     }
 

@@ -1,3 +1,4 @@
+using Keelson.Objects.Codecs;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Validation.Core;
@@ -19,6 +20,15 @@ internal sealed class EndpointsRules : RulesOf<Endpoints>
             CheckAddresses(subset.Addresses ?? [], field.Child("addresses"), faults);
             CheckAddresses(subset.NotReadyAddresses ?? [], field.Child("notReadyAddresses"), faults);
             CheckPorts(subset.Ports ?? [], field.Child("ports"), faults);
+        }
+    }
+
+    /// <summary>The API server's own endpoints may be loopback addresses, and can still get a label.</summary>
+    protected override void CheckChange(Endpoints value, Endpoints before, FieldFaults faults)
+    {
+        if (!ListCodec.AreEqual(value.Subsets, before.Subsets, EndpointSubset.AreEqual))
+        {
+            CheckWhole(value, faults);
         }
     }
 

@@ -4,8 +4,8 @@ using Keelson.Validation.Networking;
 namespace Keelson.Validation.Core;
 
 /// <summary>
-/// kubernetes, pkg/apis/core/validation: ValidateService, ValidateServiceUpdate. Cluster IPs and node ports, which a
-/// server would allocate, are not required.
+/// kubernetes, pkg/apis/core/validation: ValidateService, ValidateServiceUpdate. Cluster IPs and node ports, which the
+/// server allocates, are not required.
 /// </summary>
 internal sealed class ServiceRules : RulesOf<Service>
 {

@@ -102,7 +102,7 @@ public sealed class UnknownOutcomeTests
         }
 
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            args is [TxnCommand { Success: [not TxnOperation.Range] } write, CancellationToken end]
+            args is [TxnCommand { Success: [not TxnOperation.Range, ..] } write, CancellationToken end]
                 ? new ValueTask<RpcResult<TxnReply>>(WriteAsync(write, end))
                 : targetMethod!.Invoke(_store, args);
 

@@ -18,8 +18,8 @@ internal static class FloorLaw
     [
         new("Keelson.ApiServer",
             ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"], ["Admission", "Tokens"],
-            ["Hub", "Registry", "Representations"], ["Discovery", "Verbs"], ["Access", "OpenApi"], ["Metrics"],
-            ["Edge"], [Floors.Top]),
+            ["Hub", "Registry", "Representations"], ["Addresses", "Discovery", "Verbs"], ["Access", "OpenApi"],
+            ["Metrics"], ["Edge"], [Floors.Top]),
         new("Keelson.Controllers",
             ["Plans"], ["Ownership"], ["Loop", "Pods"], ["Kinds", "Services"],
             ["Deployments", "EndpointObjects", "EndpointSlices", "FinishedJobs", "GarbageCollection", "Jobs",

@@ -31,6 +31,7 @@ public sealed partial class RecordedAnswersTests
     [TestCase("read")]
     [TestCase("tables")]
     [TestCase("access")]
+    [TestCase("services")]
     public void Requests_OfARecording_AreAnsweredAsByKubernetes(string recording)
     {
         string shared = FindShared();

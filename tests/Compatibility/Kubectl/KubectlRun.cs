@@ -57,6 +57,8 @@ internal sealed partial class KubectlRun : ScriptPlayer
         text = Token().Replace(text, "<token>");
         text = Chance().Replace(text, "<chance>");
         text = Port().Replace(text, "<port>");
+        text = NodePort().Replace(ClusterIP().Replace(text, "<clusterIP>"), "<nodePort>");
+        text = ServiceTable().Replace(text, static table => Gap().Replace(table.Value, "   "));
         text = LongTime().Replace(Time().Replace(text, "<time>"), "<time>");
         text = Version().Replace(text, "$1<version>");
         text = Progress().Replace(text, "");
@@ -80,6 +82,21 @@ internal sealed partial class KubectlRun : ScriptPlayer
 
     [GeneratedRegex("(?<=127.0.0.1:)[0-9]+")]
     private static partial Regex Port();
+
+    /// <summary>The server chooses none of the first 256 addresses while others are free.</summary>
+    [GeneratedRegex(@"\b10\.96\.[1-9][0-9]*\.[0-9]+")]
+    private static partial Regex ClusterIP();
+
+    [GeneratedRegex(@"\b3[0-2][0-9]{3}(?=/TCP)")]
+    private static partial Regex NodePort();
+
+    /// <summary>The widths of its columns depend on the addresses.</summary>
+    [GeneratedRegex(@"^NAME +TYPE +CLUSTER-IP.*\n(?:.* (?:ClusterIP|NodePort|LoadBalancer|ExternalName) .*\n)+",
+        RegexOptions.Multiline)]
+    private static partial Regex ServiceTable();
+
+    [GeneratedRegex(" {3,}")]
+    private static partial Regex Gap();
 
     [GeneratedRegex("\"?20[0-9]{2}-[0-9]{2}-[0-9]{2}[T ][0-9:.]+(?:Z| \\+0000 UTC)\"?")]
     private static partial Regex Time();

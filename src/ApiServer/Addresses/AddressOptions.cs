@@ -1,0 +1,8 @@
+using Keelson.ApiServer.Requests;
+
+namespace Keelson.ApiServer.Addresses;
+
+/// <param name="Ranges">The networks of the default ServiceCIDR, in canonical form.</param>
+/// <param name="NodePorts">The ports that services can have on nodes.</param>
+/// <param name="Random">Chooses among free addresses and ports.</param>
+internal sealed record AddressOptions(IReadOnlyList<string> Ranges, PortRange NodePorts, RandomNames Random);

@@ -1,0 +1,55 @@
+using Keelson.ApiServer.Registry;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.NetworkingV1;
+using Keelson.Validation;
+
+namespace Keelson.ApiServer.Addresses;
+
+/// <summary>Compares what services name with what is recorded for them. It sees all services first.</summary>
+internal sealed class ClaimSurvey
+{
+    private readonly HashSet<(NetworkAddress Address, string Holder)> _doubtful = [];
+
+    /// <summary>The node ports of all services.</summary>
+    public List<int> Ports { get; } = [];
+
+    /// <summary>Services that lack an address, a family or a node port.</summary>
+    public List<string> Incomplete { get; } = [];
+
+    /// <summary>Addresses that a service names without a record, and records without such a service.</summary>
+    public IReadOnlyCollection<(NetworkAddress Address, string Holder)> Doubtful => _doubtful;
+
+    public void See(Service service)
+    {
+        string holder = AddressHolders.NameOf(service);
+        Ports.AddRange(ServiceClaims.PortsOf(service.Spec));
+        _doubtful.UnionWith(ServiceClaims.AddressesOf(service.Spec).Select(address => (address, holder)));
+        if (IsIncomplete(service.Spec))
+        {
+            Incomplete.Add(holder);
+        }
+    }
+
+    public void See(IPAddress value)
+    {
+        if (!NetworkAddress.TryParse(value.Metadata.Name, out NetworkAddress address))
+        {
+            return;
+        }
+
+        foreach (string holder in AddressHolders.Of(value))
+        {
+            // People may keep an address free with an object of their own, whatever its parent is.
+            if (!_doubtful.Remove((address, holder)) && AddressHolders.IsMadeByServer(value))
+            {
+                _doubtful.Add((address, holder));
+            }
+        }
+    }
+
+    private static bool IsIncomplete(ServiceSpec spec) => ServiceFields.HasAddress(spec)
+        && (spec is not { IpFamilies.Count: > 0, IpFamilyPolicy: not null, ClusterIPs.Count: > 0 }
+            || (spec.ClusterIP != "None" && spec.ClusterIPs.Count < spec.IpFamilies.Count)
+            || (ServiceFields.HasHealthPort(spec) && spec.HealthCheckNodePort == 0)
+            || (NodePortChoice.GetsPortsUnasked(spec) && (spec.Ports ?? []).Exists(static port => port.NodePort == 0)));
+}

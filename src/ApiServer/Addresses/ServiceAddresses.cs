@@ -1,0 +1,160 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.NetworkingV1;
+using Microsoft.Extensions.Logging;
+using IPEndPoint = System.Net.IPEndPoint;
+
+namespace Keelson.ApiServer.Addresses;
+
+/// <summary>Puts together the parts that give services their addresses, and runs those that work unasked.</summary>
+internal sealed class ServiceAddresses : IAsyncDisposable
+{
+    /// <summary>A third of the time for which the store remembers a server.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A server whose store is away ends without saying so; its lease runs out.</summary>
+    private static readonly TimeSpan LeavingMax = TimeSpan.FromSeconds(1);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly ServiceWriter _writer;
+    private readonly AddressBook _book;
+    private readonly DefaultRange _range;
+    private readonly EarlierServices _earlier;
+    private readonly LivingServers _servers;
+    private readonly Func<ObjectWriter, KubernetesService> _createService;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private Task _running = Task.CompletedTask;
+
+    public ServiceAddresses(
+        AddressOptions options, IKeyValueStore store, ServedKinds kinds, TimeProvider time, ILogger logger)
+    {
+        var storage = new ObjectStorage(store, time);
+        var life = new ObjectLifecycle(time, options.Random);
+        var services = new StoredObjects<Service>(storage, kinds, life);
+        var addresses = new StoredObjects<IPAddress>(storage, kinds, life);
+        _book = new AddressBook(storage, addresses);
+        _range = new DefaultRange(new(storage, kinds, life), options.Ranges, time, logger);
+        _writer = new ServiceWriter(storage, _book);
+        var allocator = new ServiceAllocator(storage, _book, _range, options.Random) { NodePorts = options.NodePorts };
+        _earlier = new EarlierServices(storage, _book, allocator, _writer, logger)
+        {
+            Services = services,
+            Addresses = addresses,
+        };
+        _servers = new LivingServers(store);
+        _createService = writer => new(writer, services, new(storage, kinds, life), new(storage, kinds, life));
+        _time = time;
+        _logger = logger;
+        Plugins = [allocator, new AddressProtection(services)];
+    }
+
+    /// <summary>They come last in the chain, after all that may change a service.</summary>
+    public IReadOnlyList<IAdmissionPlugin> Plugins { get; }
+
+    public IClaimWriter Writer => _writer;
+
+    /// <summary>Makes the default range and takes over stored services; must be done before requests come.</summary>
+    /// <exception cref="IOException">The store did not answer in time.</exception>
+    public async Task StartAsync()
+    {
+        using var limit = new CancellationTokenSource(SilenceMax, _time);
+        try
+        {
+            while (await TryStartAsync(limit) is not null)
+            {
+                await Task.Delay(Pause, _time, limit.Token);
+            }
+        }
+        catch (OperationCanceledException exception)
+        {
+            throw new IOException("the store does not answer: services cannot get their addresses", exception);
+        }
+    }
+
+    /// <summary>Makes this server an endpoint of the service "kubernetes", until it is disposed of.</summary>
+    public async Task AnnounceAsync(IPEndPoint own, ObjectWriter writer)
+    {
+        KubernetesService service = _createService(writer);
+        await KeepAsync(own, service);
+        _running = RunAsync(own, service);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _running;
+        _writer.Dispose();
+        _stop.Dispose();
+    }
+
+    private async ValueTask<StatusError?> TryStartAsync(CancellationTokenSource limit) =>
+        await _range.KeepAsync(limit.Token)
+        ?? await _book.FinishAllAsync(limit.Token)
+        ?? await _earlier.AdoptAsync(() => limit.CancelAfter(SilenceMax), limit.Token);
+
+    private async Task RunAsync(IPEndPoint own, KubernetesService service)
+    {
+        using var timer = new PeriodicTimer(Interval, _time);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(_stop.Token))
+            {
+                await KeepAsync(own, service);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            await TryAsync(
+                async limit => (await _servers.LeaveAsync(limit)).Value is { } others
+                    ? await service.KeepAsync(others, limit)
+                    : null,
+                LeavingMax,
+                CancellationToken.None);
+        }
+    }
+
+    /// <summary>What fails is left to the next time.</summary>
+    private async Task KeepAsync(IPEndPoint own, KubernetesService service)
+    {
+        StatusError? error = await TryAsync(
+            async limit =>
+            {
+                ApiResult<List<IPEndPoint>> living = await _servers.RenewAsync(own, limit);
+                return living.Error
+                    ?? await _range.KeepAsync(limit)
+                    ?? await _book.FinishAllAsync(limit)
+                    ?? await service.KeepAsync(living.Value!, limit);
+            },
+            Interval,
+            _stop.Token);
+        if (error is not null && !_stop.IsCancellationRequested)
+        {
+            _logger.KubernetesServiceNotKept(error.Message);
+        }
+    }
+
+    private async Task<StatusError?> TryAsync(
+        Func<CancellationToken, Task<StatusError?>> work, TimeSpan timeout, CancellationToken stop)
+    {
+        using var deadline = new CancellationTokenSource(timeout, _time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stop);
+        try
+        {
+            return await work(limit.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            return StatusErrors.Timeout("the store did not answer in time");
+        }
+    }
+}

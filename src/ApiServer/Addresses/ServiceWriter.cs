@@ -1,0 +1,100 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.NetworkingV1;
+using Keelson.Validation;
+
+namespace Keelson.ApiServer.Addresses;
+
+/// <summary>
+/// Stores a service in one transaction with the addresses and node ports that it takes and returns. So none is given
+/// twice or lost, however many servers write and wherever one fails.
+/// </summary>
+internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : IClaimWriter, IDisposable
+{
+    /// <summary>Of concurrent changes of the ports all but one would fail, so a server takes turns.</summary>
+    private readonly SemaphoreSlim _portsTurn = new(1);
+
+    public ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted) =>
+        admitted.Value is Service service && !write.IsDryRun
+            ? WriteAsync(write, (Service?)admitted.Before, service, admitted.Write.Cancellation)
+            : storage.WriteAsync(write, admitted.Write.Cancellation);
+
+    public void Dispose() => _portsTurn.Dispose();
+
+    private async ValueTask<ApiResult<WriteOutcome>> WriteAsync(
+        ObjectWrite write, Service? before, Service service, CancellationToken cancellation)
+    {
+        ServiceSpec? after = write.Value is null ? null : service.Spec;
+        ApiResult<List<ObjectWrite>> changes =
+            await PlanAsync(AddressHolders.NameOf(service), before?.Spec, after, cancellation);
+        if (!changes.IsOK)
+        {
+            return changes.Error;
+        }
+
+        write = AddressBook.Join(write, changes.Value);
+        HashSet<int> oldPorts = ServiceClaims.PortsOf(before?.Spec);
+        HashSet<int> newPorts = ServiceClaims.PortsOf(after);
+        ApiResult<WriteOutcome> outcome = oldPorts.SetEquals(newPorts)
+            ? await storage.WriteAsync(write, cancellation)
+            : await WriteWithPortsAsync(write, oldPorts, newPorts, cancellation);
+        if (outcome is { IsOK: true, Value.Happened: true } && changes.Value is [_, var second])
+        {
+            // The service is stored whatever comes of this.
+            _ = await book.FinishAsync(ObjectKeys.NameIn(second.Key.Span), cancellation);
+        }
+
+        return outcome;
+    }
+
+    private async ValueTask<ApiResult<List<ObjectWrite>>> PlanAsync(
+        string holder, ServiceSpec? before, ServiceSpec? after, CancellationToken cancellation)
+    {
+        List<NetworkAddress> old = ServiceClaims.AddressesOf(before);
+        List<NetworkAddress> next = ServiceClaims.AddressesOf(after);
+        List<ObjectWrite> changes = [.. next.Except(old).Select(address => book.Give(address, found: null, holder))];
+        foreach (NetworkAddress address in old.Except(next))
+        {
+            ApiResult<Found<IPAddress>> found = await book.FindAsync(address.ToString(), cancellation);
+            if (!found.IsOK)
+            {
+                return found.Error;
+            }
+
+            if (found.Value.Value is { } value && AddressHolders.Of(value).Contains(holder))
+            {
+                changes.Add(book.Return(value, holder));
+            }
+        }
+
+        return changes;
+    }
+
+    private async ValueTask<ApiResult<WriteOutcome>> WriteWithPortsAsync(
+        ObjectWrite write, HashSet<int> before, HashSet<int> after, CancellationToken cancellation)
+    {
+        await _portsTurn.WaitAsync(cancellation);
+        try
+        {
+            ApiResult<NodePortList> list = await NodePortList.ReadAsync(storage, cancellation);
+            if (!list.IsOK)
+            {
+                return list.Error;
+            }
+
+            if (list.Value.Change(before, after) is { } change)
+            {
+                return await storage.WriteAsync(write with { Further = [.. write.Further, change] }, cancellation);
+            }
+
+            ApiResult<KeyReading> current = await storage.ReadAsync(write.Key, cancellation);
+            return current.IsOK ? new WriteOutcome(false, default, current.Value.Stored) : current.Error;
+        }
+        finally
+        {
+            _portsTurn.Release();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Objects.Json;
+
+namespace Keelson.ApiServer.Addresses;
+
+/// <summary>Reads and writes objects of one kind for the server itself, without admission and validation.</summary>
+internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds, ObjectLifecycle life)
+    where T : KubernetesObject, IDescribedKind, new()
+{
+    public ServedKind Kind { get; } = kinds.Find(T.Definition);
+
+    /// <summary>Zero for an object that does not exist.</summary>
+    public static Revision RevisionOf(T? value) =>
+        new(value is null ? 0 : long.Parse(value.Metadata.ResourceVersion, CultureInfo.InvariantCulture));
+
+    public byte[] KeyOf(string space, string name) => ObjectKeys.Of(Kind.Description, space, name);
+
+    public async ValueTask<ApiResult<Found<T>>> FindAsync(string space, string name, CancellationToken cancellation)
+    {
+        ApiResult<KeyReading> read = await storage.ReadAsync(KeyOf(space, name), cancellation);
+        if (!read.IsOK)
+        {
+            return read.Error;
+        }
+
+        if (read.Value.Stored is not { } stored)
+        {
+            return new Found<T>(null);
+        }
+
+        ApiResult<T> decoded = Decode(stored);
+        return decoded.IsOK ? new Found<T>(decoded.Value) : decoded.Error;
+    }
+
+    /// <summary>Shows all objects as of one revision, except those that cannot be decoded.</summary>
+    /// <param name="visit">Called for each.</param>
+    /// <param name="asOf">Zero for the newest.</param>
+    /// <param name="cancellation">Ends the wait for the store.</param>
+    public async ValueTask<StatusError?> VisitAsync(Action<T> visit, Revision asOf, CancellationToken cancellation)
+    {
+        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(T.Definition))
+        {
+            Revision = asOf,
+            Cancellation = cancellation,
+        };
+        while (pages.HasMore)
+        {
+            ApiResult<RangeReply> read = await pages.ReadNextAsync();
+            if (!read.IsOK)
+            {
+                return read.Error;
+            }
+
+            using RangeReply page = read.Value;
+            foreach (T value in page.Values.Select(stored => Decode(stored).Value).OfType<T>())
+            {
+                visit(value);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Gives a new object what the server gives each: uid, time of creation, generation.</summary>
+    public T Stamp(T value)
+    {
+        var request = new WriteRequest(Kind, value.Metadata.Namespace, "") { Cancellation = default };
+        Invariant.Require(life.PrepareCreate(value, request) is null);
+        return value;
+    }
+
+    /// <summary>Creates or corrects an object; writes nothing if it is right, or another write comes first.</summary>
+    /// <param name="space">Its namespace.</param>
+    /// <param name="name">Its name.</param>
+    /// <param name="correct">Changes the stored object, or an empty one.</param>
+    /// <param name="cancellation">Ends the wait for the store.</param>
+    public async ValueTask<StatusError?> KeepAsync(
+        string space, string name, Action<T> correct, CancellationToken cancellation)
+    {
+        ApiResult<Found<T>> found = await FindAsync(space, name, cancellation);
+        if (!found.IsOK)
+        {
+            return found.Error;
+        }
+
+        T? before = found.Value.Value;
+        T value = (T?)before?.Clone() ?? Stamp(new T { Metadata = new() { Namespace = space, Name = name } });
+        correct(value);
+        ObjectDefaults.Apply(value);
+        if (before is not null && value.DeepEquals(before))
+        {
+            return null;
+        }
+
+        value.Metadata.Generation += before is not null && Kind.Strategy.HasGeneration ? 1 : 0;
+        var write = new ObjectWrite(KeyOf(space, name), RevisionOf(before), StoredForm.Encode(value));
+        return (await storage.WriteAsync(write, cancellation)).Error;
+    }
+
+    private ApiResult<T> Decode(StoredValue stored)
+    {
+        try
+        {
+            return (T)Kind.Form.Decode(stored.Value.Span, stored.ModRevision);
+        }
+        catch (ObjectFormatException exception)
+        {
+            return StatusErrors.Unreadable(exception);
+        }
+    }
+}
