@@ -48,7 +48,7 @@ internal sealed class LogFiles(NodeSettings settings)
     {
         string[] folders = Directory.Exists(settings.LogDirectory)
             ? Directory.GetDirectories(settings.LogDirectory, $"*_{podUid}") : [];
-        string[] links = Directory.Exists(settings.LogLinkDirectory) && folders.Length > 0
+        string[] links = Directory.Exists(settings.LogLinkDirectory)
             ? Directory.GetFiles(settings.LogLinkDirectory) : [];
         foreach (string link in links.Where(link =>
             new FileInfo(link).LinkTarget?.Contains($"_{podUid}/", StringComparison.Ordinal) == true))

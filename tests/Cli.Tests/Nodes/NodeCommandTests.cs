@@ -65,7 +65,8 @@ internal sealed class NodeCommandTests
                 Command = ["sh", "-c", "echo breakfast; sleep 1000"],
             }] },
         };
-        await client.CreateAsync(pod);
+        pod.Spec.TerminationGracePeriodSeconds = 1;
+        pod = await client.CreateAsync(pod);
         for (int tries = 0; (await client.GetAsync<Pod>("default", "cook")).Status.Phase != "Running"; tries++)
         {
             Assert.That(tries, Is.LessThan(600), _node.Text);
@@ -82,6 +83,13 @@ internal sealed class NodeCommandTests
         await socket.ConnectAsync(
             new Uri($"{pods.Replace("https:", "wss:")}/exec?stdout=true&command=echo&command=lunch"), http, default);
         Assert.That(await ReadAsync(socket), Does.StartWith("\u0001lunch\n"));
+
+        string[] Links() => Directory.GetFiles("/var/log/containers", "cook_default_main-*.log");
+        string link = Links().Single(one => new FileInfo(one).LinkTarget!.Contains(pod.Metadata.Uid));
+        await client.DeleteAsync(pod);
+        string files = Path.Combine(_directory, "annex", "node", "pods");
+        Assert.That(() => Directory.GetDirectories(files), Is.Empty.After(30_000, 50));
+        Assert.That(Links(), Does.Not.Contain(link));
     }
 
     private static async Task<string> ReadAsync(ClientWebSocket socket)
