@@ -14,11 +14,11 @@ public sealed class NodeCertificates : IDisposable
 {
     private static readonly TimeSpan Life = TimeSpan.FromDays(365);
 
-    private readonly X509Certificate2 _own;
+    private readonly SslStreamCertificateContext _own;
     private readonly Authority[] _authorities;
     private readonly TimeProvider _time;
 
-    private NodeCertificates(X509Certificate2 own, IEnumerable<Authority> authorities, TimeProvider time)
+    private NodeCertificates(SslStreamCertificateContext own, IEnumerable<Authority> authorities, TimeProvider time)
     {
         _own = own;
         _authorities = [.. authorities];
@@ -26,14 +26,14 @@ public sealed class NodeCertificates : IDisposable
     }
 
     /// <summary>By it the API server recognises the node, whoever has signed the certificate.</summary>
-    public string Fingerprint => ServingFingerprint.Of(_own);
+    public string Fingerprint => ServingFingerprint.Of(_own.TargetCertificate);
 
     /// <param name="certificate">The node's own, as a file in PEM form with or without the key.</param>
     /// <param name="key">The file with its key.</param>
     /// <param name="authorities">The file with the authorities of callers; empty if none is known.</param>
     /// <param name="time">The clock.</param>
     public static NodeCertificates Load(string certificate, string key, string authorities, TimeProvider time) =>
-        new(X509Certificate2.CreateFromPemFile(certificate, key), Read(authorities), time);
+        new(CertificatePem.ReadPair([File.ReadAllBytes(certificate), File.ReadAllBytes(key)]), Read(authorities), time);
 
     /// <summary>Makes a certificate for the node that only lasts as long as its agent.</summary>
     /// <param name="name">The node's.</param>
@@ -49,20 +49,19 @@ public sealed class NodeCertificates : IDisposable
         using var authority = Authority.Create($"{name}-ca", now);
         X509Certificate2 own = authority.Sign(
             new X500DistinguishedName($"CN={name}"), Authority.ServerAuthentication, names.Build(), now, Life);
-        return new NodeCertificates(own, Read(authorities), time);
+        return new NodeCertificates(
+            SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true),
+            Read(authorities),
+            time);
     }
 
     /// <summary>TLS settings for the node's port. Whoever connects is looked at later.</summary>
-    public Func<SslServerAuthenticationOptions> Serve()
+    public Func<SslServerAuthenticationOptions> Serve() => () => new SslServerAuthenticationOptions
     {
-        var serving = SslStreamCertificateContext.Create(_own, additionalCertificates: null, offline: true);
-        return () => new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = serving,
-            ClientCertificateRequired = true,
-            RemoteCertificateValidationCallback = static (_, shown, _, _) => shown is null or X509Certificate2,
-        };
-    }
+        ServerCertificateContext = _own,
+        ClientCertificateRequired = true,
+        RemoteCertificateValidationCallback = static (_, shown, _, _) => shown is null or X509Certificate2,
+    };
 
     /// <summary>The user whose certificate it is; null if no known authority has signed it.</summary>
     public (string Name, IReadOnlyList<string> Groups)? Identify(X509Certificate2 certificate) =>
@@ -73,7 +72,7 @@ public sealed class NodeCertificates : IDisposable
 
     public void Dispose()
     {
-        _own.Dispose();
+        _own.TargetCertificate.Dispose();
         Array.ForEach(_authorities, static one => one.Dispose());
     }
 

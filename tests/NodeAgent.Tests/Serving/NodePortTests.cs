@@ -117,6 +117,32 @@ public sealed class NodePortTests
         Assert.That((await AskAsync(token, "/exec/default/quiet/main")).Code, Is.EqualTo(403));
     }
 
+    [Test]
+    public void Certificate_WithAnEd25519Key_IsServed()
+    {
+        // Made for this test, and used nowhere else.
+        const string Pair = """
+            -----BEGIN CERTIFICATE-----
+            MIIBUDCCAQKgAwIBAgIUegcILkZDJ/kCbI/lMmHSRfKL9LowBQYDK2VwMBQxEjAQ
+            BgNVBAMMCWdhdGVob3VzZTAgFw0yNjEyMjUyMDExMzVaGA8yMTI2MTIwMTIwMTEz
+            NVowFDESMBAGA1UEAwwJZ2F0ZWhvdXNlMCowBQYDK2VwAyEAH73dgoDSmd4mjM4y
+            8jcdt5SPmF8hfNTDoucMGReh+ZajZDBiMB0GA1UdDgQWBBR/GssCYbkDVpz0OFJh
+            tFWTZnIKEzAfBgNVHSMEGDAWgBR/GssCYbkDVpz0OFJhtFWTZnIKEzAPBgNVHRMB
+            Af8EBTADAQH/MA8GA1UdEQQIMAaHBH8AAAEwBQYDK2VwA0EAqyFS0MdNs3Detmlz
+            qUWYBJNItzjB7EvMzWTjxQSeJJPHeEqOZwDV3Hslxx7Dpsx3aalY4Iijpw88z/tF
+            jC9yCw==
+            -----END CERTIFICATE-----
+            -----BEGIN PRIVATE KEY-----
+            MC4CAQAwBQYDK2VwBCIEILkQ9DWCLN0MpKpct/lwowA4mMTUEwGV4DYdJtcdvzxg
+            -----END PRIVATE KEY-----
+            """;
+        string file = Path.GetTempFileName();
+        File.WriteAllText(file, Pair);
+        using NodeCertificates loaded = NodeCertificates.Load(file, file, "", TimeProvider.System);
+        File.Delete(file);
+        Assert.That(loaded.Serve()().ServerCertificateContext!.TargetCertificate.Subject, Is.EqualTo("CN=gatehouse"));
+    }
+
     private static T Named<T>(T value, string space, string name)
         where T : KubernetesObject
     {
