@@ -78,7 +78,7 @@ internal sealed class StoreCommandTests
         int port = ((IPEndPoint)listener.LocalEndpoint).Port;
         using KeelsonProcess process = KeelsonProcess.Start("up", "--data-dir", _directory, option, $"{port}");
         Assert.That(await process.WaitForExitAsync(), Is.EqualTo(1));
-        Assert.That(process.Text, Does.Contain("address already in use").And.Contain("; --api-port, --store-port and"));
+        Assert.That(process.Text, Does.Contain("address already in use").And.Match($"; .*{option} choose"));
         Assert.That(process.Text, Does.Not.Contain(".;"));
     }
 

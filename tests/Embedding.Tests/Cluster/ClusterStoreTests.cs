@@ -141,14 +141,14 @@ public sealed class ClusterStoreTests : IDisposable
             OptionsOf("a") with { LoggerFactory = loggers }, end.Token);
         string other = $"http://127.0.0.1:{_members["b"].Port}: Connection refused";
         using var late = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (!lines.Lines.Any(line => line.Contains(other, StringComparison.Ordinal)))
+        while (!lines.Lines.Any(line => line.Contains("still waiting for most members to run", StringComparison.Ordinal)
+            && line.Contains(other, StringComparison.Ordinal)))
         {
             await Task.Delay(10, late.Token);
         }
 
         await end.CancelAsync();
         Assert.That(async () => await starting, Throws.InstanceOf<OperationCanceledException>());
-        Assert.That(lines.Lines, Has.Some.Contains("still waiting for most members to run"));
     }
 
     /// <summary>The two others would begin a cluster of their own, and everybody would find only a part.</summary>
