@@ -141,8 +141,8 @@ public sealed class ClusterStoreTests : IDisposable
             OptionsOf("a") with { LoggerFactory = loggers }, end.Token);
         string other = $"http://127.0.0.1:{_members["b"].Port}: Connection refused";
         using var late = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (!lines.Lines.Any(line => line.Contains("still waiting for most members to run", StringComparison.Ordinal)
-            && line.Contains(other, StringComparison.Ordinal)))
+        bool IsLogged(string text) => lines.Lines.Any(line => line.Contains(text, StringComparison.Ordinal));
+        while (!IsLogged(other) || !IsLogged("still waiting for most members to run"))
         {
             await Task.Delay(10, late.Token);
         }
