@@ -18,10 +18,13 @@ public static class BytePool
     private const ulong ReturnedMark = 0xDD8F_31C7_5A02_E6DD;
 
 #if DEBUG
-    private static readonly bool IsChecking = true;
+    private const bool IsDebugBuild = true;
 #else
-    private static readonly bool IsChecking = AppContext.TryGetSwitch("Keelson.CheckBuffers", out bool isOn) && isOn;
+    private const bool IsDebugBuild = false;
 #endif
+
+    private static readonly bool IsChecking =
+        AppContext.TryGetSwitch("Keelson.CheckBuffers", out bool isOn) ? isOn : IsDebugBuild;
 
     public static byte[] Rent(int lengthLeast)
     {
