@@ -19,12 +19,12 @@ internal static class ReferenceLaw
         ["ApiServer"] = ["Base", "Objects", "Validation", "Client", "Rpc", "Etcd"],
         ["Controllers"] = ["Base", "Client", "Objects"],
         ["Scheduler"] = ["Base", "Client", "Objects"],
-        ["NodeAgent"] = ["Base", "Client", "Objects", "Rpc"],
-        ["Proxy"] = ["Base", "Client", "Objects"],
+        ["Network"] = ["Base", "Objects"],
+        ["NodeAgent"] = ["Base", "Client", "Network", "Objects", "Rpc"],
         ["Cli"] =
         [
             "Base", "Raft", "Store", "Rpc", "Etcd", "StoreServer", "Objects", "Validation", "Client", "ApiServer",
-            "Controllers", "Scheduler", "NodeAgent", "Proxy",
+            "Controllers", "Scheduler", "Network", "NodeAgent",
         ],
     };
 

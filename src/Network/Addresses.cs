@@ -1,0 +1,31 @@
+using System.Net.Sockets;
+
+namespace Keelson.Network;
+
+/// <summary>Reads addresses and networks as objects have them. What is none is left out: a plan never fails.</summary>
+internal static class Addresses
+{
+    extension(IPAddress address)
+    {
+        public IPFamily Family => address.AddressFamily == AddressFamily.InterNetwork ? IPFamily.IPv4 : IPFamily.IPv6;
+    }
+
+    public static IPAddress? Parse(string? text) =>
+        !IPAddress.TryParse(text, out IPAddress? address) ? null
+        : address.IsIPv4MappedToIPv6 ? address.MapToIPv4()
+        : new IPAddress(address.GetAddressBytes());
+
+    public static IEnumerable<IPAddress> ParseAll(IEnumerable<string>? texts) =>
+        (texts ?? []).Select(Parse).OfType<IPAddress>();
+
+    public static IEnumerable<IPNetwork> ParseNetworks(IEnumerable<string>? texts)
+    {
+        foreach (string text in texts ?? [])
+        {
+            if (IPNetwork.TryParse(text.Trim(), out IPNetwork network))
+            {
+                yield return network;
+            }
+        }
+    }
+}
