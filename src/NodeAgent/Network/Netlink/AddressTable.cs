@@ -1,0 +1,65 @@
+using System.Runtime.InteropServices;
+
+namespace Keelson.NodeAgent.Network.Netlink;
+
+/// <summary>The addresses of network interfaces (linux/if_addr.h).</summary>
+internal sealed class AddressTable(NetlinkSocket socket)
+{
+    private const ushort New = 20;
+    private const ushort Delete = 21;
+    private const ushort Get = 22;
+    private const ushort Peer = 1;
+    private const ushort Local = 2;
+    private const int HeaderBytes = 8;
+
+    public List<LinkAddress> List() =>
+        socket.List(new NetlinkRequest(Get, 0, new byte[HeaderBytes]), "list addresses", Parse);
+
+    /// <summary>It can be used at once: nobody is asked whether it is taken. It may be there already.</summary>
+    public void Add(LinkAddress address) => socket.Ask(Addition(address, scope: 0), $"add address {address.Address}");
+
+    /// <summary>
+    /// The same for an address that the kernel does not choose as a source: in IPv4 it has the scope of the host, in
+    /// IPv6 it is deprecated.
+    /// </summary>
+    public void AddPassive(LinkAddress address)
+    {
+        const byte host = 254;
+        const ushort lifetimes = 6;
+        NetlinkRequest request = Addition(address, host);
+        if (NetlinkRequest.FamilyOf(address.Address) == NetlinkRequest.IPv6)
+        {
+            request.Add(lifetimes, MemoryMarshal.AsBytes<uint>([0, uint.MaxValue, 0, 0]));
+        }
+
+        socket.Ask(request, $"add address {address.Address}");
+    }
+
+    /// <summary>It may be gone already.</summary>
+    public void Remove(LinkAddress address) =>
+        _ = socket.TryAsk(Request(Delete, 0, address, scope: 0), $"remove address {address.Address}");
+
+    private static NetlinkRequest Addition(LinkAddress address, byte scope)
+    {
+        const ushort flags = 8;
+        const int noDuplicateDetection = 0x2, noPrefixRoute = 0x200;
+        bool isAlone = address == LinkAddress.Alone(address.Link, address.Address);
+        return Request(New, NetlinkRequest.CreateOrReplace, address, scope)
+            .Add(flags, noDuplicateDetection | (isAlone ? noPrefixRoute : 0));
+    }
+
+    private static NetlinkRequest Request(ushort type, ushort flags, LinkAddress address, byte scope)
+    {
+        byte family = NetlinkRequest.FamilyOf(address.Address);
+        byte[] header = [family, (byte)address.PrefixLength, 0, scope, .. BitConverter.GetBytes(address.Link)];
+        return new NetlinkRequest(type, flags, header).Add(Local, address.Address).Add(Peer, address.Address);
+    }
+
+    private static LinkAddress? Parse(ReadOnlySpan<byte> message)
+    {
+        var attributes = new NetlinkAttributes(message[HeaderBytes..]);
+        return (attributes.Address(Local) ?? attributes.Address(Peer)) is { } address
+            ? new LinkAddress(MemoryMarshal.Read<int>(message[4..]), address, message[1])
+            : null;
+    }
+}
