@@ -1,0 +1,163 @@
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Network.Routes;
+
+/// <summary>How one node reaches the pods of all nodes.</summary>
+internal sealed class RoutePlan
+{
+    private const int EthernetMtu = 1500;
+    private const int IPv6MtuMin = 1280;
+
+    private readonly RoutedNode _own;
+    private readonly IReadOnlyList<MachineAddress> _machine;
+    private readonly PodNetworkMode _mode;
+    private readonly List<PlannedRoute> _routes = [];
+    private readonly List<TunnelPeer> _peers = [];
+    private readonly List<string> _problems = [];
+
+    private RoutePlan(RoutedNode own, IReadOnlyList<MachineAddress> machine, PodNetworkMode mode)
+    {
+        _own = own;
+        _machine = machine;
+        _mode = mode;
+    }
+
+    /// <summary>From where this node's pods get addresses; empty if its ranges cannot be used.</summary>
+    public IReadOnlyList<IPNetwork> OwnRanges { get; private set; } = [];
+
+    /// <summary>It leaves room for a tunnel even while there is none: pods keep theirs when a node joins.</summary>
+    public int PodMtu => MtuOf(_own.Addresses.Select(static one => one.Family).DefaultIfEmpty().Min());
+
+    public IReadOnlyList<PlannedRoute> Routes => _routes;
+
+    public IReadOnlyList<Tunnel> Tunnels =>
+        [.. _peers.GroupBy(static peer => peer.Node.Family).Select(peers => TunnelOf(peers.Key, [.. peers]))];
+
+    /// <summary>What is left out and why, in sentences.</summary>
+    public IReadOnlyList<string> Problems => _problems;
+
+    /// <summary>Null while the node is unknown or has no range.</summary>
+    public static RoutePlan? Of(
+        string nodeName, IEnumerable<Node> nodes, IReadOnlyList<MachineAddress> machine, PodNetworkMode mode)
+    {
+        // Of two nodes that claim the same addresses, all others believe the older one.
+        RoutedNode[] all =
+        [
+            .. nodes.OrderBy(static node => node.Metadata.CreationTimestamp)
+                .ThenBy(static node => node.Metadata.Name, StringComparer.Ordinal)
+                .Select(RoutedNode.Of).OfType<RoutedNode>(),
+        ];
+        if (Array.Find(all, node => node.Name == nodeName) is not { } own)
+        {
+            return null;
+        }
+
+        var plan = new RoutePlan(own, machine, mode);
+        plan.AddOwnRanges();
+        plan.AddOthers([.. all.Where(node => node.Name != nodeName)]);
+        return plan;
+    }
+
+    private void AddOwnRanges()
+    {
+        foreach (IPNetwork range in _own.Ranges)
+        {
+            if ((PodRanges.CapacityOf(range) == 0 ? "has no room for a pod" : FindOverlap(range)) is { } reason)
+            {
+                _problems.Add($"the pod range {range} of this node {reason}");
+            }
+        }
+
+        if (_problems.Count == 0)
+        {
+            OwnRanges = _own.Ranges;
+            // Each pod has a route of its own. Packets to the rest must not leave by the default route.
+            _routes.AddRange(OwnRanges.Select(static range => new PlannedRoute(range)));
+        }
+    }
+
+    private void AddOthers(RoutedNode[] others)
+    {
+        var taken = new SortedSet<IPNetwork>(_own.Ranges, PodRanges.ByPlace);
+        var nodes = new SortedSet<IPNetwork>(
+            others.SelectMany(static node => node.Addresses).Select(PodRanges.Only), PodRanges.ByPlace);
+        HashSet<IPFamily> families = [.. OwnRanges.Select(static range => range.BaseAddress.Family)];
+        // A node gets its range when it registers, and reports its addresses a moment later.
+        foreach (RoutedNode node in others.Where(static node => node.Addresses.Count > 0))
+        {
+            foreach (IPNetwork range in node.Ranges.Where(range => families.Contains(range.BaseAddress.Family)))
+            {
+                string? reason = FindOverlap(range)
+                    ?? (nodes.TryGetValue(range, out IPNetwork met) ? $"has the address of a node, {met.BaseAddress}"
+                    : taken.TryGetValue(range, out met) ? $"overlaps {met} of another node"
+                    : AddWay(node, range));
+                if (reason is null)
+                {
+                    taken.Add(range);
+                }
+                else
+                {
+                    _problems.Add($"the pod range {range} of the node {node.Name} gets no route: it {reason}");
+                }
+            }
+        }
+    }
+
+    private string? FindOverlap(IPNetwork range) =>
+        _machine.FirstOrDefault(one => PodRanges.Overlap(one.Network, range)) is { } met
+            ? $"overlaps the network {met.Network} of {met.Link}"
+            : null;
+
+    /// <summary>
+    /// Only the addresses that the two nodes announce count, not what other links they share, so that the other node
+    /// comes to the same choice. Returns why there is no way; null if there is one.
+    /// </summary>
+    private string? AddWay(RoutedNode node, IPNetwork range)
+    {
+        if (node.Addresses.Any(address => _machine.Any(one => one.Address.Equals(address))))
+        {
+            return "belongs to a node with an address of this machine";
+        }
+
+        IPFamily family = range.BaseAddress.Family;
+        if (_mode != PodNetworkMode.Vxlan && node.AddressOf(family) is { } neighbour
+            && LinkOf(family) is { } link && link.Network.Contains(neighbour))
+        {
+            _routes.Add(new PlannedRoute(range, link.Link, neighbour));
+            return null;
+        }
+
+        if (_mode == PodNetworkMode.Routes)
+        {
+            return $"needs an {family} address of both nodes on one link, or --pod-network auto";
+        }
+
+        if (node.Addresses.Where(one => _own.AddressOf(one.Family) is not null).MinBy(static one => one.Family)
+            is not { } remote)
+        {
+            return "needs an address of both nodes in the same family";
+        }
+
+        _peers.Add(new TunnelPeer(range.BaseAddress, node.TunnelMac, remote));
+        _routes.Add(new PlannedRoute(range, Tunnel.NameOf(remote.Family), range.BaseAddress));
+        return null;
+    }
+
+    private MachineAddress? LinkOf(IPFamily family) =>
+        _own.AddressOf(family) is { } address ? _machine.FirstOrDefault(one => one.Address.Equals(address)) : null;
+
+    private int MtuOf(IPFamily family)
+    {
+        int mtu = (LinkOf(family)?.Mtu ?? EthernetMtu)
+            - (_mode == PodNetworkMode.Routes ? 0 : Tunnel.OverheadOf(family));
+        // Below this the kernel takes IPv6 off a link.
+        return _own.Ranges.Any(static one => one.BaseAddress.Family == IPFamily.IPv6) ? Math.Max(mtu, IPv6MtuMin) : mtu;
+    }
+
+    private Tunnel TunnelOf(IPFamily family, TunnelPeer[] peers) => new(
+        LinkOf(family)?.Address ?? (family == IPFamily.IPv4 ? IPAddress.Any : IPAddress.IPv6Any),
+        _own.TunnelMac,
+        MtuOf(family),
+        [.. OwnRanges.Select(static range => range.BaseAddress)],
+        peers);
+}

@@ -1,0 +1,54 @@
+using Keelson.Base.Codec;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Network.Routes;
+
+/// <summary>What routes need to know of a node.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Ranges">The addresses of its pods, at most one range of each family.</param>
+/// <param name="Addresses">Where other nodes reach it, at most one address of each family.</param>
+internal sealed record RoutedNode(string Name, IReadOnlyList<IPNetwork> Ranges, IReadOnlyList<IPAddress> Addresses)
+{
+    private const string SimulatedLabel = "simulated.keelson/node";
+
+    /// <summary>
+    /// The hardware address of its tunnels, in hexadecimal digits. Every node can compute it, so none has to announce
+    /// it.
+    /// </summary>
+    public string TunnelMac => Ranges[0].BaseAddress.GetAddressBytes() is var bytes && bytes.Length == 4
+        ? "026B" + Convert.ToHexString(bytes)
+        : "06" + Hash64.Compute(bytes).ToString("X16", CultureInfo.InvariantCulture)[..10];
+
+    /// <summary>Null for a node without pods that packets could reach.</summary>
+    public static RoutedNode? Of(Node node)
+    {
+        if (node.Metadata.Labels?.ContainsKey(SimulatedLabel) == true)
+        {
+            return null;
+        }
+
+        IPNetwork[] ranges =
+        [
+            .. Network.Addresses.ParseNetworks(node.Spec.PodCIDRs is [_, ..] all ? all : [node.Spec.PodCIDR])
+                .DistinctBy(static range => range.BaseAddress.Family),
+        ];
+        IEnumerable<IPAddress> addresses = AddressesOf(node, "InternalIP").Concat(AddressesOf(node, "ExternalIP"))
+            .Where(static one => !IPAddress.IsLoopback(one) && !one.IsIPv6LinkLocal)
+            .DistinctBy(static one => one.Family);
+        return ranges.Length == 0 ? null : new RoutedNode(node.Metadata.Name, ranges, [.. addresses]);
+    }
+
+    /// <summary>False for a heartbeat, and for all else that changes no route.</summary>
+    public static bool Differ(Node before, Node after) => (Of(before), Of(after)) switch
+    {
+        (null, null) => false,
+        ({ } one, { } other) => before.Metadata.Uid != after.Metadata.Uid
+            || !one.Ranges.SequenceEqual(other.Ranges) || !one.Addresses.SequenceEqual(other.Addresses),
+        _ => true,
+    };
+
+    public IPAddress? AddressOf(IPFamily family) => Addresses.FirstOrDefault(one => one.Family == family);
+
+    private static IEnumerable<IPAddress> AddressesOf(Node node, string type) => Network.Addresses.ParseAll(
+        node.Status.Addresses?.Where(one => one.Type == type).Select(static one => one.Address));
+}
