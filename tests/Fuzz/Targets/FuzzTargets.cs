@@ -36,5 +36,6 @@ internal static class FuzzTargets
         new CertificateTarget(),
         new KeysRecordTarget(),
         new EtcdLogTarget(),
+        new DnsTarget(),
     ];
 }

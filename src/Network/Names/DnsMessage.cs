@@ -1,0 +1,31 @@
+namespace Keelson.Network.Names;
+
+/// <summary>A query or a response (RFC 1035). Its lists may be shared, and are never changed.</summary>
+internal sealed record DnsMessage
+{
+    public const int HeaderBytes = 12;
+
+    /// <summary>What the length before a message over TCP can say.</summary>
+    public const int BytesMax = ushort.MaxValue;
+
+    public ushort Id { get; init; }
+
+    public HeaderBits Bits { get; init; }
+
+    public ResponseCode Code { get; init; }
+
+    public Question? Question { get; init; }
+
+    /// <summary>The question's name as it came. Some clients mix its case, and refuse answers that do not.</summary>
+    public byte[]? Spelling { get; init; }
+
+    public IReadOnlyList<ResourceRecord> Answers { get; init; } = [];
+
+    public IReadOnlyList<ResourceRecord> Authority { get; init; } = [];
+
+    public IReadOnlyList<ResourceRecord> Additional { get; init; } = [];
+
+    public Edns? Edns { get; init; }
+
+    public bool Has(HeaderBits any) => (Bits & any) != HeaderBits.None;
+}

@@ -1,0 +1,27 @@
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.DiscoveryV1;
+
+namespace Keelson.Network.Names;
+
+/// <summary>What an <see cref="IServiceSource"/> finds objects by.</summary>
+internal static class ServiceKeys
+{
+    private const string ServiceLabel = "kubernetes.io/service-name";
+    private const string HeadlessLabel = "service.kubernetes.io/headless";
+
+    public static string? ServiceOf(EndpointSlice slice) => slice.Metadata.Labels?.GetValueOrDefault(ServiceLabel);
+
+    public static IEnumerable<IPAddress> AddressesOf(Service service) =>
+        Addresses.ParseAll(service.Spec.ClusterIPs is { Count: > 0 } all ? all : [service.Spec.ClusterIP]);
+
+    /// <summary>Those with a reverse name. Most pods have none, and cost no memory here.</summary>
+    public static IEnumerable<IPAddress> AddressesOf(EndpointSlice slice) =>
+        (slice.Endpoints ?? []).Where(endpoint => HasReverseName(slice, endpoint))
+        .SelectMany(endpoint => AddressesOf(slice, endpoint));
+
+    public static IEnumerable<IPAddress> AddressesOf(EndpointSlice slice, Endpoint endpoint) =>
+        slice.AddressType == "FQDN" ? [] : Addresses.ParseAll(endpoint.Addresses);
+
+    public static bool HasReverseName(EndpointSlice slice, Endpoint endpoint) =>
+        endpoint.Hostname is { Length: > 0 } || slice.Metadata.Labels?.ContainsKey(HeadlessLabel) == true;
+}

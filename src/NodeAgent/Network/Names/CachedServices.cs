@@ -1,0 +1,42 @@
+using System.Net;
+using Keelson.Client.Caches;
+using Keelson.Network.Names;
+using Keelson.Objects.DiscoveryV1;
+
+namespace Keelson.NodeAgent.Network.Names;
+
+/// <summary>Finds services in the informers, which keep the indexes up to date object by object.</summary>
+internal sealed class CachedServices : IServiceSource
+{
+    private const string ByService = "names-service";
+    private const string ByAddress = "names-address";
+
+    private readonly SharedInformer<Service> _services;
+    private readonly SharedInformer<EndpointSlice> _slices;
+
+    public CachedServices(SharedInformer<Service> services, SharedInformer<EndpointSlice> slices)
+    {
+        _services = services;
+        _slices = slices;
+        services.AddIndex(ByAddress, static service => TextsOf(ServiceKeys.AddressesOf(service)));
+        slices.AddIndex(ByAddress, static slice => TextsOf(ServiceKeys.AddressesOf(slice)));
+        slices.AddIndex(ByService, static slice =>
+            ServiceKeys.ServiceOf(slice) is { } name ? [$"{slice.Metadata.Namespace}/{name}"] : []);
+    }
+
+    public bool IsComplete => _services.HasSynced && _slices.HasSynced;
+
+    public Service? Find(string space, string name) => _services.Lister.Find(space, name);
+
+    public bool HasServices(string space) => _services.Lister.List(space).Count > 0;
+
+    public IReadOnlyList<EndpointSlice> SlicesOf(Service service) =>
+        _slices.Lister.ByIndex(ByService, $"{service.Metadata.Namespace}/{service.Metadata.Name}");
+
+    public IEnumerable<Service> ServicesAt(IPAddress address) => _slices.Lister.ByIndex(ByAddress, address.ToString())
+        .Select(slice => Find(slice.Metadata.Namespace, ServiceKeys.ServiceOf(slice) ?? "")).OfType<Service>()
+        .Concat(_services.Lister.ByIndex(ByAddress, address.ToString()));
+
+    private static IEnumerable<string> TextsOf(IEnumerable<IPAddress> addresses) =>
+        addresses.Select(static address => address.ToString()).Distinct();
+}

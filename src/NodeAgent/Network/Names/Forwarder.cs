@@ -1,0 +1,88 @@
+using Keelson.Network.Names;
+
+namespace Keelson.NodeAgent.Network.Names;
+
+/// <summary>
+/// Answers questions about names outside the cluster, from the cache or by the resolvers. Equal questions share one
+/// query, which also ends the circle if a resolver forwards to this server.
+/// </summary>
+internal sealed class Forwarder(NameServerOptions options, NameCounters counters, CancellationToken stop)
+{
+    private static readonly DnsMessage Refusal = new() { Code = ResponseCode.Refused };
+
+    private readonly Lock _lock = new();
+    private readonly Resolvers _resolvers = new(options);
+    private readonly AnswerCache _cache = new(options.Limits.CacheBytesMax);
+    private readonly Dictionary<OutsideQuestion, Forward> _forwards = [];
+    private readonly long _start = options.Time.GetTimestamp();
+    private int _waiting;
+
+    private TimeSpan Now => options.Time.GetElapsedTime(_start);
+
+    /// <summary>Never blocks: the caller also answers for the cluster's names.</summary>
+    public ValueTask<DnsMessage> AnswerAsync(OutsideQuestion question)
+    {
+        lock (_lock)
+        {
+            if (_cache.Find(question, Now) is { } cached)
+            {
+                counters.CountCacheHit();
+                return new ValueTask<DnsMessage>(cached);
+            }
+
+            Forward? forward = _forwards.GetValueOrDefault(question);
+            if (_waiting >= options.Limits.WaitingMax
+                || (forward is null && _forwards.Count >= options.Limits.ForwardsMax))
+            {
+                counters.CountDrop();
+                return new ValueTask<DnsMessage>(Refusal);
+            }
+
+            if (forward is null)
+            {
+                counters.CountForward();
+                _forwards[question] = forward = new Forward(Task.Run(() => AskAsync(question), CancellationToken.None));
+            }
+
+            forward.Waiting++;
+            _waiting++;
+            return new ValueTask<DnsMessage>(forward.Answer);
+        }
+    }
+
+    /// <summary>Waits for the questions that are with the resolvers, after the stop.</summary>
+    public Task WaitForEndAsync()
+    {
+        lock (_lock)
+        {
+            return Task.WhenAll(_forwards.Values.Select(static forward => forward.Answer));
+        }
+    }
+
+    private async Task<DnsMessage> AskAsync(OutsideQuestion question)
+    {
+        try
+        {
+            DnsMessage response = await _resolvers.AskAsync(question, stop);
+            lock (_lock)
+            {
+                return _cache.Add(question, response, Now);
+            }
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _forwards.Remove(question, out Forward? ended);
+                _waiting -= ended!.Waiting;
+            }
+        }
+    }
+
+    private sealed class Forward(Task<DnsMessage> answer)
+    {
+        public Task<DnsMessage> Answer { get; } = answer;
+
+        public int Waiting { get; set; }
+    }
+}

@@ -1,0 +1,72 @@
+using System.Net;
+using Keelson.Network.Names;
+
+namespace Keelson.NodeAgent.Network.Names;
+
+/// <summary>The cluster's DNS on one node: its own names from the informers, all others by the resolvers.</summary>
+internal sealed class NameServer : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly List<ListenSockets> _sockets;
+    private readonly Forwarder _forwarder;
+    private readonly Task[] _datagrams;
+    private readonly Task[] _streams;
+
+    private NameServer(NameServerOptions options, NamePlan plan, List<ListenSockets> sockets)
+    {
+        _sockets = sockets;
+        Endpoints = [.. sockets.Select(static one => one.Endpoint)];
+        _forwarder = new Forwarder(options with { Listen = Endpoints }, Counters, _stop.Token);
+        var responder = new Responder(plan, _forwarder, Counters, options.Logger);
+        var streams = new StreamListener(responder, Counters, options);
+        _streams = [.. sockets.Select(one => streams.RunAsync(one.Tcp, _stop.Token))];
+        _datagrams =
+            [.. sockets.Select(one => new DatagramListener(one.Udp, responder, Counters).RunAsync(_stop.Token))];
+    }
+
+    /// <summary>Where it listens, with the ports that it got.</summary>
+    public IReadOnlyList<IPEndPoint> Endpoints { get; }
+
+    public NameCounters Counters { get; } = new();
+
+    /// <summary>Answers from now on; for the cluster's names with a failure until the informers have synced.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">An address cannot be bound; then none is.</exception>
+    /// <exception cref="ArgumentException">The cluster's domain is no name.</exception>
+    public static NameServer Start(NameServerOptions options)
+    {
+        var plan = new NamePlan(
+            new CachedServices(options.Services, options.Slices),
+            options.ClusterDomain,
+            [.. options.Listen.Select(static endpoint => endpoint.Address).Distinct()]);
+        List<ListenSockets> sockets = [];
+        try
+        {
+            foreach (IPEndPoint endpoint in options.Listen)
+            {
+                sockets.Add(ListenSockets.Open(endpoint));
+            }
+
+            return new NameServer(options, plan, sockets);
+        }
+        catch
+        {
+            sockets.ForEach(static one => one.Dispose());
+            throw;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_stop.IsCancellationRequested)
+        {
+            return;
+        }
+
+        await _stop.CancelAsync();
+        await Task.WhenAll(_streams);
+        _sockets.ForEach(static one => one.Dispose());
+        await Task.WhenAll(_datagrams);
+        await _forwarder.WaitForEndAsync();
+        _stop.Dispose();
+    }
+}

@@ -1,0 +1,60 @@
+using System.Net;
+using Keelson.Network.Names;
+
+namespace Keelson.NodeAgent.Network.Names;
+
+/// <summary>Asks the machine's resolvers one after the other, beginning with the last that answered.</summary>
+internal sealed class Resolvers(NameServerOptions options)
+{
+    private static readonly DnsMessage Failure = new() { Code = ResponseCode.ServFail };
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
+
+    private readonly ResolverFile _file = new(options);
+    private readonly Lock _lock = new();
+    private volatile IPEndPoint? _preferred;
+    private long? _warnedAt;
+
+    /// <returns>Records, that there are none, or a server failure.</returns>
+    public async Task<DnsMessage> AskAsync(OutsideQuestion question, CancellationToken stop)
+    {
+        IPEndPoint[] all = _file.Read();
+        int first = Math.Max(0, Array.IndexOf(all, _preferred));
+        bool isSilent = true;
+
+        // A datagram may be lost, so an only resolver that is silent is asked twice.
+        for (int turn = 0; turn < all.Length || (turn == 1 && isSilent); turn++)
+        {
+            IPEndPoint resolver = all[(first + turn) % all.Length];
+            using var timeout = new CancellationTokenSource(options.Limits.ResolverTimeout, options.Time);
+            using var ending = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+            DnsMessage? response = await ResolverExchange.AskAsync(resolver, question, ending.Token);
+            if (response?.Code is ResponseCode.NoError or ResponseCode.NXDomain)
+            {
+                // One name that a resolver cannot find is no reason to leave it.
+                _preferred = isSilent ? resolver : _preferred;
+                return response;
+            }
+
+            isSilent &= response is null;
+        }
+
+        if (isSilent && all.Length > 0 && !stop.IsCancellationRequested)
+        {
+            Warn(all);
+        }
+
+        return Failure;
+    }
+
+    private void Warn(IPEndPoint[] all)
+    {
+        lock (_lock)
+        {
+            if (_warnedAt is not { } last || options.Time.GetElapsedTime(last) >= WarningInterval)
+            {
+                _warnedAt = options.Time.GetTimestamp();
+                options.Logger.ResolversSilent(string.Join<IPEndPoint>(' ', all));
+            }
+        }
+    }
+}
