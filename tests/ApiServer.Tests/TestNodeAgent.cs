@@ -1,4 +1,7 @@
 using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer.Access;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -11,10 +14,7 @@ internal sealed class TestNodeAgent(TestApiServer api) : IHttpApplication<HttpCo
 {
     private readonly HttpServer _server = new(new HttpServerOptions
     {
-        Listen =
-        [
-            ListenAddress.Tcp(new IPEndPoint(IPAddress.Loopback, 0), api.Certificates.ServeNode(IPAddress.Loopback)),
-        ],
+        Listen = [ListenAddress.Tcp(new IPEndPoint(IPAddress.Loopback, 0), () => AcceptApiServerOnly(api))],
     });
 
     public RequestDelegate Answer { get; set; } = static _ => Task.CompletedTask;
@@ -38,4 +38,13 @@ internal sealed class TestNodeAgent(TestApiServer api) : IHttpApplication<HttpCo
     }
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    private static SslServerAuthenticationOptions AcceptApiServerOnly(TestApiServer api)
+    {
+        var certificates = NodeCertificates.Of(api.Certificates, IPAddress.Loopback, TimeProvider.System);
+        SslServerAuthenticationOptions tls = certificates.Serve()();
+        tls.RemoteCertificateValidationCallback =
+            (_, shown, _, _) => shown is X509Certificate2 one && certificates.Identify(one) is not null;
+        return tls;
+    }
 }

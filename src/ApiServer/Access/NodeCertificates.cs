@@ -1,15 +1,13 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer.Certificates;
 using Keelson.Rpc.Certificates;
 using Keelson.Rpc.Server;
 
 namespace Keelson.ApiServer.Access;
 
-/// <summary>
-/// The certificates of a node that runs apart from the API server: its own, and those of the authorities that sign its
-/// callers'.
-/// </summary>
+/// <summary>The certificates of a node: its own, and those of the authorities that sign its callers'.</summary>
 public sealed class NodeCertificates : IDisposable
 {
     private static readonly TimeSpan Life = TimeSpan.FromDays(365);
@@ -34,6 +32,17 @@ public sealed class NodeCertificates : IDisposable
     /// <param name="time">The clock.</param>
     public static NodeCertificates Load(string certificate, string key, string authorities, TimeProvider time) =>
         new(CertificatePem.ReadPair([File.ReadAllBytes(certificate), File.ReadAllBytes(key)]), Read(authorities), time);
+
+    /// <summary>
+    /// For the node in the API server's process. Whoever trusts the API server's certificate trusts the node's.
+    /// </summary>
+    /// <param name="files">The API server's.</param>
+    /// <param name="address">The node's.</param>
+    /// <param name="time">The clock.</param>
+    public static NodeCertificates Of(CertificateFiles files, IPAddress address, TimeProvider time) => new(
+        SslStreamCertificateContext.Create(files.LoadNode(address), additionalCertificates: null, offline: true),
+        [Authority.Of(X509CertificateLoader.LoadCertificate(files.NodeClients.Certificate.RawData))],
+        time);
 
     /// <summary>Makes a certificate for the node that only lasts as long as its agent.</summary>
     /// <param name="name">The node's.</param>

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer;
+using Keelson.ApiServer.Access;
 using Keelson.ApiServer.Certificates;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
@@ -142,7 +143,8 @@ internal static class UpCommand
                 ControlPlaneOptions plane = settings.ControlPlane with
                 {
                     DataDirectory = settings.Directory,
-                    NodeTls = certificates.ServeNode,
+                    NodeServer = address => NodePort.At(
+                        new IPEndPoint(address, 0), NodeCertificates.Of(certificates, address, TimeProvider.System)),
                 };
                 var whole = new RunningServer(server, await LocalControlPlane.StartAsync(server, plane, logger));
                 isReady = true;

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Net.Security;
+using Keelson.NodeAgent;
 
 namespace Keelson.Cli.ControlPlane;
 
@@ -18,10 +18,8 @@ internal sealed record ControlPlaneOptions
     /// <inheritdoc cref="MachineNodeOptions.DataDirectory"/>
     public string DataDirectory { get; init; } = "";
 
-    /// <summary>
-    /// By the node's address: how the API server, and nobody else, can ask it for logs. Null if it cannot.
-    /// </summary>
-    public Func<IPAddress, Func<SslServerAuthenticationOptions>>? NodeTls { get; init; }
+    /// <inheritdoc cref="MachineNodeOptions.Server"/>
+    public Func<IPAddress, NodeServerOptions>? NodeServer { get; init; }
 
     /// <inheritdoc cref="MachineNode.EndsPods"/>
     public bool EndsPods { get; init; }

@@ -120,8 +120,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
                 Pods = _informers.For<Pod>(),
                 Services = _informers.For<Service>().Lister,
                 DataDirectory = options.DataDirectory,
-                Server = options.NodeTls is { } tls
-                    ? address => new NodeServerOptions(new IPEndPoint(address, 0), tls(address)) : null,
+                Server = options.NodeServer,
                 EndsPods = options.EndsPods,
             };
             _nodes.Add(await MachineNode.StartAsync(machine, ClientOfNode(name), _logger));

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer.Access;
+using Keelson.Cli.ControlPlane;
 using Keelson.NodeAgent;
 
 namespace Keelson.Cli.Tools;
@@ -58,11 +59,8 @@ internal sealed class NodeServerFlags
             ? NodeCertificates.Load(certificate, flags.GetRequiredValue(_key), callers, TimeProvider.System)
             : NodeCertificates.Create(node, own, callers, TimeProvider.System);
         IPAddress address = flags.GetValue(_address) is { } text ? IPAddress.Parse(text) : own;
-        return new NodeServerOptions(
-            new IPEndPoint(address, flags.GetRequiredValue(_port)), certificates.Serve())
+        return NodePort.At(new IPEndPoint(address, flags.GetRequiredValue(_port)), certificates) with
         {
-            Identify = shown => certificates.Identify(shown) is var (user, groups)
-                ? new NodeCaller(user, groups) : null,
             Fingerprint = certificates.Fingerprint,
         };
     }
