@@ -47,13 +47,12 @@ public static class MachineDescription
     {
         const string Groups = PodCgroups.UsualMount;
         bool isUnified = File.Exists($"{Groups}/cgroup.controllers");
-        // The root of version 2 has no limits, so the group of this process is asked (cgroups(7)).
-        string own = FirstLineOf("/proc/self/cgroup").Split(':', 3)[^1];
         return new MachineSupport
         {
             HasUnifiedCgroups = isUnified,
-            LimitsSwap = File.Exists(
-                isUnified ? $"{Groups}{own}/memory.swap.max" : $"{Groups}/memory/memory.memsw.limit_in_bytes"),
+            LimitsSwap = isUnified
+                ? SwapAccounting.IsOn(Groups, kernelHasSwap: File.Exists("/proc/swaps"))
+                : File.Exists($"{Groups}/memory/memory.memsw.limit_in_bytes"),
             HasAppArmor = FirstLineOf("/sys/module/apparmor/parameters/enabled") == "Y",
             HasSELinux = File.Exists("/sys/fs/selinux/enforce"),
         };

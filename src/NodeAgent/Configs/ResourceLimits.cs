@@ -21,6 +21,9 @@ internal static class ResourceLimits
 
     private static readonly Dictionary<string, string> WholeGroup = new() { ["memory.oom.group"] = "1" };
 
+    /// <summary>Also for containers without a memory limit, as with the kubelet's NoSwap.</summary>
+    private static readonly Dictionary<string, string> WithoutSwap = new(WholeGroup) { ["memory.swap.max"] = "0" };
+
     /// <param name="pod">The pod, whose own limits hold for a container that has none.</param>
     /// <param name="container">One of its containers.</param>
     /// <param name="node">What pods can have of the node.</param>
@@ -38,7 +41,8 @@ internal static class ResourceLimits
             OutOfMemoryScore = OutOfMemoryScore.Of(pod, container, node.GetValueOrDefault("memory").Value),
             HugePageLimits = HugePageLimitsOf(pod.Spec, container),
             // A container that runs out of memory ends as a whole. Version 1 cannot do that, and ends one process.
-            Unified = machine.HasUnifiedCgroups ? WholeGroup : ImmutableDictionary<string, string>.Empty,
+            Unified = !machine.HasUnifiedCgroups ? ImmutableDictionary<string, string>.Empty
+                : machine.LimitsSwap ? WithoutSwap : WholeGroup,
         };
     }
 

@@ -115,6 +115,16 @@ public sealed class ContainerConfigTests
         Assert.That(limits.Unified["memory.oom.group"], Is.EqualTo("1"));
     }
 
+    [TestCase(true, "0")]
+    [TestCase(false, null)]
+    public void Container_WithoutALimit_GetsNoSwap_IfTheKernelCanTell(bool limitsSwap, string? expected)
+    {
+        Pod pod = TestPods.Of("'containers':[{'name':'main','image':'x'}]");
+        var machine = new MachineSupport { HasUnifiedCgroups = true, LimitsSwap = limitsSwap };
+        ContainerResources limits = ResourceLimits.Of(pod, pod.Spec.Containers![0], Inputs.Allocatable, machine);
+        Assert.That(limits.Unified.GetValueOrDefault("memory.swap.max"), Is.EqualTo(expected));
+    }
+
     [TestCase("net/ipv4/tcp_syncookies", "", null)]
     [TestCase("kernel.msgmax", "", null)]
     [TestCase("kernel.sem", "", "\"kernel.sem\" not allowlisted")]

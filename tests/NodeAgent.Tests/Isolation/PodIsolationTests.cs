@@ -35,6 +35,22 @@ public sealed class PodIsolationTests
             Is.EqualTo(new[] { "+cpu +memory", "+cpu +memory", "59", "150000 100000", "max" }));
     }
 
+    [TestCase("a/cgroup.procs", true, true)]
+    [TestCase("a/cgroup.procs", false, false)]
+    [TestCase("a/cgroup.procs b/memory.max", true, false)]
+    [TestCase("a/cgroup.procs b/memory.max b/memory.swap.max", false, true)]
+    [TestCase("memory.max memory.swap.max", false, true)]
+    public void Swap_IsCounted_IfAGroupShowsIt_OrNoneCanTell(string files, bool kernelHasSwap, bool expected)
+    {
+        foreach (string path in files.Split(' ').Select(file => Path.Combine(_folder, file)))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            File.WriteAllText(path, "");
+        }
+
+        Assert.That(SwapAccounting.IsOn(_folder, kernelHasSwap), Is.EqualTo(expected));
+    }
+
     [Test]
     public void GroupOfSystemd_IsASlice_AndIsLeftToIt()
     {
