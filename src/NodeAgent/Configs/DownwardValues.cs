@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Static;
 
 namespace Keelson.NodeAgent.Configs;
@@ -34,7 +35,7 @@ internal static class DownwardValues
     {
         string name = selector.ContainerName;
         Container container = name.Length == 0 && own is not null ? own
-            : (pod.Spec.Containers ?? []).Concat(pod.Spec.InitContainers ?? []).FirstOrDefault(one => one.Name == name)
+            : ContainerRules.AllOf(pod.Spec).FirstOrDefault(one => one.Name == name)
                 ?? throw new ConfigException($"container {name} not found");
         (string kind, string resource) = selector.Resource.Split('.', 2) is [var first, var second]
             ? (first, second) : ("", "");

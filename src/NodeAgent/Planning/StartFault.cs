@@ -6,6 +6,9 @@ namespace Keelson.NodeAgent.Planning;
 /// <param name="RetryAt">When the next attempt is due.</param>
 internal sealed record StartFault(string Reason, string Message, DateTimeOffset RetryAt)
 {
+    /// <summary>Before the next attempt (kubernetes, pkg/kubelet/kubelet.go: backOffPeriod).</summary>
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
+
     /// <summary>
     /// What is said instead from <see cref="LaterFrom"/> on: after "ErrImagePull" "ImagePullBackOff".
     /// </summary>

@@ -13,7 +13,7 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
     public async Task FollowAsync(PodSituation now, CancellationToken cancellation)
     {
         Dictionary<(string, ProbeKind), (Container Container, RuntimeContainer Last, Probe Probe)> wanted = [];
-        foreach (Container container in (now.Spec.InitContainers ?? []).Concat(now.Spec.Containers ?? []))
+        foreach (Container container in ContainerRules.AllOf(now.Spec))
         {
             if (now.Runtime.Latest(container.Name) is { IsRunning: true } last)
             {

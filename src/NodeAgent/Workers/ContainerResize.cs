@@ -8,7 +8,7 @@ namespace Keelson.NodeAgent.Workers;
 /// Changes the limits of running containers and of their pod (kubernetes,
 /// pkg/kubelet/kuberuntime/kuberuntime_manager.go: doPodResizeAction).
 /// </summary>
-internal sealed class ContainerResize(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
+internal sealed class ContainerResize(AgentContext agent, PodLimits limits, Action<Func<PodMemory, PodMemory>> remember)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
@@ -20,13 +20,13 @@ internal sealed class ContainerResize(AgentContext agent, Action<Func<PodMemory,
             await CheckMemoryAsync(now, containers, cancellation);
             // No container may have more than its pod at any moment, and some may grow while others shrink.
             ContainerResources whole = ResourceLimits.OfPod(now.Spec);
-            agent.Cgroups.Limit(now.Pod, whole with { CpuQuota = 0, MemoryLimit = 0 });
+            limits.Set(now.Pod, whole with { CpuQuota = 0, MemoryLimit = 0 });
             foreach (Container one in containers)
             {
                 await ResizeAsync(now, one, cancellation);
             }
 
-            agent.Cgroups.Limit(now.Pod, whole);
+            limits.Set(now.Pod, whole);
         }
         catch (Exception exception)
             when (exception is RuntimeException or ConfigException or IOException or UnauthorizedAccessException)

@@ -13,14 +13,12 @@ namespace Keelson.NodeAgent.Workers;
 /// Starts one container: image, creation, start, postStart hook (kubernetes,
 /// pkg/kubelet/kuberuntime/kuberuntime_container.go: startContainer).
 /// </summary>
-internal sealed class ContainerStart(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
+internal sealed class ContainerStart(
+    AgentContext agent, SandboxStart sandboxes, PodLimits limits, Action<Func<PodMemory, PodMemory>> remember)
 {
     private const string HookFailed = "PostStartHookError";
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
-
     private readonly ImagePulls _images = new(agent);
-    private readonly SandboxStart _sandbox = new(agent, remember);
     private readonly LogFiles _logs = new(agent.Settings);
 
     public async Task RunAsync(PodSituation now, PodStep.StartContainer step, CancellationToken cancellation)
@@ -52,12 +50,12 @@ internal sealed class ContainerStart(AgentContext agent, Action<Func<PodMemory, 
         try
         {
             RuntimeSandbox ready = now.Runtime.ReadySandbox ?? throw new RuntimeException("the pod has no sandbox");
-            PodSandboxConfig sandbox = await _sandbox.ConfigureAsync(now.Pod, ready.Attempt, cancellation);
+            PodSandboxConfig sandbox = await sandboxes.ConfigureAsync(now.Pod, ready.Attempt, cancellation);
             PodInputs inputs = await ReadInputsAsync(now, container, sandbox, cancellation);
             ContainerConfig config = AddFiles(
                 now, container, ContainerConfigs.Of(now.Pod, container, attempt, image, inputs), inputs);
             // The pod may have been resized while this container did not run.
-            _sandbox.LimitPod(now.Pod);
+            limits.Follow(now.Pod);
             reason = "CreateContainerError";
             id = await agent.Runtime.CreateContainerAsync(ready.Id, config, sandbox, cancellation);
             agent.Events.Normal(now.Pod, container.Name, "Created", $"Created container: {container.Name}");
@@ -71,7 +69,7 @@ internal sealed class ContainerStart(AgentContext agent, Action<Func<PodMemory, 
         }
         catch (Exception exception) when (exception is RuntimeException or ConfigException)
         {
-            return new StartFault(reason, exception.Message, agent.Clock.Now + RetryDelay) { ContainerId = id };
+            return new StartFault(reason, exception.Message, agent.Clock.Now + StartFault.Pause) { ContainerId = id };
         }
     }
 

@@ -5,14 +5,27 @@ using Keelson.NodeAgent.Volumes;
 namespace Keelson.NodeAgent.Workers;
 
 /// <summary>Carries out the steps of plans at the runtime, and remembers what failed.</summary>
-internal sealed class PodSteps(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
+internal sealed class PodSteps
 {
-    private readonly SandboxStart _sandbox = new(agent, remember);
-    private readonly ContainerStart _start = new(agent, remember);
-    private readonly ContainerStop _stop = new(agent);
-    private readonly ContainerResize _resize = new(agent, remember);
-    private readonly LogFiles _logs = new(agent.Settings);
-    private readonly PodVolumes _volumes = new(agent, remember);
+    private readonly AgentContext _agent;
+    private readonly SandboxStart _sandbox;
+    private readonly ContainerStart _start;
+    private readonly ContainerStop _stop;
+    private readonly ContainerResize _resize;
+    private readonly LogFiles _logs;
+    private readonly PodVolumes _volumes;
+
+    public PodSteps(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
+    {
+        var limits = new PodLimits(agent);
+        _agent = agent;
+        _sandbox = new SandboxStart(agent, limits, remember);
+        _start = new ContainerStart(agent, _sandbox, limits, remember);
+        _stop = new ContainerStop(agent);
+        _resize = new ContainerResize(agent, limits, remember);
+        _logs = new LogFiles(agent.Settings);
+        _volumes = new PodVolumes(agent, remember);
+    }
 
     public async Task RunAsync(PodSituation now, IReadOnlyList<PodStep> steps, CancellationToken cancellation)
     {
@@ -47,15 +60,15 @@ internal sealed class PodSteps(AgentContext agent, Action<Func<PodMemory, PodMem
             case PodStep.RemoveVolumes:
                 _logs.Remove(now.Pod.Metadata.Uid);
                 _volumes.Remove(now.Pod);
-                agent.Cgroups.Remove(now.Pod.Metadata.Uid);
+                _agent.Cgroups.Remove(now.Pod.Metadata.Uid);
                 return true;
             case PodStep.RunSandbox run:
                 return await _sandbox.RunAsync(now.Pod, run.Attempt, cancellation);
             case PodStep.StopSandbox stop:
-                await agent.Runtime.StopPodSandboxAsync(stop.Id, cancellation);
+                await _agent.Runtime.StopPodSandboxAsync(stop.Id, cancellation);
                 return true;
             case PodStep.RemoveSandbox remove:
-                await agent.Runtime.RemovePodSandboxAsync(remove.Id, cancellation);
+                await _agent.Runtime.RemovePodSandboxAsync(remove.Id, cancellation);
                 return true;
             case PodStep.StartContainer start:
                 await _start.RunAsync(now, start, cancellation);
@@ -65,7 +78,7 @@ internal sealed class PodSteps(AgentContext agent, Action<Func<PodMemory, PodMem
                 return true;
             case PodStep.RemoveContainer remove:
                 _logs.Remove(now.Pod, now.Runtime.Containers.First(one => one.Id == remove.Id));
-                await agent.Runtime.RemoveContainerAsync(remove.Id, cancellation);
+                await _agent.Runtime.RemoveContainerAsync(remove.Id, cancellation);
                 return true;
             default:
                 throw new System.Diagnostics.UnreachableException(step.ToString());

@@ -111,6 +111,8 @@ internal sealed class PodWorker
         string? lastFault = null;
         while (!isOver)
         {
+            // Nothing else looks at it in a round whose steps all complete at once.
+            cancellation.ThrowIfCancellationRequested();
             try
             {
                 isOver = await SyncAsync(probes, cancellation);

@@ -1,5 +1,4 @@
 using Keelson.NodeAgent.Configs;
-using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
 using Keelson.Objects.NodeV1;
@@ -10,12 +9,12 @@ namespace Keelson.NodeAgent.Workers;
 /// Makes the sandbox of a pod, or says why the pod cannot have what it asks for (kubernetes,
 /// pkg/kubelet/kuberuntime/kuberuntime_sandbox.go: createPodSandbox).
 /// </summary>
-internal sealed class SandboxStart(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
+internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<Func<PodMemory, PodMemory>> remember)
 {
     private const string Failed = "FailedCreatePodSandBox";
 
-    /// <summary>pkg/kubelet/kubelet.go: backOffPeriod.</summary>
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+    /// <summary>Of the latest sandbox; null if an earlier agent has made it.</summary>
+    private SandboxInputs? _inputs;
 
     /// <summary>False if there is no sandbox.</summary>
     public async Task<bool> RunAsync(Pod pod, int attempt, CancellationToken cancellation)
@@ -28,15 +27,17 @@ internal sealed class SandboxStart(AgentContext agent, Action<Func<PodMemory, Po
         StartFault? fault = null;
         try
         {
-            PodSandboxConfig config = await ConfigureAsync(pod, attempt, cancellation);
-            WarnOfNames(pod);
-            LimitPod(pod);
+            _inputs = await ReadInputsAsync(pod, cancellation);
+            PodSandboxConfig config = SandboxConfigs.Of(pod, attempt, agent.Settings, _inputs);
+            WarnOfNames(pod, _inputs.NodeDns);
+            limits.Forget();
+            limits.Follow(pod);
             await agent.Runtime.RunPodSandboxAsync(config, cancellation);
         }
         catch (Exception exception) when (exception is RuntimeException or ConfigException)
         {
             agent.Events.Warning(pod, "", Failed, $"Failed to create pod sandbox: {exception.Message}");
-            fault = new StartFault(Failed, exception.Message, agent.Clock.Now + RetryDelay);
+            fault = new StartFault(Failed, exception.Message, agent.Clock.Now + StartFault.Pause);
         }
 
         remember(memory => memory with { SandboxFault = fault });
@@ -45,7 +46,10 @@ internal sealed class SandboxStart(AgentContext agent, Action<Func<PodMemory, Po
 
     /// <summary>The runtime is told the same with the sandbox and with each of its containers.</summary>
     /// <exception cref="ConfigException">The pod cannot have what it asks for.</exception>
-    public async Task<PodSandboxConfig> ConfigureAsync(Pod pod, int attempt, CancellationToken cancellation)
+    public async Task<PodSandboxConfig> ConfigureAsync(Pod pod, int attempt, CancellationToken cancellation) =>
+        SandboxConfigs.Of(pod, attempt, agent.Settings, _inputs ??= await ReadInputsAsync(pod, cancellation));
+
+    private async Task<SandboxInputs> ReadInputsAsync(Pod pod, CancellationToken cancellation)
     {
         if (pod.Spec.ResourceClaims is { Count: > 0 } && agent.Settings.KeepsFiles)
         {
@@ -53,41 +57,13 @@ internal sealed class SandboxStart(AgentContext agent, Action<Func<PodMemory, Po
         }
 
         string handler = await HandlerOfAsync(pod.Spec, cancellation);
-        return SandboxConfigs.Of(pod, attempt, agent.Settings, new SandboxInputs
+        return new SandboxInputs
         {
             Handler = handler,
             CgroupParent = agent.Cgroups.NameOf(pod),
             FirstHostUser = pod.Spec.HostUsers == false ? TakeUsers(pod, handler) : null,
             NodeDns = ReadNodeDns(),
-        });
-    }
-
-    /// <summary>
-    /// Gives the pod's control group the limits of the spec. Without limits of its own a pod does without: each of its
-    /// containers has its own.
-    /// </summary>
-    /// <exception cref="ConfigException">The pod has limits of its own, and they cannot be set.</exception>
-    public void LimitPod(Pod pod)
-    {
-        bool isNeeded = agent.Settings.KeepsFiles && pod.Spec.Resources?.Limits is { Count: > 0 };
-        if (isNeeded && !agent.Cgroups.SetsLimits)
-        {
-            throw new ConfigException("this node cannot enforce spec.resources: its agent does not manage control "
-                + "groups, which needs root and the runtime's driver cgroupfs");
-        }
-
-        try
-        {
-            agent.Cgroups.Limit(pod, ResourceLimits.OfPod(pod.Spec));
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            agent.Logger.PodLimitsFailed(PodIdentity.Of(pod).ToString(), exception.Message);
-            if (isNeeded)
-            {
-                throw new ConfigException($"failed to limit the pod's control group: {exception.Message}");
-            }
-        }
+        };
     }
 
     private async Task<string> HandlerOfAsync(PodSpec spec, CancellationToken cancellation) =>
@@ -108,11 +84,11 @@ internal sealed class SandboxStart(AgentContext agent, Action<Func<PodMemory, Po
         agent.Settings.KeepsFiles && File.Exists(agent.Settings.ResolverFile)
             ? File.ReadLines(agent.Settings.ResolverFile) : []);
 
-    private void WarnOfNames(Pod pod)
+    private void WarnOfNames(Pod pod, DnsConfig nodeDns)
     {
         if (agent.Settings.KeepsFiles)
         {
-            foreach ((string reason, string message) in DnsSettings.WarningsOf(pod, agent.Settings, ReadNodeDns()))
+            foreach ((string reason, string message) in DnsSettings.WarningsOf(pod, agent.Settings, nodeDns))
             {
                 agent.Events.Warning(pod, "", reason, message);
             }

@@ -72,26 +72,7 @@ internal sealed class RecordingNode : IAsyncDisposable
         return string.Join('\n', _told);
     }
 
-    private static async Task RunAsync(AgentContext agent, Pod pod)
-    {
-        PodMemory memory = PodMemory.Empty;
-        var steps = new PodSteps(agent, change => memory = change(memory));
-        for (int round = 0; round < 3; round++)
-        {
-            var now = new PodSituation
-            {
-                Pod = pod,
-                Runtime = await RuntimePod.ReadAsync(agent.Runtime, pod.Metadata.Uid, default),
-                Memory = memory,
-                KeepsFiles = true,
-                Now = agent.Clock.Now,
-                WallTime = TestPods.Start,
-            };
-            await steps.RunAsync(now, PodPlanner.Plan(now).Steps, default);
-        }
-    }
-
-    private AgentContext NewAgent()
+    public AgentContext NewAgent()
     {
         var runtime = new SimulatedRuntime(Name, IPNetwork.Parse("10.9.0.0/24"), TimeProvider.System);
         var settings = new NodeSettings { DataDirectory = _folder, ClusterDns = ["10.96.0.10"] };
@@ -117,5 +98,24 @@ internal sealed class RecordingNode : IAsyncDisposable
             RuntimeName = "test",
             Addresses = ["192.0.2.1"],
         };
+    }
+
+    private static async Task RunAsync(AgentContext agent, Pod pod)
+    {
+        PodMemory memory = PodMemory.Empty;
+        var steps = new PodSteps(agent, change => memory = change(memory));
+        for (int round = 0; round < 3; round++)
+        {
+            var now = new PodSituation
+            {
+                Pod = pod,
+                Runtime = await RuntimePod.ReadAsync(agent.Runtime, pod.Metadata.Uid, default),
+                Memory = memory,
+                KeepsFiles = true,
+                Now = agent.Clock.Now,
+                WallTime = TestPods.Start,
+            };
+            await steps.RunAsync(now, PodPlanner.Plan(now).Steps, default);
+        }
     }
 }

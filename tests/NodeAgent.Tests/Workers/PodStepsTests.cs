@@ -1,0 +1,101 @@
+using Keelson.NodeAgent.Isolation;
+using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Tests.Configs;
+using Keelson.NodeAgent.Workers;
+using Keelson.Objects.NodeV1;
+
+namespace Keelson.NodeAgent.Tests.Workers;
+
+/// <summary>
+/// Goal: what was found or set for a pod's sandbox is not looked up or written again for each container. Method: a
+/// simulated runtime, and plain folders for control groups.
+/// </summary>
+public sealed class PodStepsTests
+{
+    private RecordingNode _node = null!;
+    private AgentContext _agent = null!;
+    private PodSteps _steps = null!;
+    private PodMemory _memory = null!;
+
+    private string MemoryLimitFile =>
+        Path.Combine(_agent.Settings.DataDirectory, "pods-group/besteffort/poduid-sloop/memory.max");
+
+    [SetUp]
+    public async Task StartAsync()
+    {
+        _node = await RecordingNode.StartAsync();
+        AgentContext agent = _node.NewAgent();
+        var machine = new MachineSupport { HasUnifiedCgroups = true };
+        _agent = agent with { Cgroups = new PodCgroups("/pods-group", machine, new(), agent.Settings.DataDirectory) };
+        _memory = PodMemory.Empty;
+        _steps = new PodSteps(_agent, change => _memory = change(_memory));
+    }
+
+    [TearDown]
+    public async Task StopAsync() => await _node.DisposeAsync();
+
+    [Test]
+    public async Task Container_StartsInItsSandbox_WhenTheRuntimeClassIsGone()
+    {
+        RuntimeClass kind = await _agent.Client.CreateAsync(
+            new RuntimeClass { Metadata = { Name = "sandboxed" }, Handler = "runsc" });
+        Pod pod = TestPods.Of("'containers':[{'name':'main','image':'x'}],'runtimeClassName':'sandboxed'");
+        await RunAsync(pod, new PodStep.RunSandbox(0));
+        await _agent.Client.DeleteAsync(kind);
+        await StartContainerAsync(pod, 0);
+    }
+
+    [Test]
+    public async Task Group_IsWrittenAgain_OnlyForOtherLimits_OrAnotherSandbox()
+    {
+        await RunAsync(Limited(1000), new PodStep.RunSandbox(0));
+        File.Delete(MemoryLimitFile);
+        await StartContainerAsync(Limited(1000), 0);
+        Assert.That(File.Exists(MemoryLimitFile), Is.False);
+
+        await RunAsync(Limited(2000), new PodStep.Resize([]));
+        Assert.That(await File.ReadAllTextAsync(MemoryLimitFile), Is.EqualTo("2000"));
+        await StartContainerAsync(Limited(1000), 1);
+        Assert.That(await File.ReadAllTextAsync(MemoryLimitFile), Is.EqualTo("1000"), "resized while it did not run");
+
+        File.Delete(MemoryLimitFile);
+        await RunAsync(Limited(1000), new PodStep.RunSandbox(1));
+        Assert.That(await File.ReadAllTextAsync(MemoryLimitFile), Is.EqualTo("1000"));
+    }
+
+    [Test]
+    public async Task Worker_ThatIsStopped_TakesNoFurtherStep()
+    {
+        Pod pod = Limited(1000);
+        // The node has taken the pod: no step waits for the API server.
+        pod.Status.StartTime = TestPods.Start;
+        var worker = new PodWorker(_agent, new PodReporter(_agent), new PodAdmission(_agent), pod, isDeleted: false);
+        await Assert.ThatAsync(
+            () => worker.RunAsync(new CancellationToken(canceled: true)),
+            Throws.InstanceOf<OperationCanceledException>());
+        Assert.That((await RuntimePod.ReadAsync(_agent.Runtime, pod.Metadata.Uid, default)).Sandboxes, Is.Empty);
+    }
+
+    private static Pod Limited(int bytes) =>
+        TestPods.Of($"'containers':[{{'name':'main','image':'x','resources':{{'limits':{{'memory':'{bytes}'}}}}}}]");
+
+    private async Task StartContainerAsync(Pod pod, int attempt)
+    {
+        await RunAsync(pod, new PodStep.StartContainer("main", attempt, default));
+        Assert.That(_memory["main"].Fault, Is.Null);
+    }
+
+    private async Task RunAsync(Pod pod, PodStep step)
+    {
+        var now = new PodSituation
+        {
+            Pod = pod,
+            Runtime = await RuntimePod.ReadAsync(_agent.Runtime, pod.Metadata.Uid, default),
+            Memory = _memory,
+            Now = _agent.Clock.Now,
+            WallTime = TestPods.Start,
+        };
+        await _steps.RunAsync(now, [step], default);
+    }
+}
