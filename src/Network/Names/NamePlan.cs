@@ -151,9 +151,18 @@ internal sealed class NamePlan
 
     private ServiceNames? FindService(string[] labels) =>
         labels is not [.., string name, string space, "svc"] ? null
-        : _source.Find(space, name) is { } service ? NamesOf(service)
+        : _source.Find(space, name) is { } service ? NamesOf(service, labels)
         : name == _kubeDns.Metadata.Name && space == _kubeDns.Metadata.Namespace ? NamesOf(_kubeDns)
         : null;
+
+    /// <summary>
+    /// Nearly all questions are for a cluster IP or its ports. Those cost no records of endpoints, however many there
+    /// are and however often they change.
+    /// </summary>
+    private ServiceNames NamesOf(Service service, string[] labels) =>
+        service.Spec.ClusterIP == "None" || (labels is [string host, _, _, _] && !host.StartsWith('_'))
+            ? NamesOf(service)
+            : _made.GetOrAdd(service, static (one, zone) => new ServiceNames(one, [], zone), _zone);
 
     private ServiceNames NamesOf(Service service)
     {

@@ -123,6 +123,17 @@ public sealed class NamePlanTests
         Assert.That(_plan.Answer($"web{Shop}", RecordType.A).Known.Answers[0], Is.SameAs(web));
     }
 
+    [Test]
+    public void Answer_OfClusterAddress_DoesNotDependOnEndpoints()
+    {
+        ResourceRecord web = _plan.Answer($"web{Shop}", RecordType.A).Known.Answers[0];
+
+        _cluster.AddSlice("web", "10.1.0.11");
+
+        Assert.That(_plan.Answer($"web{Shop}", RecordType.A).Known.Answers[0], Is.SameAs(web));
+        Assert.That(Ask("A 10-1-0-11.web~"), Is.EqualTo("10.1.0.11"));
+    }
+
     [TestCase("")]
     [TestCase("cluster..local")]
     public void Create_WithDomainThatIsNoName_Throws(string domain) =>
