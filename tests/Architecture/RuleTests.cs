@@ -26,6 +26,7 @@ public sealed class RuleTests
     [TestCase("class A { string s = \"TODO\"; }", "")]
     [TestCase("#region x\nclass A { }\n#endregion", "region")]
     [TestCase("#pragma warning disable CA1000\nclass A { }", "pragma")]
+    [TestCase("#if DEBUG\nclass A { }\n#endif", "conditional")]
     public void Comment_Sample_IsJudged(string text, string rule)
     {
         SourceFile file = Sample("src/Store/Log/A.cs", text);

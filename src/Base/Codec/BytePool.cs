@@ -17,14 +17,8 @@ public static class BytePool
     /// <summary>Begins an array that was returned. The pool has none that is shorter.</summary>
     private const ulong ReturnedMark = 0xDD8F_31C7_5A02_E6DD;
 
-#if DEBUG
-    private const bool IsDebugBuild = true;
-#else
-    private const bool IsDebugBuild = false;
-#endif
-
     private static readonly bool IsChecking =
-        AppContext.TryGetSwitch("Keelson.CheckBuffers", out bool isOn) ? isOn : IsDebugBuild;
+        AppContext.TryGetSwitch("Keelson.CheckBuffers", out bool isOn) ? isOn : BuildKind.IsDebug();
 
     public static byte[] Rent(int lengthLeast)
     {

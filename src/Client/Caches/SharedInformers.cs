@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Objects.MetaV1;
 using Microsoft.Extensions.Logging;
 
@@ -14,14 +15,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     /// Finds out who changes cached objects, which are shared: the next reader of the cache fails then, and says who it
     /// was. It doubles the memory of the caches.
     /// </summary>
-    public bool DetectsChanges { get; init; } = IsDebugBuild;
-
-    private static bool IsDebugBuild =>
-#if DEBUG
-        true;
-#else
-        false;
-#endif
+    public bool DetectsChanges { get; init; } = BuildKind.IsDebug();
 
     /// <summary>The informer of all objects of a kind; the same for everybody.</summary>
     public SharedInformer<T> For<T>()

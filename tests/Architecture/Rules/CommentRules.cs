@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Keelson.Architecture.Rules;
 
-/// <summary>Unfinished work needs an issue, and regions are not allowed.</summary>
+/// <summary>Unfinished work needs an issue, and regions and conditional text are not allowed.</summary>
 internal static partial class CommentRules
 {
     public static IEnumerable<Offence> All(SourceFile file)
@@ -20,6 +20,11 @@ internal static partial class CommentRules
             {
                 yield return file.Offend("pragma", file.LineOf(trivia), "#pragma warning",
                     "a rule is on, or off in .editorconfig with its reason");
+            }
+            else if (trivia.IsKind(SyntaxKind.IfDirectiveTrivia))
+            {
+                yield return file.Offend("conditional", file.LineOf(trivia), "#if",
+                    "CI compiles release builds only and would not see the other branch break: use BuildKind");
             }
             else if (Promise(trivia.ToFullString()) is { } advice)
             {
