@@ -1,3 +1,4 @@
+using Keelson.Client.Tests;
 using Keelson.Store;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,6 @@
 using Keelson.Client.Events;
 using Keelson.Client.Tests.World;
 using Keelson.Objects.CoreV1;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.Client.Tests.Events;
@@ -115,11 +114,11 @@ public sealed class EventRecorderTests
         ApiException refusal = StoredObjects.Refusal(403, "Forbidden");
         refusal.Status.Details = new() { Causes = [new() { Reason = cause }] };
         var server = new StoredObjects { OnRequest = (_, _) => throw refusal };
-        var log = new LineCounter();
-        var recorder = new EventRecorder(new ApiClient(server), new EventSource(), time, log);
+        using var logs = new RecordingLoggers();
+        var recorder = new EventRecorder(new ApiClient(server), new EventSource(), time, logs.CreateLogger("events"));
         recorder.Normal(Web, "Killing", "one");
         await recorder.DisposeAsync();
-        Assert.That(log.Count, Is.EqualTo(lines));
+        Assert.That(logs.Lines, Has.Count.EqualTo(lines));
     });
 
     [Test]
@@ -159,22 +158,5 @@ public sealed class EventRecorderTests
         pod.Metadata.Name = "web";
         pod.Metadata.Uid = "u1";
         return pod;
-    }
-
-    private sealed class LineCounter : ILogger
-    {
-        public int Count { get; private set; }
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter) => Count++;
     }
 }

@@ -1,3 +1,4 @@
+using Keelson.Client.Tests;
 using Keelson.Cluster;
 using Keelson.Extensions;
 using Keelson.Store;

@@ -1,7 +1,6 @@
-using System.Collections.Concurrent;
 using System.Net;
+using Keelson.Client.Tests;
 using Keelson.NodeAgent.Simulated;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Tests.Workers;
 
@@ -10,7 +9,7 @@ public sealed class StaticPodTests
 {
     private const string Name = "islet";
 
-    private readonly LogLines _log = new();
+    private RecordingLoggers _logs = null!;
     private string _folder = null!;
     private TestCluster _cluster = null!;
     private SimulatedRuntime _runtime = null!;
@@ -19,6 +18,7 @@ public sealed class StaticPodTests
     [SetUp]
     public async Task StartAsync()
     {
+        _logs = new RecordingLoggers();
         _folder = Directory.CreateTempSubdirectory("keelson-static-").FullName;
         _cluster = await TestCluster.StartAsync();
         _runtime = new SimulatedRuntime(Name, IPNetwork.Parse("10.9.0.0/24"), TimeProvider.System);
@@ -31,6 +31,7 @@ public sealed class StaticPodTests
     {
         await _node.DisposeAsync();
         await _cluster.DisposeAsync();
+        _logs.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -96,9 +97,9 @@ public sealed class StaticPodTests
     {
         await File.WriteAllTextAsync(Path.Combine(_folder, ".new"), content);
         File.Move(Path.Combine(_folder, ".new"), Path.Combine(_folder, file));
-        Assert.That(() => _log.Lines, Has.Some.Contain(file).After(10_000, 50));
+        Assert.That(() => _logs.Values, Has.Some.Contain(file).After(10_000, 50));
         await Task.Delay(TimeSpan.FromSeconds(2.2));
-        Assert.That(_log.Lines, Has.One.Contain(file));
+        Assert.That(_logs.Values, Has.One.Contain(file));
     }
 
     private void Write(string version) => File.WriteAllText(Path.Combine(_folder, "lamp.json"), $$$"""
@@ -115,24 +116,6 @@ public sealed class StaticPodTests
         Prober = _runtime,
         Node = MachineDescription.Read(["127.0.0.1"]),
         Settings = new NodeSettings { StaticPodDirectory = _folder },
-        Logger = _log,
+        Logger = _logs.CreateLogger("node"),
     });
-
-    private sealed class LogLines : ILogger
-    {
-        public ConcurrentQueue<string> Lines { get; } = new();
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter) =>
-            Lines.Enqueue(string.Join(' ', (IEnumerable<KeyValuePair<string, object?>>)state!));
-    }
 }
