@@ -53,7 +53,8 @@ public sealed class ControllerHost : IAsyncDisposable
             "node-controller",
             static (watches, options) => new NodeLifecycleController(watches, options.Time, options.Evictions)),
         ["node-ipam-controller"] = new(
-            "node-controller", static (watches, options) => new PodRangeController(watches, options.ClusterCidr)),
+            "node-controller", static (watches, options) =>
+                new PodRangeController(watches, options.ClusterCidr, options.SecondaryClusterCidr)),
         ["ttl-controller"] = new("ttl-controller", static (watches, _) => new NodeTtlController(watches)),
         ["taint-eviction-controller"] = new(
             "node-controller", static (watches, _) => new TaintEvictionController(watches)),

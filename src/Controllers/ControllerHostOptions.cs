@@ -30,6 +30,9 @@ public sealed record ControllerHostOptions
     /// <summary>The addresses of all pods, of which each node gets a range; null if none does.</summary>
     public IPNetwork? ClusterCidr { get; init; }
 
+    /// <summary>For dual stack: the same in the other family than that of <see cref="ClusterCidr"/>.</summary>
+    public IPNetwork? SecondaryClusterCidr { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public ILogger Logger { get; init; } = NullLogger.Instance;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Net;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
@@ -23,11 +22,9 @@ internal static class ControllersCommand
         {
             Description = "Certificates, in PEM form, by which pods recognise the API server.",
         };
-        var range = new Option<IPNetwork?>("--cluster-cidr")
-        {
-            Description = "The addresses of all pods, such as 10.244.0.0/16. With it, each node gets a podCIDR.",
-            CustomParser = ReadRange,
-        };
+        Option<IReadOnlyList<IPNetwork>?> range = ClusterCidrFlag.Create(
+            "The addresses of all pods, such as 10.244.0.0/16; for dual stack one network of each family, with a comma "
+            + "between. With it, each node gets a podCIDR.");
         var command = new Command("controllers", "The controllers alone; several may run, and one of them works.")
         {
             roots,
@@ -44,17 +41,6 @@ internal static class ControllersCommand
         return command;
     }
 
-    private static IPNetwork? ReadRange(ArgumentResult given)
-    {
-        if (IPNetwork.TryParse(given.Tokens[0].Value, out IPNetwork range))
-        {
-            return range;
-        }
-
-        given.AddError($"--cluster-cidr: \"{given.Tokens[0].Value}\" is not one range such as 10.244.0.0/16");
-        return null;
-    }
-
     /// <summary>
     /// Others may have led before, and old caches may not show yet what they have written: each term has its own.
     /// </summary>
@@ -68,11 +54,12 @@ internal static class ControllersCommand
             Informers = informers,
             RootCertificates = settings.Certificates,
             Evictions = settings.Evictions,
-            ClusterCidr = settings.ClusterCidr,
+            ClusterCidr = settings.Ranges.Primary(),
+            SecondaryClusterCidr = settings.Ranges.Secondary(),
             Logger = session.Logger,
         });
         await controllers.RunAsync(term);
     }
 
-    private sealed record Settings(string Certificates, EvictionLimits Evictions, IPNetwork? ClusterCidr);
+    private sealed record Settings(string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges);
 }

@@ -7,7 +7,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.NodeSettings;
 
 /// <summary>Gives nodes their ranges by <see cref="PodRangePlan"/>.</summary>
-internal sealed class PodRangeController(Watches watches, IPNetwork? cluster) : IController
+internal sealed class PodRangeController(Watches watches, IPNetwork? cluster, IPNetwork? secondary) : IController
 {
     /// <summary>The only key: two plans at a time could give one range away twice.</summary>
     private static readonly ObjectKey All = new("", "nodes");
@@ -17,5 +17,5 @@ internal sealed class PodRangeController(Watches watches, IPNetwork? cluster) : 
 
     public string EventSource => "cidrAllocator";
 
-    public Plan PlanFor(ObjectKey key, Moment now) => PodRangePlan.Of(cluster!.Value, _nodes.List());
+    public Plan PlanFor(ObjectKey key, Moment now) => PodRangePlan.Of(cluster!.Value, _nodes.List(), secondary);
 }

@@ -23,14 +23,15 @@ internal static class PodRangePlan
 
     /// <param name="cluster">The addresses of all pods.</param>
     /// <param name="nodes">All.</param>
-    public static Plan Of(IPNetwork cluster, IReadOnlyList<Node> nodes)
+    /// <param name="secondary">Their addresses in the other family. A node gets both ranges or none.</param>
+    public static Plan Of(IPNetwork cluster, IReadOnlyList<Node> nodes, IPNetwork? secondary = null)
     {
         Node[] waiting = [.. nodes.Where(NeedsRange).OrderBy(static node => node.Metadata.CreationTimestamp)];
         IPNetwork[] taken = [.. nodes.SelectMany(RangesOf)];
-        Write[] writes =
-        [
-            .. waiting.Zip(Divide(cluster).Where(range => !Array.Exists(taken, other => Overlap(range, other))), Give),
-        ];
+        IEnumerable<IPNetwork[]> free = secondary is { } second
+            ? Free(cluster, taken).Zip(Free(second, taken), static (one, other) => new[] { one, other })
+            : Free(cluster, taken).Select(static one => new[] { one });
+        Write[] writes = [.. waiting.Zip(free, Give)];
         return new Plan
         {
             Writes = writes,
@@ -46,6 +47,9 @@ internal static class PodRangePlan
     private static IEnumerable<IPNetwork> RangesOf(Node node) => (node.Spec.PodCIDRs ?? [node.Spec.PodCIDR])
         .Select(static text => IPNetwork.TryParse(text, out IPNetwork range) ? range : (IPNetwork?)null)
         .OfType<IPNetwork>();
+
+    private static IEnumerable<IPNetwork> Free(IPNetwork cluster, IPNetwork[] taken) =>
+        Divide(cluster).Where(range => !Array.Exists(taken, other => Overlap(range, other)));
 
     private static bool Overlap(IPNetwork one, IPNetwork other) =>
         one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
@@ -63,6 +67,6 @@ internal static class PodRangePlan
         }
     }
 
-    private static Write Give(Node node, IPNetwork range) =>
-        new Write.Patch(node, $$"""{"spec":{"podCIDR":"{{range}}","podCIDRs":["{{range}}"]} }""");
+    private static Write Give(Node node, IPNetwork[] ranges) => new Write.Patch(
+        node, $$"""{"spec":{"podCIDR":"{{ranges[0]}}","podCIDRs":["{{string.Join("\",\"", ranges)}}"]} }""");
 }

@@ -25,4 +25,17 @@ public sealed class PodRangePlanTests
             Is.EqualTo(expected.Split(' ')));
         Assert.That(plan.Reports, Has.Count.EqualTo(left));
     }
+
+    [Test]
+    public void DualStack_GivesBothRangesOrNone()
+    {
+        Node[] nodes = [.. "abc".Select(static name => new Node { Metadata = Samples.Meta($"{name}") })];
+        nodes[0].Spec.PodCIDR = "10.244.1.0/24";
+        nodes[0].Spec.PodCIDRs = ["10.244.1.0/24", "fd00::/64"];
+        Plan plan = PodRangePlan.Of(IPNetwork.Parse("10.244.0.0/16"), nodes, IPNetwork.Parse("fd00::/63"));
+        Assert.That(
+            JsonNode.Parse(((Write.Patch)plan.Writes.Single()).Json)!["spec"]!.ToJsonString(),
+            Is.EqualTo("""{"podCIDR":"10.244.0.0/24","podCIDRs":["10.244.0.0/24","fd00:0:0:1::/64"]}"""));
+        Assert.That(plan.Reports, Has.Count.EqualTo(1));
+    }
 }

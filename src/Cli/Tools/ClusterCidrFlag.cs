@@ -1,0 +1,40 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Net;
+
+namespace Keelson.Cli.Tools;
+
+/// <summary><c>--cluster-cidr</c>, for each command that gives nodes their ranges.</summary>
+internal static class ClusterCidrFlag
+{
+    /// <summary>Its value is null if it is not given, and otherwise has one network or one of each family.</summary>
+    public static Option<IReadOnlyList<IPNetwork>?> Create(string description) => new("--cluster-cidr")
+    {
+        Description = description,
+        Arity = ArgumentArity.ExactlyOne,
+        CustomParser = Read,
+    };
+
+    public static IPNetwork? Primary(this IReadOnlyList<IPNetwork>? ranges) => ranges is [var one, ..] ? one : null;
+
+    public static IPNetwork? Secondary(this IReadOnlyList<IPNetwork>? ranges) => ranges is [_, var one] ? one : null;
+
+    private static List<IPNetwork>? Read(ArgumentResult given)
+    {
+        List<IPNetwork> ranges = [];
+        foreach (string part in given.Tokens[0].Value.Split(',', StringSplitOptions.TrimEntries))
+        {
+            if (!IPNetwork.TryParse(part, out IPNetwork range)
+                || ranges.Exists(other => other.BaseAddress.AddressFamily == range.BaseAddress.AddressFamily))
+            {
+                given.AddError($"--cluster-cidr: \"{given.Tokens[0].Value}\" is not one range such as 10.244.0.0/16, "
+                    + "or one of each family such as 10.244.0.0/16,fd00:10:244::/56");
+                return null;
+            }
+
+            ranges.Add(range);
+        }
+
+        return ranges;
+    }
+}
