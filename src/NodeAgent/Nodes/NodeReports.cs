@@ -14,10 +14,12 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RecoveryPeriod = TimeSpan.FromMilliseconds(200);
 
     private readonly NodeLease _lease = new(agent);
     private IReadOnlyList<RuntimeImage> _images = [];
     private DateTimeOffset _reportedAt;
+    private bool _awaitsRuntime;
 
     /// <summary>Returns when the API server has the node with its status.</summary>
     /// <exception cref="ApiException">The API server refused it.</exception>
@@ -45,7 +47,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     {
         // Nodes that were started together do not report together.
         ulong hash = Hash64.Compute(System.Text.Encoding.UTF8.GetBytes(agent.NodeName));
-        await Task.Delay(Period * ((hash % 1000) / 1000.0), agent.Time, cancellation);
+        await PauseAsync(Period * ((hash % 1000) / 1000.0), cancellation);
         while (true)
         {
             try
@@ -57,7 +59,47 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
                 agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
             }
 
-            await Task.Delay(Period, agent.Time, cancellation);
+            await PauseAsync(Period, cancellation);
+        }
+    }
+
+    /// <summary>
+    /// Ends early when a runtime that was not ready has become so: that of a new node waits for the pod network, which
+    /// needs the registered node.
+    /// </summary>
+    private async Task PauseAsync(TimeSpan pause, CancellationToken cancellation)
+    {
+        if (!_awaitsRuntime)
+        {
+            await Task.Delay(pause, agent.Time, cancellation);
+            return;
+        }
+
+        using var timeout = new CancellationTokenSource(pause, agent.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
+        {
+            while (_awaitsRuntime)
+            {
+                await Task.Delay(RecoveryPeriod, agent.Time, either.Token);
+                _awaitsRuntime = !await IsRuntimeReadyAsync(either.Token);
+            }
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            // The pause is over.
+        }
+    }
+
+    private async Task<bool> IsRuntimeReadyAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return (await agent.Runtime.StatusAsync(cancellation)).Length == 0;
+        }
+        catch (RuntimeException)
+        {
+            return false;
         }
     }
 
@@ -85,6 +127,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private async Task<NodeStatus> StatusOfAsync(Node node, CancellationToken cancellation)
     {
         string fault = await AskRuntimeAsync(cancellation);
+        _awaitsRuntime = fault.Length > 0;
         NodeStatus status = NodeObjects.StatusOf(
             node, description, fault, agent.Pressure.Conditions, agent.Time.GetUtcNow());
         NodeObjects.AddRuntime(status, agent.RuntimeSupport, _images);
