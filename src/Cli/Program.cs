@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Keelson.Cli.Commands;
 using Keelson.Cli.Tools;
+using Keelson.NodeAgent.Network.Cni;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli;
@@ -16,6 +17,12 @@ internal static class Program
 
     public static async Task<int> Main(string[] args)
     {
+        if (CniPlugin.IsCalled(args))
+        {
+            return CniPlugin.Run(
+                Environment.GetEnvironmentVariable, Console.OpenStandardInput(), Console.OpenStandardOutput());
+        }
+
         // Whoever cannot be told how far a command is, or what is wrong, must not end it.
         Console.SetError(
             new StreamWriter(LogTargets.Open(["stderr"], null, TimeProvider.System)) { AutoFlush = true });

@@ -5,7 +5,9 @@ namespace Keelson.Network.Routes;
 /// <summary>How one node reaches the pods of all nodes.</summary>
 internal sealed class RoutePlan
 {
-    private const int EthernetMtu = 1500;
+    /// <summary>What is assumed of a link that is not known.</summary>
+    public const int EthernetMtu = 1500;
+
     private const int IPv6MtuMin = 1280;
 
     private readonly RoutedNode _own;
@@ -37,8 +39,14 @@ internal sealed class RoutePlan
     public IReadOnlyList<string> Problems => _problems;
 
     /// <summary>Null while the node is unknown or has no range.</summary>
+    /// <param name="nodeName">The node that is planned for.</param>
+    /// <param name="nodes">All.</param>
+    /// <param name="machine">The node's addresses.</param>
+    /// <param name="mode">Which ways there are.</param>
+    /// <param name="isOurs">Otherwise another plugin connects the pods, and has links in the node's ranges.</param>
     public static RoutePlan? Of(
-        string nodeName, IEnumerable<Node> nodes, IReadOnlyList<MachineAddress> machine, PodNetworkMode mode)
+        string nodeName, IEnumerable<Node> nodes, IReadOnlyList<MachineAddress> machine, PodNetworkMode mode,
+        bool isOurs = true)
     {
         // Of two nodes that claim the same addresses, all others believe the older one.
         RoutedNode[] all =
@@ -52,7 +60,8 @@ internal sealed class RoutePlan
             return null;
         }
 
-        var plan = new RoutePlan(own, machine, mode);
+        var plan = new RoutePlan(
+            own, [.. machine.Where(one => isOurs || !own.Ranges.Any(range => range.Contains(one.Address)))], mode);
         plan.AddOwnRanges();
         plan.AddOthers([.. all.Where(node => node.Name != nodeName)]);
         return plan;
@@ -64,7 +73,7 @@ internal sealed class RoutePlan
         {
             if ((PodRanges.CapacityOf(range) == 0 ? "has no room for a pod" : FindOverlap(range)) is { } reason)
             {
-                _problems.Add($"the pod range {range} of this node {reason}");
+                _problems.Add($"the pod range {range} of this node {reason}: choose another --cluster-cidr");
             }
         }
 
@@ -81,7 +90,7 @@ internal sealed class RoutePlan
         var taken = new SortedSet<IPNetwork>(_own.Ranges, PodRanges.ByPlace);
         var nodes = new SortedSet<IPNetwork>(
             others.SelectMany(static node => node.Addresses).Select(PodRanges.Only), PodRanges.ByPlace);
-        HashSet<IPFamily> families = [.. OwnRanges.Select(static range => range.BaseAddress.Family)];
+        HashSet<IPFamily> families = [.. _own.Ranges.Select(static range => range.BaseAddress.Family)];
         // A node gets its range when it registers, and reports its addresses a moment later.
         foreach (RoutedNode node in others.Where(static node => node.Addresses.Count > 0))
         {

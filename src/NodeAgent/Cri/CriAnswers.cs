@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.NodeAgent.Cri.Messages;
+using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Runtime;
 using Container = Keelson.NodeAgent.Cri.Messages.Container;
 using ContainerState = Keelson.NodeAgent.Cri.Messages.ContainerState;
@@ -91,6 +92,16 @@ internal static class CriAnswers
 
         using var config = JsonDocument.Parse(text);
         return config.RootElement.TryGetProperty("sandboxImage", out JsonElement name) ? name.GetString() ?? "" : "";
+    }
+
+    /// <summary>containerd 1.6 to 2.1 tell the settings of their CNI library alike.</summary>
+    public static CniFolders CniFoldersOf(StatusResponse status)
+    {
+        JsonNode? settings = status.Info.TryGetValue("cniconfig", out string? text) ? JsonNode.Parse(text) : null;
+        return new CniFolders(
+            $"{settings?["PluginConfDir"]}" is [_, ..] folder ? folder : CniFolders.Default.Configuration,
+            (settings?["PluginDirs"] as JsonArray)?.Select(static one => $"{one}")
+                .FirstOrDefault(static one => one.Length > 0) ?? CniFolders.Default.Programs);
     }
 
     /// <param name="message">The status.</param>

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Keelson.NodeAgent.Cri.Messages;
+using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Runtime;
 using ContainerConfig = Keelson.NodeAgent.Runtime.ContainerConfig;
 using PodSandboxConfig = Keelson.NodeAgent.Runtime.PodSandboxConfig;
@@ -65,6 +66,11 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
             return CriAnswers.Of(status, driver: null);
         }
     }
+
+    /// <summary>Where it looks for network plugins; the usual folders if it does not say.</summary>
+    /// <exception cref="RuntimeException">It cannot be reached.</exception>
+    public async Task<CniFolders> ReadCniFoldersAsync(CancellationToken cancellation) => CriAnswers.CniFoldersOf(
+        await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
 
     public async Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation)
     {

@@ -5,4 +5,7 @@ internal sealed class NetlinkException(string message, int number) : IOException
 {
     /// <summary>ENOENT, ESRCH, ENODEV, EADDRNOTAVAIL: each table has its own way to say it.</summary>
     public bool IsMissing => HResult is 2 or 3 or 19 or 99;
+
+    /// <summary>EPERM.</summary>
+    public bool IsForbidden => HResult == 1;
 }

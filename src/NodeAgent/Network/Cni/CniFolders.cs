@@ -1,0 +1,10 @@
+namespace Keelson.NodeAgent.Network.Cni;
+
+/// <summary>Where a container runtime looks for network plugins.</summary>
+/// <param name="Configuration">Of the files in it, the runtime uses the first by name.</param>
+/// <param name="Programs">The plugins that those files name.</param>
+public sealed record CniFolders(string Configuration, string Programs)
+{
+    /// <summary>Those of containerd and cri-o, unless they are told otherwise.</summary>
+    public static CniFolders Default { get; } = new("/etc/cni/net.d", "/opt/cni/bin");
+}

@@ -1,0 +1,164 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Keelson.NodeAgent.Volumes;
+using Microsoft.Win32.SafeHandles;
+
+namespace Keelson.NodeAgent.Network.Cni;
+
+/// <summary>The plugin's files in the folders of the container runtime.</summary>
+/// <param name="folders">The runtime's.</param>
+/// <param name="dataDirectory">The plugin's own; it also tells this node's configuration from another's.</param>
+internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
+{
+    /// <summary>It sorts last, so that the runtime prefers the file of any other plugin.</summary>
+    public const string FileName = "zz-keelson.conflist";
+
+    /// <summary>Installers of other plugins write over <c>loopback</c>; through a link they would hit us.</summary>
+    private const string LoopbackScript = "#!/bin/sh\nexec \"${0%/*}/" + CniSettings.Type + "\"\n";
+
+    private const UnixFileMode Executable = (UnixFileMode)0b111_101_101;
+
+    /// <summary>Whether this node has written the configuration that is there.</summary>
+    public bool IsInstalled => $"{ReadOwnPart()?["dataDir"]}" == dataDirectory;
+
+    private string Configuration => Path.Combine(folders.Configuration, FileName);
+
+    private string Plugin => Path.Combine(folders.Programs, CniSettings.Type);
+
+    private string Loopback => Path.Combine(folders.Programs, LoopbackCommands.Type);
+
+    /// <summary>The configuration of another plugin; null if there is none.</summary>
+    public string? FindOther() => !Directory.Exists(folders.Configuration) ? null
+        : Directory.GetFiles(folders.Configuration)
+            .Where(static path => Path.GetExtension(path) is ".conf" or ".conflist" or ".json")
+            .Order(StringComparer.Ordinal)
+            .FirstOrDefault(path => Path.GetFileName(path) != FileName && !DelegatesToUs(File.ReadAllText(path)));
+
+    /// <summary>Writes only what differs. Plugins that somebody has chained behind ours stay.</summary>
+    /// <returns>Whether the configuration was written.</returns>
+    public bool Install(string program, IReadOnlyList<IPNetwork> ranges, int mtu)
+    {
+        Directory.CreateDirectory(folders.Programs);
+        InstallProgram(program);
+        if (!Path.Exists(Loopback))
+        {
+            Replace(Loopback, static path =>
+            {
+                File.WriteAllText(path, LoopbackScript);
+                File.SetUnixFileMode(path, Executable);
+            });
+        }
+
+        JsonObject wanted = new CniSettings(ranges, mtu, dataDirectory).ToJson();
+        if (JsonNode.DeepEquals(ReadOwnPart(), wanted))
+        {
+            return false;
+        }
+
+        var list = new JsonObject
+        {
+            ["cniVersion"] = "1.0.0",
+            ["name"] = CniSettings.Type,
+            ["plugins"] = new JsonArray([wanted, .. ReadPlugins().Skip(1).Select(static one => one?.DeepClone())]),
+        };
+        Directory.CreateDirectory(folders.Configuration);
+        Replace(Configuration, path => File.WriteAllText(path, $"{list}\n"));
+        return true;
+    }
+
+    public void RemoveConfiguration() => Delete(Configuration);
+
+    /// <summary>They stay if another plugin's pods need <c>loopback</c> from us.</summary>
+    public void RemovePrograms()
+    {
+        bool isOurLoopback = File.Exists(Loopback) && new FileInfo(Loopback).Length == LoopbackScript.Length
+            && File.ReadAllText(Loopback) == LoopbackScript;
+        if (isOurLoopback && FindOther() is not null)
+        {
+            return;
+        }
+
+        if (isOurLoopback)
+        {
+            Delete(Loopback);
+        }
+
+        Delete(Plugin);
+    }
+
+    /// <summary>As that of Multus does, or a copy with more plugins in its chain.</summary>
+    private static bool DelegatesToUs(string text) => text.Contains(FileName, StringComparison.Ordinal)
+        || string.Concat(text.Where(static one => !char.IsWhiteSpace(one)))
+            .Contains($"\"type\":\"{CniSettings.Type}\"", StringComparison.Ordinal);
+
+    /// <summary>containerd notices a file that is renamed within its folder, not one that is moved there.</summary>
+    private static void Replace(string path, Action<string> write)
+    {
+        File.Delete(path + ".new");
+        write(path + ".new");
+        NativeFiles.Rename(path + ".new", path);
+    }
+
+    private static void Delete(string path)
+    {
+        if (Path.Exists(path))
+        {
+            File.Delete(path);
+        }
+    }
+
+    /// <summary>
+    /// A native program is copied, so that pods can be removed wherever the original goes. One that runs on .NET needs
+    /// the files beside it, and is linked.
+    /// </summary>
+    private void InstallProgram(string program)
+    {
+        var source = new FileInfo(program);
+        var target = new FileInfo(Plugin);
+        if (source.FullName == target.FullName || (!source.Exists && target.Exists))
+        {
+            return;
+        }
+
+        if (File.Exists(Path.Combine(AppContext.BaseDirectory, $"{CniSettings.Type}.dll")))
+        {
+            if (target.LinkTarget != program)
+            {
+                Replace(Plugin, path => File.CreateSymbolicLink(path, program));
+            }
+        }
+        else if (!target.Exists || (target.Length, target.LastWriteTimeUtc) != (source.Length, source.LastWriteTimeUtc))
+        {
+            Replace(Plugin, path =>
+            {
+                File.Copy(program, path);
+                using (SafeFileHandle copy = File.OpenHandle(path))
+                {
+                    // After a power cut, a file with the right size and time would never be written again.
+                    RandomAccess.FlushToDisk(copy);
+                }
+
+                File.SetUnixFileMode(path, Executable);
+                File.SetLastWriteTimeUtc(path, source.LastWriteTimeUtc);
+            });
+        }
+    }
+
+    private JsonObject? ReadOwnPart() => ReadPlugins().FirstOrDefault() as JsonObject;
+
+    private JsonArray ReadPlugins()
+    {
+        try
+        {
+            var strict = new JsonDocumentOptions { AllowDuplicateProperties = false };
+            return File.Exists(Configuration)
+                && JsonNode.Parse(File.ReadAllText(Configuration), documentOptions: strict) is JsonObject list
+                && list["plugins"] is JsonArray plugins ? plugins : [];
+        }
+        catch (JsonException)
+        {
+            return [];
+        }
+    }
+}

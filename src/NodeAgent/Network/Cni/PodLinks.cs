@@ -1,0 +1,111 @@
+using System.Net;
+using System.Text;
+using Keelson.Base.Codec;
+using Keelson.Network;
+using Keelson.Network.Routes;
+using Keelson.NodeAgent.Network.Netlink;
+
+namespace Keelson.NodeAgent.Network.Cni;
+
+/// <summary>
+/// The pair of links between a pod and its node. The pod's addresses have no network around them: all that it sends,
+/// also to its neighbours, is routed by the node.
+/// </summary>
+internal static class PodLinks
+{
+    /// <summary>How the names of the node's ends begin.</summary>
+    public const string Prefix = "keel";
+
+    private const int NameLength = 15;
+
+    public static string NameOf(string containerId, string podLink) => Prefix
+        + Hash64.Compute(Encoding.UTF8.GetBytes($"{containerId}/{podLink}"))
+            .ToString("x16", CultureInfo.InvariantCulture)[..(NameLength - Prefix.Length)];
+
+    public static bool IsName(string name) => name.Length == NameLength
+        && name.StartsWith(Prefix, StringComparison.Ordinal) && name[Prefix.Length..].All(char.IsAsciiHexDigitLower);
+
+    /// <summary>The network of a default route.</summary>
+    public static IPNetwork Everywhere(IPAddress like) =>
+        new(like.Family == IPFamily.IPv4 ? IPAddress.Any : IPAddress.IPv6Any, 0);
+
+    public static Link SetUpNodeEnd(KernelNetwork node, string name, IReadOnlyList<PodAddress> addresses)
+    {
+        // A pod may neither send from another's address nor offer itself to the node as a router.
+        NetworkSysctls.Set($"ipv4/conf/{name}/rp_filter", "1");
+        NetworkSysctls.Set($"ipv6/conf/{name}/accept_ra", "0");
+        Link link = SetUp(node, name, addresses);
+        foreach ((IPAddress address, IPAddress gateway) in addresses)
+        {
+            NetworkSysctls.TurnOnForwarding(address.Family);
+            node.Addresses.Add(LinkAddress.Alone(link.Index, gateway));
+            node.Routes.Add(new Route(PodRanges.Only(address), link.Index) { Source = gateway });
+            if (address.Family == IPFamily.IPv6)
+            {
+                // A router asks for its neighbours from a link-local address; the kernel's own is ready seconds later.
+                node.Addresses.Add(new LinkAddress(link.Index, IPAddress.Parse("fe80::1"), 64));
+            }
+        }
+
+        return link;
+    }
+
+    public static Link SetUpPodEnd(KernelNetwork pod, string name, IReadOnlyList<PodAddress> addresses)
+    {
+        Link link = SetUp(pod, name, addresses);
+        foreach ((IPAddress address, IPAddress gateway) in addresses)
+        {
+            pod.Addresses.Add(LinkAddress.Alone(link.Index, address));
+            pod.Routes.Add(new Route(PodRanges.Only(gateway), link.Index));
+            pod.Routes.Add(new Route(Everywhere(address), link.Index, gateway));
+        }
+
+        return link;
+    }
+
+    /// <exception cref="CniException">The link is not up with these addresses and routes.</exception>
+    public static void Check(
+        KernelNetwork kernel, string name, IEnumerable<IPAddress> addresses, IEnumerable<IPNetwork> routes)
+    {
+        if (kernel.Links.Find(name) is not { IsUp: true } link)
+        {
+            throw new CniException(CniErrorCode.NotAsExpected, $"the link {name} is missing or down");
+        }
+
+        string[] missing =
+        [
+            .. addresses
+                .Except(kernel.Addresses.List().Where(one => one.Link == link.Index).Select(static one => one.Address))
+                .Select(static address => $"the address {address}"),
+            .. routes
+                .Except(kernel.Routes.List().Where(one => one.Link == link.Index).Select(static one => one.Destination))
+                .Select(static network => $"the route to {network}"),
+        ];
+        if (missing.Length > 0)
+        {
+            throw new CniException(CniErrorCode.NotAsExpected, $"the link {name} lacks {string.Join(", ", missing)}");
+        }
+    }
+
+    /// <summary>Removes the stale ones of the pods' links, and frees their addresses.</summary>
+    public static void RemoveAll(KernelNetwork node, string dataDirectory, Func<string, bool> isStale)
+    {
+        using var leases = new AddressLeases(dataDirectory);
+        foreach (string link in leases.Links.Where(isStale))
+        {
+            node.Links.Remove(link);
+            leases.Remove(link);
+        }
+    }
+
+    private static Link SetUp(KernelNetwork kernel, string name, IReadOnlyList<PodAddress> addresses)
+    {
+        if (addresses.Any(static one => one.Address.Family == IPFamily.IPv6))
+        {
+            NetworkSysctls.Set($"ipv6/conf/{name}/disable_ipv6", "0");
+        }
+
+        kernel.Links.SetUp(name);
+        return kernel.Links.Read(name);
+    }
+}

@@ -1,0 +1,77 @@
+using System.Net;
+using System.Runtime.InteropServices;
+
+namespace Keelson.NodeAgent.Network.Netlink;
+
+/// <summary>The main routing table (rtnetlink(7)).</summary>
+internal sealed class RouteTable(NetlinkSocket socket)
+{
+    private const ushort New = 24;
+    private const ushort Delete = 25;
+    private const ushort Get = 26;
+    private const ushort Destination = 1;
+    private const ushort OutLink = 4;
+    private const ushort Gateway = 5;
+    private const ushort Metric = 6;
+    private const ushort Source = 7;
+    private const byte Main = 254;
+    private const byte Unicast = 1;
+    private const byte Unreachable = 7;
+    private const int OnLink = 4;
+    private const int HeaderBytes = 12;
+
+    public List<Route> List() => socket.List(new NetlinkRequest(Get, 0, new byte[HeaderBytes]), "list routes", Parse);
+
+    /// <summary>Fails if there is one with the same destination and metric.</summary>
+    public void Add(Route route)
+    {
+        const byte universe = 0, link = 253;
+        byte scope = route is { Link: > 0, Gateway: null } ? link : universe;
+        NetlinkRequest request = Request(New, NetlinkRequest.Create, route, scope).Add(Source, route.Source);
+        socket.Ask(request, $"add a route to {route.Destination}");
+    }
+
+    /// <summary>It may be gone already.</summary>
+    public void Remove(Route route)
+    {
+        const byte anyScope = 255;
+        _ = socket.TryAsk(Request(Delete, 0, route, anyScope), $"remove the route to {route.Destination}");
+    }
+
+    private static NetlinkRequest Request(ushort type, ushort flags, Route route, byte scope)
+    {
+        byte[] header =
+        [
+            NetlinkRequest.FamilyOf(route.Destination.BaseAddress), (byte)route.Destination.PrefixLength, 0, 0,
+            Main, route.Protocol, scope, route.Link == 0 ? Unreachable : Unicast,
+            .. BitConverter.GetBytes(route.IsOnLink ? OnLink : 0),
+        ];
+        NetlinkRequest request = new NetlinkRequest(type, flags, header)
+            .Add(Destination, route.Destination.BaseAddress).Add(Gateway, route.Gateway).Add(Metric, route.Metric);
+        return route.Link == 0 ? request : request.Add(OutLink, route.Link);
+    }
+
+    private static Route? Parse(ReadOnlySpan<byte> message)
+    {
+        const int cached = 0x200;
+        int flags = MemoryMarshal.Read<int>(message[8..]);
+        if (message is not [NetlinkRequest.IPv4 or NetlinkRequest.IPv6, _, _, _, Main, _, _, Unicast or Unreachable, ..]
+            || (flags & cached) != 0)
+        {
+            return null;
+        }
+
+        var attributes = new NetlinkAttributes(message[HeaderBytes..]);
+        IPAddress any = message[0] == NetlinkRequest.IPv4 ? IPAddress.Any : IPAddress.IPv6Any;
+        return new Route(
+            new IPNetwork(attributes.Address(Destination) ?? any, message[1]),
+            message[7] == Unreachable ? 0 : attributes.Number(OutLink),
+            attributes.Address(Gateway))
+        {
+            Source = attributes.Address(Source),
+            IsOnLink = (flags & OnLink) != 0,
+            Metric = attributes.Number(Metric),
+            Protocol = message[5],
+        };
+    }
+}

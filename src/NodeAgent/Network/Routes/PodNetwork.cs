@@ -1,0 +1,228 @@
+using System.Net;
+using Keelson.Client.Caches;
+using Keelson.Network;
+using Keelson.Network.Routes;
+using Keelson.NodeAgent.Network.Cni;
+using Keelson.NodeAgent.Network.Netlink;
+using Keelson.NodeAgent.Workers;
+
+namespace Keelson.NodeAgent.Network.Routes;
+
+/// <summary>Keeps a node's network plugin installed, and its routes to other nodes as the plan says.</summary>
+internal sealed class PodNetwork : IObjectHandler<Node>
+{
+    /// <summary>Between looks at what others have changed on the machine.</summary>
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly PodNetworkOptions _options;
+    private readonly string _dataDirectory;
+    private readonly CniInstallation _files;
+    private readonly SteadyClock _clock;
+    private readonly WakeSignal _signal;
+    private HashSet<string> _said = [];
+    private volatile bool _isOurs;
+    private bool _hasWritten;
+    private bool _hasEnded;
+
+    public PodNetwork(PodNetworkOptions options)
+    {
+        _options = options;
+        _dataDirectory = Path.GetFullPath(Path.Combine(options.DataDirectory, "cni"));
+        _files = new CniInstallation(options.CniFolders, _dataDirectory);
+        _clock = new SteadyClock(options.Time);
+        _signal = new WakeSignal(options.Time, _clock);
+        try
+        {
+            _isOurs = options.Mode != PodNetworkMode.None && _files.FindOther() is null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The first look of RunAsync says so.
+        }
+    }
+
+    /// <summary>Whether pods get their interfaces from our plugin. It is known before the node has a range.</summary>
+    public bool IsOurs => _isOurs;
+
+    /// <summary>
+    /// Returns when the network is another plugin's, and is cancelled otherwise. What it has set up stays, so that pods
+    /// do not notice a restart.
+    /// </summary>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        _options.Nodes.AddHandler(this);
+        await Task.Yield();
+        _ = WakeWhenSyncedAsync(cancellation);
+        while (Sync(_options.Nodes.HasSynced ? _options.Nodes.Lister.List() : []))
+        {
+            await _signal.WaitAsync(_clock.Now + Period, cancellation);
+        }
+    }
+
+    /// <summary>Corrects the machine once, and logs problems that are new. False if it was the last time.</summary>
+    public bool Sync(IReadOnlyList<Node> nodes)
+    {
+        lock (_lock)
+        {
+            List<string> problems = [];
+            try
+            {
+                _options.OnNode(() => Correct(nodes, problems));
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                bool lacksRights = exception is UnauthorizedAccessException or NetlinkException { IsForbidden: true };
+                problems.Add(exception.Message + (lacksRights ? "; run as root, or with --pod-network none" : ""));
+            }
+
+            foreach (string problem in problems.Except(_said))
+            {
+                _options.Logger.PodNetworkIncomplete(problem);
+            }
+
+            _said = [.. problems];
+            return !_hasEnded;
+        }
+    }
+
+    /// <summary>For after the pods have ended: takes links, routes and the plugin's files off the machine.</summary>
+    /// <exception cref="IOException">The kernel or a file system refused.</exception>
+    public void Remove()
+    {
+        lock (_lock)
+        {
+            _hasEnded = true;
+            if (!_hasWritten && !_files.IsInstalled)
+            {
+                return;
+            }
+
+            _options.OnNode(() =>
+            {
+                using var kernel = new KernelNetwork();
+                PodLinks.RemoveAll(kernel, _dataDirectory, static _ => true);
+                Withdraw(kernel);
+            });
+            _files.RemovePrograms();
+            _hasWritten = false;
+        }
+    }
+
+    void IObjectHandler<Node>.Added(Node value) => WakeIf(RoutedNode.Of(value) is not null);
+
+    void IObjectHandler<Node>.Updated(Node before, Node after) => WakeIf(RoutedNode.Differ(before, after));
+
+    void IObjectHandler<Node>.Deleted(Node last) => WakeIf(RoutedNode.Of(last) is not null);
+
+    /// <summary>A part of the nodes is not planned for: it would take the routes to the others away.</summary>
+    private async Task WakeWhenSyncedAsync(CancellationToken cancellation)
+    {
+        await _options.Nodes.WaitForVersionAsync(0, cancellation);
+        _signal.Set();
+    }
+
+    private void WakeIf(bool matters)
+    {
+        if (matters)
+        {
+            _signal.Set();
+        }
+    }
+
+    private void Correct(IReadOnlyList<Node> nodes, List<string> problems)
+    {
+        if (_hasEnded)
+        {
+            return;
+        }
+
+        string? other = _options.Mode == PodNetworkMode.None ? null : _files.FindOther();
+        if (_isOurs != (_options.Mode != PodNetworkMode.None && other is null))
+        {
+            _isOurs = !_isOurs;
+            _options.OwnerChanged?.Invoke();
+        }
+
+        if (!_isOurs && _options.Mode is PodNetworkMode.Auto or PodNetworkMode.None)
+        {
+            Leave(other);
+            return;
+        }
+
+        using var kernel = new KernelNetwork();
+        var writer = new RouteWriter(kernel, problems);
+        RouteSettings settings = ReadSettings(problems);
+        if (RoutePlan.Of(_options.NodeName, nodes, writer.ReadMachine(), settings.Mode, _isOurs) is not { } plan)
+        {
+            return;
+        }
+
+        problems.AddRange(plan.Problems);
+        writer.Write(plan.Tunnels, plan.Routes, settings);
+        _hasWritten = true;
+        if (plan.OwnRanges.Count > 0)
+        {
+            Install(plan);
+        }
+    }
+
+    private void Install(RoutePlan plan)
+    {
+        foreach (IPNetwork range in plan.OwnRanges)
+        {
+            NetworkSysctls.TurnOnForwarding(range.BaseAddress.Family);
+        }
+
+        if (_isOurs && _files.Install(_options.Program, plan.OwnRanges, plan.PodMtu))
+        {
+            _options.Logger.PodNetworkReady(string.Join(',', plan.OwnRanges), plan.PodMtu);
+        }
+    }
+
+    /// <summary>For good: a plugin's file may be missing for a while when the plugin is upgraded.</summary>
+    private void Leave(string? other)
+    {
+        if (_hasWritten || _files.IsInstalled)
+        {
+            using var kernel = new KernelNetwork();
+            _hasWritten = true;
+            Withdraw(kernel);
+        }
+
+        _hasEnded = true;
+        if (other is not null)
+        {
+            _options.Logger.PodNetworkLeft(other);
+        }
+    }
+
+    /// <summary>Running pods keep their links.</summary>
+    private void Withdraw(KernelNetwork kernel)
+    {
+        List<string> problems = [];
+        new RouteWriter(kernel, problems).Write([], [], new RouteSettings(PodNetworkMode.None));
+        if (problems.Count > 0)
+        {
+            throw new IOException(problems[0]);
+        }
+
+        _files.RemoveConfiguration();
+    }
+
+    private RouteSettings ReadSettings(List<string> problems)
+    {
+        var settings = new RouteSettings(_options.Mode);
+        try
+        {
+            return File.Exists(_options.FlannelFile)
+                ? settings.WithFlannel(File.ReadAllText(_options.FlannelFile))
+                : settings;
+        }
+        catch (FormatException exception)
+        {
+            problems.Add($"{_options.FlannelFile} is ignored: {exception.Message}");
+            return settings;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using Keelson.Client.Caches;
+using Keelson.Network.Routes;
+using Keelson.NodeAgent.Network.Cni;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Keelson.NodeAgent.Network.Routes;
+
+/// <summary>What <see cref="PodNetwork"/> needs.</summary>
+internal sealed record PodNetworkOptions
+{
+    public required string NodeName { get; init; }
+
+    public PodNetworkMode Mode { get; init; }
+
+    /// <summary>All nodes. The caller starts it.</summary>
+    public required SharedInformer<Node> Nodes { get; init; }
+
+    public CniFolders CniFolders { get; init; } = CniFolders.Default;
+
+    /// <summary>The node's own; the plugin gets the folder <c>cni</c> in it.</summary>
+    public required string DataDirectory { get; init; }
+
+    /// <summary>Called when <see cref="PodNetwork.IsOurs"/> has changed.</summary>
+    public Action? OwnerChanged { get; init; }
+
+    /// <summary>What is installed as the plugin: this program, also if <c>dotnet</c> runs it.</summary>
+    public string Program { get; init; } = Path.GetFileName(Environment.ProcessPath) is null or "dotnet"
+        ? Path.Combine(AppContext.BaseDirectory, CniSettings.Type)
+        : Environment.ProcessPath!;
+
+    /// <summary>flannel's settings, which count if the file is there.</summary>
+    public string FlannelFile { get; init; } = "/etc/kube-flannel/net-conf.json";
+
+    /// <summary>Runs work in the node's network namespace, if that is not the process's.</summary>
+    public Action<Action> OnNode { get; init; } = static work => work();
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    public ILogger Logger { get; init; } = NullLogger.Instance;
+}

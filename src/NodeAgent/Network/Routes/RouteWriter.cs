@@ -1,0 +1,137 @@
+using System.Net;
+using Keelson.Network.Routes;
+using Keelson.NodeAgent.Network.Cni;
+using Keelson.NodeAgent.Network.Netlink;
+
+namespace Keelson.NodeAgent.Network.Routes;
+
+/// <summary>Reads the kernel's tunnels and routes, and writes where they differ from a plan.</summary>
+/// <param name="kernel">The node's.</param>
+/// <param name="problems">Gets what the kernel refuses; the rest is still done.</param>
+internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
+{
+    /// <summary>Marks our routes; iproute2 knows no other user of the number.</summary>
+    private const byte Protocol = 107;
+
+    /// <summary>Above the defaults of both families: a route that somebody has made by hand wins, and stays.</summary>
+    private const int Metric = 2048;
+
+    /// <summary>All but those of the pod network itself, and those that lead nowhere.</summary>
+    public List<MachineAddress> ReadMachine()
+    {
+        Dictionary<int, Link> links = kernel.Links.List()
+            .Where(static link => !PodLinks.IsName(link.Name) && !Tunnel.Names.Contains(link.Name))
+            .ToDictionary(static link => link.Index);
+        return
+        [
+            .. kernel.Addresses.List().Where(one => links.ContainsKey(one.Link) && !one.Address.IsIPv6LinkLocal)
+                .Select(one => new MachineAddress(
+                    links[one.Link].Name,
+                    // An address on lo says nothing of the links that packets take.
+                    one.Link == LocalAddresses.Loopback ? RoutePlan.EthernetMtu : links[one.Link].Mtu,
+                    one.Address,
+                    one.PrefixLength)),
+        ];
+    }
+
+    /// <exception cref="IOException">The tables cannot be read, or the right to change them is missing.</exception>
+    public void Write(IReadOnlyList<Tunnel> tunnels, IReadOnlyList<PlannedRoute> routes, RouteSettings settings)
+    {
+        foreach (string name in Tunnel.Names)
+        {
+            Try(() => WriteTunnel(name, tunnels.FirstOrDefault(one => one.Name == name), settings));
+        }
+
+        Dictionary<string, int> links = kernel.Links.List()
+            .ToDictionary(static one => one.Name, static one => one.Index);
+        Correct(
+            kernel.Routes.List().Where(static route => route.Protocol == Protocol),
+            routes.Where(route => route.Link is null || links.ContainsKey(route.Link)).Select(route =>
+                new Route(route.Destination, route.Link is null ? 0 : links[route.Link], route.Gateway)
+                {
+                    IsOnLink = Tunnel.Names.Contains(route.Link),
+                    Metric = Metric,
+                    Protocol = Protocol,
+                }),
+            kernel.Routes.Remove,
+            kernel.Routes.Add);
+    }
+
+    private static bool Fits(Link link, Tunnel tunnel, VxlanSettings vxlan) =>
+        link.Mac == tunnel.Mac && link.Mtu == tunnel.Mtu
+        && link.Vxlan == (vxlan.Local.Equals(IPAddress.IPv6Any) ? vxlan with { Local = IPAddress.Any } : vxlan);
+
+    private void WriteTunnel(string name, Tunnel? tunnel, RouteSettings settings)
+    {
+        Link? link = kernel.Links.Find(name);
+        var vxlan = new VxlanSettings(settings.Vni, settings.Port, tunnel?.Local ?? IPAddress.Any);
+        if (link is not null && (tunnel is null || !Fits(link, tunnel, vxlan)))
+        {
+            kernel.Links.Remove(name);
+            link = null;
+        }
+
+        if (tunnel is null)
+        {
+            return;
+        }
+
+        if (link is null)
+        {
+            kernel.Links.AddVxlan(name, tunnel.Mac, tunnel.Mtu, vxlan);
+            link = kernel.Links.Read(name);
+        }
+
+        if (!link.IsUp)
+        {
+            kernel.Links.SetUp(name);
+        }
+
+        WriteEnds(link.Index, tunnel);
+    }
+
+    private void WriteEnds(int link, Tunnel tunnel)
+    {
+        Correct(
+            kernel.Addresses.List().Where(one => one.Link == link && !one.Address.IsIPv6LinkLocal),
+            tunnel.Addresses.Select(address => LinkAddress.Alone(link, address)),
+            kernel.Addresses.Remove,
+            kernel.Addresses.Add);
+        Correct(
+            kernel.Neighbours.List().Where(one => one.Link == link),
+            tunnel.Peers.SelectMany(peer => (Neighbour[])
+            [
+                new(link, peer.Gateway, peer.Mac, IsForwarding: false),
+                new(link, peer.Node, peer.Mac, IsForwarding: true),
+            ]),
+            kernel.Neighbours.Remove,
+            kernel.Neighbours.Add);
+    }
+
+    private void Correct<T>(IEnumerable<T> found, IEnumerable<T> wanted, Action<T> remove, Action<T> add)
+    {
+        T[] before = [.. found];
+        T[] after = [.. wanted];
+        foreach (T stale in before.Except(after))
+        {
+            Try(() => remove(stale));
+        }
+
+        foreach (T missing in after.Except(before))
+        {
+            Try(() => add(missing));
+        }
+    }
+
+    private void Try(Action change)
+    {
+        try
+        {
+            change();
+        }
+        catch (NetlinkException exception) when (!exception.IsForbidden)
+        {
+            problems.Add(exception.Message);
+        }
+    }
+}

@@ -1,0 +1,276 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Keelson.Client.Caches;
+using Keelson.Network.Routes;
+using Keelson.NodeAgent.Network.Routes;
+
+namespace Keelson.NodeAgent.Tests.Network;
+
+/// <summary>Goal: pods of all nodes reach each other by their own addresses, and nothing else is harmed.</summary>
+public sealed class PodNetworkTests
+{
+    private const string OtherPlugin = """{"cniVersion":"1.0.0","name":"other","plugins":[{"type":"bridge"}]}""";
+
+    private readonly List<RoutedMachine> _machines = [];
+    private TestCluster? _cluster;
+    private TestLan? _lan;
+
+    private SharedInformer<Node> Informer => _cluster!.Informers.For<Node>();
+
+    private Node[] Nodes => [.. _machines.Select(static one => one.Node)];
+
+    [OneTimeSetUp]
+    public async Task StartClusterAsync()
+    {
+        NetworkNamespace.IgnoreIfImpossible();
+        _cluster = await TestCluster.StartAsync();
+    }
+
+    [OneTimeTearDown]
+    public async Task StopClusterAsync() => await (_cluster?.DisposeAsync() ?? ValueTask.CompletedTask);
+
+    [SetUp]
+    public void MakeLan() => _lan = new TestLan("192.168.1.254/24", "192.168.2.254/24", "fd71::fe/64", "fd72::fe/64");
+
+    [TearDown]
+    public void RemoveMachines()
+    {
+        _machines.ForEach(static one => one.Dispose());
+        _machines.Clear();
+        _lan?.Dispose();
+    }
+
+    [TestCase("Auto", "192.168.1.1/24 fd71::1/64", "192.168.1.2/24 fd71::2/64", "eth0", 1450)]
+    [TestCase("Routes", "192.168.1.1/24 fd71::1/64", "192.168.1.2/24 fd71::2/64", "eth0", 1500)]
+    [TestCase("Vxlan", "192.168.1.1/24", "192.168.1.2/24", "vxlan.keelson", 1450)]
+    [TestCase("Auto", "192.168.1.1/24 fd71::1/64", "192.168.2.2/24 fd72::2/64", "vxlan.keelson", 1450)]
+    [TestCase("Auto", "fd71::1/64", "fd72::2/64", "vxlan6.keelson", 1430)]
+    public void Pods_OfTwoNodes_ReachEachOther(string mode, string first, string second, string link, int mtu)
+    {
+        RoutedMachine one = Join(1, first), two = Join(2, second);
+        _machines.ForEach(machine => Start(machine, Enum.Parse<PodNetworkMode>(mode)));
+
+        foreach ((string from, string to) in one.StartPod().Zip(two.StartPod()))
+        {
+            Assert.That(Packets.Tcp(one.Pod, two.Pod, to), Is.EqualTo(from));
+            Assert.That(Packets.Udp(two.Pod, one.Pod, from), Is.EqualTo(to));
+            Assert.That(() => Packets.Tcp(one.Network, two.Pod, to), Throws.Nothing);
+            Assert.That(one.Network.Ip($"route get {to}"), Does.Contain($"dev {link} "));
+        }
+
+        Assert.That(one.Pod.Ip("link show eth0"), Does.Contain($"mtu {mtu} "));
+        Assert.That(one.Lines, Has.One.Items.And.All.Contain("the pod network is ready"));
+    }
+
+    [Test]
+    public async Task Nodes_ThatJoinAndLeave_AreFollowed()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24"), two = Join(2, "192.168.1.2/24"), far = Join(3, "192.168.2.3/24");
+        using var stop = new CancellationTokenSource();
+        Task[] loops =
+            [.. _machines.Select(machine => new PodNetwork(machine.OptionsFor(Informer)).RunAsync(stop.Token))];
+        _cluster!.Informers.Start();
+        foreach (Node node in Nodes)
+        {
+            await _cluster.Client.CreateAsync(node);
+        }
+
+        await UntilAsync(() => _machines.TrueForAll(static machine => File.Exists(machine.ConfigurationFile)
+            && machine.State.Split('\n').Count(static line => line.Contains(" via ", StringComparison.Ordinal)) == 4));
+        _machines.ForEach(static machine => machine.StartPod());
+        Assert.That(Packets.Tcp(one.Pod, two.Pod, "10.244.2.2"), Is.EqualTo("10.244.1.2"));
+        Assert.That(Packets.Tcp(far.Pod, one.Pod, "10.244.1.2"), Is.EqualTo("10.244.3.2"));
+        Assert.That(Packets.Udp(two.Pod, far.Pod, "fd00:3::2"), Is.EqualTo("fd00:2::2"));
+
+        await _cluster.Client.DeleteAsync<Node>("", "node3");
+        await UntilAsync(() => one.State is var state
+            && !state.Contains("10.244.3.", StringComparison.Ordinal)
+            && !state.Contains("fd00:3:", StringComparison.Ordinal));
+        Assert.That(Packets.Tcp(one.Pod, two.Pod, "fd00:2::2"), Is.EqualTo("fd00:1::2"));
+        await stop.CancelAsync();
+        Assert.That(() => Task.WhenAll(loops), Throws.InstanceOf<OperationCanceledException>());
+    }
+
+    [TestCase("10.244.1.99")]
+    [TestCase("fd00:1::99")]
+    public void Packet_ToAnUnusedAddressOfTheNode_DoesNotLeave(string address)
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24 fd71::1/64");
+        Start(one);
+        using Socket client = Packets.Open(one.Network, IPAddress.Parse(address), SocketType.Dgram);
+
+        Assert.That(
+            () => client.SendTo([1], new IPEndPoint(IPAddress.Parse(address), 9)),
+            Throws.TypeOf<SocketException>().With.Property("SocketErrorCode").EqualTo(SocketError.HostUnreachable));
+    }
+
+    [Test]
+    public void Restart_ChangesNothing_AndCorrectsDrift()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        Join(2, "192.168.1.2/24");
+        Join(3, "192.168.2.3/24");
+        Start(one);
+        string before = one.State;
+        one.Network.Ip("route add 10.9.0.0/24 via 192.168.1.9");
+
+        // Without the right to change anything, each write would be an error.
+        var again = new PodNetwork(one.OptionsFor(Informer) with { OnNode = work => WithoutRights(one, work) });
+        again.Sync(Nodes);
+        Assert.That(one.Lines, Has.One.Items);
+
+        one.Network.Ip(
+            "route del 10.244.2.0/24",
+            "route add 10.244.8.0/24 via 192.168.1.8 proto 107",
+            "link set vxlan.keelson down");
+        Start(one);
+        Assert.That(one.State.Split('\n'), Is.EquivalentTo(before.Split('\n')));
+        Assert.That(one.Network.Ip("route"), Does.Contain("10.9.0.0/24"));
+    }
+
+    [Test]
+    public void Node_ThatMovesToAnotherLink_IsReachedThere()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24 fd71::1/64");
+        Join(2, "192.168.1.2/24 fd71::2/64");
+        PodNetwork network = Start(one);
+        string[] own = one.StartPod();
+        foreach (string addresses in new[] { "192.168.2.2/24 fd72::2/64", "192.168.2.3/24" })
+        {
+            RoutedMachine moved = Join(2, addresses);
+            Node[] nodes = [one.Node, moved.Node];
+            network.Sync(nodes);
+            new PodNetwork(moved.OptionsFor(Informer)).Sync(nodes);
+
+            Assert.That(moved.StartPod().Select(to => Packets.Tcp(one.Pod, moved.Pod, to)), Is.EqualTo(own));
+        }
+
+        Assert.That(one.Lines, Has.One.Items);
+    }
+
+    [Test]
+    public void Node_WithoutRights_SaysSoOnce()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        var network = new PodNetwork(one.OptionsFor(Informer) with { OnNode = work => WithoutRights(one, work) });
+
+        Assert.That(network.Sync(Nodes) && network.Sync(Nodes));
+
+        Assert.That(one.Lines, Has.One.Items.And.All.Contain("Operation not permitted; run as root"));
+        Assert.That(one.ConfigurationFile, Does.Not.Exist);
+    }
+
+    [Test]
+    public void OtherPlugin_ThatIsThere_LeavesTheMachineUntouched()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        Join(2, "192.168.2.2/24");
+        Directory.CreateDirectory(one.Folders.Configuration);
+        File.WriteAllText(Path.Combine(one.Folders.Configuration, "10-other.conflist"), OtherPlugin);
+
+        PodNetwork network = Start(one);
+        network.Remove();
+
+        Assert.That(network.IsOurs, Is.False);
+        Assert.That(one.State + one.Network.Get("ipv4/ip_forward"), Is.EqualTo("0"));
+        Assert.That(Directory.GetFiles(one.Folder, "*", SearchOption.AllDirectories), Has.One.Items);
+        Assert.That(one.Lines, Has.One.Items.And.All.Contain("10-other.conflist"));
+    }
+
+    [Test]
+    public void OtherPlugin_ThatComesLater_TakesOverForGood()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        Join(2, "192.168.2.2/24");
+        PodNetwork network = Start(one);
+        string other = Path.Combine(one.Folders.Configuration, "10-other.conflist");
+        File.WriteAllText(other, """{"type":"multus","delegates":[{"plugins":[{"type": "keelson"}]}]}""");
+        Assert.That(network.Sync(Nodes) && network.IsOurs);
+
+        File.WriteAllText(other, OtherPlugin);
+        network.Sync(Nodes);
+        File.Delete(other);
+
+        Assert.That(network.Sync(Nodes) || network.IsOurs, Is.False);
+        Assert.That(one.State, Is.Empty);
+        Assert.That(one.ConfigurationFile, Does.Not.Exist);
+    }
+
+    [Test]
+    public void Remove_TakesAllOffTheMachine_ButOthersFiles()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        Join(2, "192.168.2.2/24");
+        string loopback = Path.Combine(Directory.CreateDirectory(one.Folders.Programs).FullName, "loopback");
+        File.WriteAllText(loopback, "upstream's");
+        PodNetwork network = Start(one);
+        one.StartPod();
+        Assert.That(Path.Combine(one.Folders.Programs, "keelson"), Does.Exist);
+
+        network.Remove();
+
+        Assert.That(one.Network.Ip("addr", "route show table all"), Does.Not.Match("keel|10.244|fd00"));
+        Assert.That(Directory.GetFiles(one.Folders.Configuration), Is.Empty);
+        Assert.That(File.ReadAllText(Directory.GetFiles(one.Folders.Programs).Single()), Is.EqualTo("upstream's"));
+    }
+
+    [Test]
+    public void Flannel_Settings_AreTaken()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        Join(2, "192.168.1.2/24");
+        File.WriteAllText(one.OptionsFor(Informer).FlannelFile, """{"Backend":{"Type":"vxlan","VNI":7,"Port":4789}}""");
+
+        Start(one);
+
+        Assert.That(one.Network.Execute("ip", ["-d", "link"]), Does.Match("vxlan id 7 .*dstport 4789 "));
+    }
+
+    [Test]
+    public void Forwarding_TurnedOn_KeepsRouterAdvertisements()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        one.Network.Set("ipv6/conf/all/forwarding", "0");
+        one.Network.Set("ipv6/conf/eth0/accept_ra", "1");
+
+        Start(one);
+
+        Assert.That(one.Network.Get("ipv6/conf/eth0/forwarding"), Is.EqualTo("1"));
+        Assert.That(one.Network.Get("ipv6/conf/eth0/accept_ra"), Is.EqualTo("2"));
+    }
+
+    private static async Task UntilAsync(Func<bool> holds)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (!holds())
+        {
+            await Task.Delay(20, patience.Token);
+        }
+    }
+
+    /// <summary>Capabilities belong to a thread, and this one ends with the work.</summary>
+    private static void WithoutRights(RoutedMachine machine, Action work) => machine.Network.Run(() =>
+    {
+        const int version3 = 0x20080522;
+        Assert.That(SetCapabilities([version3, 0], new int[6]), Is.Zero);
+        work();
+    });
+
+    [DllImport("libc", EntryPoint = "capset")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int SetCapabilities(int[] header, int[] sets);
+
+    private RoutedMachine Join(int number, string addresses)
+    {
+        _machines.Add(new RoutedMachine(_lan!, number, addresses.Split(' ')));
+        return _machines[^1];
+    }
+
+    private PodNetwork Start(RoutedMachine machine, PodNetworkMode mode = PodNetworkMode.Auto)
+    {
+        var network = new PodNetwork(machine.OptionsFor(Informer, mode));
+        network.Sync(Nodes);
+        return network;
+    }
+}
