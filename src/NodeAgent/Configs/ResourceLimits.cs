@@ -21,7 +21,10 @@ internal static class ResourceLimits
 
     private static readonly Dictionary<string, string> WholeGroup = new() { ["memory.oom.group"] = "1" };
 
-    /// <summary>Also for containers without a memory limit, as with the kubelet's NoSwap.</summary>
+    /// <summary>
+    /// Also for containers without a memory limit, as with the kubelet's NoSwap. A containerd that runs in the root
+    /// group drops the limit for memory and swap together (SwapControllerAvailable), but passes this on.
+    /// </summary>
     private static readonly Dictionary<string, string> WithoutSwap = new(WholeGroup) { ["memory.swap.max"] = "0" };
 
     /// <param name="pod">The pod, whose own limits hold for a container that has none.</param>
