@@ -27,6 +27,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly NodeLink _nodes;
+    private readonly ProxyVerb _proxy;
     private readonly TokenSigner _signer;
     private readonly ServiceAddresses _addresses;
     private readonly EventHub _hub;
@@ -58,6 +59,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
             Claims = _addresses.Writer,
         };
         _nodes = new NodeLink(options.Certificates.ReachNodes());
+        _proxy = new ProxyVerb(new ObjectReader(storage), names, _nodes, options.ProxyConnect);
         _signer = new TokenSigner(options.Certificates.LoadTokenKey(), time);
         Authentication authentication = CreateAuthentication(options, storage, _signer, time);
         var graph = new NodeGraph(storage, kinds, logger);
@@ -81,6 +83,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         {
             Tokens = new TokenIssuer(storage, _signer, time),
             Nodes = _nodes,
+            Proxy = _proxy,
         };
         var reviews = new ReviewDispatcher(policy, authorizer, authentication, time);
         var dispatcher = new Dispatcher(Kinds, services, new ResourceVerbs(kinds, services), reviews);
@@ -141,6 +144,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         await _hub.DisposeAsync();
         await _access.DisposeAsync();
         _signer.Dispose();
+        _proxy.Dispose();
         _nodes.Dispose();
         _metrics.Dispose();
         _stop.Dispose();

@@ -73,4 +73,7 @@ public sealed record ApiServerOptions
 
     /// <summary>For names and uids in a simulation; null for numbers that nobody can guess.</summary>
     internal IRandom? Random { get; init; }
+
+    /// <summary>How the proxy reaches pods where there is no network of pods; null for TCP.</summary>
+    internal Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? ProxyConnect { get; init; }
 }

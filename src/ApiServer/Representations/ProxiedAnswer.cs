@@ -1,93 +1,141 @@
-using System.Net.Http.Headers;
+using System.Buffers;
+using System.IO.Compression;
+using System.IO.Pipelines;
+using System.Net;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Streams;
+using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Primitives;
 
 namespace Keelson.ApiServer.Representations;
 
 /// <summary>
-/// Passes a request on to another server, and its response back (apimachinery, pkg/util/proxy/upgradeaware.go).
+/// Passes a request on to another server, and its response back, each piece when it comes (apimachinery,
+/// pkg/util/proxy: upgradeaware.go, transport.go).
 /// </summary>
 /// <param name="backend">The other server.</param>
 /// <param name="prefix">The path at which clients see the root of the other server.</param>
 internal sealed class ProxiedAnswer(Backend backend, string prefix) : Answer
 {
-    /// <summary>These concern one connection (RFC 9110, section 7.6.1), or this server alone.</summary>
-    private static readonly HashSet<string> OwnHeaders = new(StringComparer.OrdinalIgnoreCase)
-    {
-        "Authorization", "Connection", "Expect", "Host", "Keep-Alive", "Proxy-Authenticate", "Proxy-Authorization",
-        "Proxy-Connection", "TE", "Trailer", "Transfer-Encoding", "Upgrade",
-    };
+    private const int BlockBytes = 16 * 1024;
+
+    public static bool IsUpgrade(HttpContext http) => http.Request.Headers.Upgrade.Count > 0
+        && http.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true };
 
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
-        using HttpRequestMessage request = CreateRequest(http);
+        bool isUpgrade = IsUpgrade(http);
+        using HttpRequestMessage request = CreateRequest(http, isUpgrade);
         try
         {
             using HttpResponseMessage response = await backend.Client.SendAsync(request, cancellation);
-            CopyHeaders(response, http.Response.Headers);
-            await new RelayedAnswer(response).SendAsync(http, cancellation);
+            await ((int)response.StatusCode switch
+            {
+                StatusCodes.Status101SwitchingProtocols when isUpgrade => ConnectAsync(response, http, cancellation),
+                var code when code < (isUpgrade ? StatusCodes.Status400BadRequest : StatusCodes.Status200OK) =>
+                    OfError(Failure($"invalid upgrade response: status code {code}")).SendAsync(http, cancellation),
+                _ => RelayAsync(response, http, cancellation),
+            });
         }
         catch (HttpRequestException exception) when (!http.Response.HasStarted)
         {
-            StatusError error = StatusErrors.Unavailable($"error trying to reach service: {exception.Message}");
-            await OfError(error with { RetryAfterSeconds = 0 }).SendAsync(http, cancellation);
+            // The message itself often says only that there was an error.
+            string why = exception.HttpRequestError == HttpRequestError.ConnectionError
+                ? exception.Message
+                : exception.GetBaseException().Message;
+            StatusError error = isUpgrade
+                ? Failure($"error dialing backend: {why}")
+                : StatusErrors.Unavailable($"error trying to reach service: {why}") with { RetryAfterSeconds = 0 };
+            await OfError(error).SendAsync(http, cancellation);
+        }
+        catch (Exception exception) when (exception is IOException or InvalidDataException && http.Response.HasStarted)
+        {
+            // The other server broke off. The client must not take the part for the whole.
+            http.Abort();
         }
     }
 
-    private static bool IsPassed(string header) => !OwnHeaders.Contains(header)
-        && !header.StartsWith("Impersonate-", StringComparison.OrdinalIgnoreCase)
-        && !header.StartsWith("X-Remote-", StringComparison.OrdinalIgnoreCase);
+    private static StatusError Failure(string message) => new(StatusCodes.Status500InternalServerError, "", message);
 
-    private HttpRequestMessage CreateRequest(HttpContext http)
+    private static async Task ConnectAsync(
+        HttpResponseMessage response, HttpContext http, CancellationToken cancellation)
+    {
+        ProxyHeaders.Copy(response, http.Response.Headers);
+        http.Response.Headers.Upgrade = response.Headers.Upgrade.ToString();
+        await using Stream server = await response.Content.ReadAsStreamAsync(cancellation);
+        await using Stream user = await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
+        await UpgradeRelay.PassAsync(user, server, cancellation);
+    }
+
+    private static async Task CopyAsync(Stream from, PipeWriter to, HtmlLinks? page, CancellationToken cancellation)
+    {
+        byte[] block = new byte[BlockBytes];
+        int count;
+        while ((count = await from.ReadAsync(block, cancellation)) > 0)
+        {
+            if (page is null)
+            {
+                to.Write(block.AsSpan(0, count));
+            }
+            else
+            {
+                page.Write(block.AsSpan(0, count), to);
+            }
+
+            await to.FlushAsync(cancellation);
+        }
+
+        page?.Finish(to);
+    }
+
+    private HttpRequestMessage CreateRequest(HttpContext http, bool isUpgrade)
     {
         HttpRequestMessage request = backend.CreateRequest(new HttpMethod(http.Request.Method));
-        if (http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody ?? http.Request.ContentLength > 0)
+        if (isUpgrade)
         {
-            request.Content = new StreamContent(http.Request.Body);
+            request.Headers.TryAddWithoutValidation("Connection", "Upgrade");
+            request.Headers.TryAddWithoutValidation("Upgrade", http.Request.Headers.Upgrade.AsEnumerable());
+        }
+        else if (http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody ?? http.Request.ContentLength > 0)
+        {
+            request.Content = new PassedBody(http.Request.Body);
         }
 
-        foreach ((string name, StringValues values) in http.Request.Headers.Where(static one => IsPassed(one.Key)))
-        {
-            if (!request.Headers.TryAddWithoutValidation(name, values.AsEnumerable()))
-            {
-                request.Content?.Headers.TryAddWithoutValidation(name, values.AsEnumerable());
-            }
-        }
-
-        request.Headers.TryAddWithoutValidation("X-Forwarded-Uri", http.Request.Path.ToUriComponent());
-        if (http.Connection.RemoteIpAddress is { } client)
-        {
-            request.Headers.TryAddWithoutValidation("X-Forwarded-For", client.ToString());
-        }
-
+        ProxyHeaders.Copy(http, request);
         return request;
     }
 
-    private void CopyHeaders(HttpResponseMessage response, IHeaderDictionary headers)
+    private async Task RelayAsync(HttpResponseMessage response, HttpContext http, CancellationToken cancellation)
     {
-        foreach ((string name, HeaderStringValues values) in response.Headers.NonValidated
-            .Concat(response.Content.Headers.NonValidated).Where(static one => IsPassed(one.Key)))
-        {
-            headers[name] = values.ToArray();
-        }
-
+        string host = http.Request.Host.Value ?? "";
+        string address = backend.Target.Authority;
+        var links = new ProxyLinks(
+            prefix, host, backend.Host is { } name && name != host ? [address, name] : [address]);
+        IHeaderDictionary headers = http.Response.Headers;
+        http.Response.StatusCode = (int)response.StatusCode;
+        ProxyHeaders.Copy(response, headers);
         if (headers.Location is [{ } location])
         {
-            headers.Location = Redirect(location);
+            headers.Location = links.Rewrite(location);
         }
-    }
 
-    /// <summary>A redirection within the other server leads through this one again.</summary>
-    private string Redirect(string location)
-    {
-        string origin = $"{backend.Target.Scheme}://{backend.Host ?? backend.Target.Authority}/";
-        string path =
-            location.StartsWith(origin, StringComparison.Ordinal) ? location[(origin.Length - 1)..] : location;
-        return path is ['/'] or ['/', not '/', ..] && !path.StartsWith(prefix, StringComparison.Ordinal)
-            ? prefix + path
-            : path;
+        // Rewriting would move the bytes of a range.
+        string encoding = headers.ContentEncoding.ToString();
+        bool isPage = response.Content.Headers.ContentType?.MediaType == "text/html" && encoding is ("" or "gzip")
+            && response.StatusCode != HttpStatusCode.PartialContent;
+        if (isPage)
+        {
+            headers.ContentLength = null;
+            headers.Remove("Content-Encoding");
+        }
+
+        // A server may take long to say more than its headers.
+        await http.Response.StartAsync(cancellation);
+        await http.Response.BodyWriter.FlushAsync(cancellation);
+        await using Stream body = await response.Content.ReadAsStreamAsync(cancellation);
+        await using Stream plain =
+            isPage && encoding.Length > 0 ? new GZipStream(body, CompressionMode.Decompress) : body;
+        await CopyAsync(plain, http.Response.BodyWriter, isPage ? new HtmlLinks(links.Rewrite) : null, cancellation);
     }
 }

@@ -14,7 +14,16 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
     /// <summary>Refusals are short; a server cannot fill the memory with one.</summary>
     private const int RefusalCharactersMax = 50_000;
 
-    public HttpRequestMessage CreateRequest(HttpMethod method) => new(method, Target) { Headers = { Host = Host } };
+    public HttpRequestMessage CreateRequest(HttpMethod method)
+    {
+        var request = new HttpRequestMessage(method, Target);
+        if (Host is { Length: > 0 })
+        {
+            request.Headers.TryAddWithoutValidation("Host", Host);
+        }
+
+        return request;
+    }
 
     /// <summary>If the server agrees, the content of the response is the connection.</summary>
     /// <exception cref="HttpRequestException">The server cannot be reached.</exception>

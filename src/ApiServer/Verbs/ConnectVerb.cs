@@ -3,20 +3,15 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Objects.CoreV1;
-using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Verbs;
 
 /// <summary>
-/// Requests that a node answers: logs, exec, attach and port forwarding of its pods, and the proxy to itself
-/// (kubernetes, pkg/registry/core/pod/strategy.go: LogLocation, and others). This server is no proxy to pods and
-/// services yet. It reports that only after all other checks.
+/// Requests that a node answers: logs, exec, attach and port forwarding of its pods (kubernetes,
+/// pkg/registry/core/pod/strategy.go: LogLocation, and others).
 /// </summary>
 internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, NodeLink nodes) : IResourceVerb
 {
-    private static readonly StatusError NoProxy = new(
-        StatusCodes.Status501NotImplemented, "", "this server is no proxy to pods and services yet");
-
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
         if (call.Info.Subresource == "log" && ContainerLogOptions.Check(call) is { } wrong)
@@ -24,15 +19,7 @@ internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, No
             return wrong;
         }
 
-        ProxyTarget? target =
-            call.Info.Subresource == "proxy" ? ProxyTarget.Parse(call.Info.Name) : new("", call.Info.Name, "");
-        if (target is null)
-        {
-            return StatusErrors.BadRequest(
-                $"invalid {kind.Description.Name.ToLowerInvariant()} request \"{call.Info.Name}\"");
-        }
-
-        string name = target.Name;
+        string name = call.Info.Name;
         byte[] key = ObjectKeys.Of(kind.Description, call.Info.Namespace, name);
         ApiResult<KeyReading> read = await storage.ReadAsync(key, call.Cancellation);
         if (!read.IsOK)
@@ -45,12 +32,7 @@ internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, No
             return StatusErrors.NotFound(kind.Description, name);
         }
 
-        return kind.Form.Decode(stored.Value.Span, stored.ModRevision) switch
-        {
-            Pod pod => await AnswerAsync(pod, call),
-            Node node => nodes.Proxy(node, target, call) ?? Unreachable(name),
-            _ => NoProxy,
-        };
+        return await AnswerAsync((Pod)kind.Form.Decode(stored.Value.Span, stored.ModRevision), call);
     }
 
     private async ValueTask<Answer> AnswerAsync(Pod pod, ApiCall call)
@@ -78,23 +60,15 @@ internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, No
         if (read.Value.Stored is not { } stored)
         {
             // Upstream reports a missing node with the pod's kind.
-            return pod.Spec.NodeName.Length > 0 ? StatusErrors.NotFound(Pod.Definition, pod.Spec.NodeName) : NoProxy;
+            return StatusErrors.NotFound(Pod.Definition, pod.Spec.NodeName);
         }
 
         var node = (Node)nodeForm.Decode(stored.Value.Span, stored.ModRevision);
-        return call.Info.Subresource == "proxy"
-            ? NoProxy
-            : await nodes.AskAsync(node, pod, call) ?? Unreachable(pod.Spec.NodeName);
+        return await nodes.AskAsync(node, pod, call) ?? NodeLink.Unreachable(pod.Spec.NodeName);
     }
-
-    private static StatusError Unreachable(string node) => new(
-        StatusCodes.Status501NotImplemented,
-        "",
-        $"the node {node} gives no logs and takes no connections; simulated nodes never do");
 
     private static string? FaultOf(Pod pod, string subresource, string container) => subresource switch
     {
-        "proxy" => pod.Status.PodIPs is { Count: > 0 } ? null : "address not allowed",
         "log" => FaultOf(pod, container),
         "portforward" => FaultOfNode(pod),
         _ => FaultOf(pod, container) ?? FaultOfNode(pod),

@@ -24,14 +24,15 @@ internal sealed record ProxyTarget(string Scheme, string Name, string Port)
         : null;
 
     /// <summary>
-    /// Whoever may write a node must not thereby reach what listens on the API server's own machine or link (Go, net:
-    /// IsGlobalUnicast).
+    /// Whoever may write a node or a pod's status must not thereby reach what listens on the API server's own machine
+    /// or link (Go, net: IsGlobalUnicast).
     /// </summary>
     public static bool IsAllowed(IPAddress address)
     {
         address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
         return address.AddressFamily == AddressFamily.InterNetwork
-            ? address.GetAddressBytes() is not ([0 or 127 or >= 224, ..] or [169, 254, ..])
+            ? address.GetAddressBytes()
+                is not ([0 or 127 or (>= 224 and < 240), ..] or [169, 254, ..] or [255, 255, 255, 255])
             : !(IPAddress.IsLoopback(address) || address.GetAddressBytes().All(static one => one == 0)
                 || address.IsIPv6LinkLocal || address.IsIPv6Multicast);
     }

@@ -16,6 +16,7 @@ internal sealed class SubresourceVerbs
 {
     private readonly IReadOnlyDictionary<string, IResourceVerb> _common;
     private readonly IResourceVerb _connect;
+    private readonly IResourceVerb _proxy;
     private readonly IResourceVerb _bind;
     private readonly IResourceVerb _evict;
     private readonly IResourceVerb _getScale;
@@ -27,6 +28,7 @@ internal sealed class SubresourceVerbs
         (ObjectStorage storage, _, ObjectWriter writer, TimeProvider time) = services;
         _common = common;
         _connect = new ConnectVerb(storage, kinds.Find(Node.Definition).Form, services.Nodes);
+        _proxy = services.Proxy;
         _bind = new BindVerb(kinds.Find(Pod.Definition), new PodBinding(writer, time));
         var budgets = new DisruptionBudgets(kinds.Find(PodDisruptionBudget.Definition), storage, writer, time);
         _evict = new EvictVerb(new PodEviction(storage, writer, budgets, time));
@@ -39,7 +41,7 @@ internal sealed class SubresourceVerbs
     {
         ("attach" or "exec" or "portforward", "get" or "create") => _connect,
         ("log", "get") => _connect,
-        ("proxy", _) => _connect,
+        ("proxy", "get" or "create" or "update" or "patch" or "delete" or "options") => _proxy,
         ("binding", "create") => _bind,
         ("eviction", "create") => _evict,
         ("token", "create") => _token,

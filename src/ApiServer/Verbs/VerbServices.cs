@@ -11,4 +11,6 @@ internal sealed record VerbServices(ObjectStorage Storage, EventHub Hub, ObjectW
     public required TokenIssuer Tokens { get; init; }
 
     public required NodeLink Nodes { get; init; }
+
+    public required ProxyVerb Proxy { get; init; }
 }

@@ -60,6 +60,23 @@ public static class UpgradeRelay
         await PassAsync(user, server, cancellation);
     }
 
+    /// <summary>Passes bytes in both directions, and returns when one side has closed.</summary>
+    public static async Task PassAsync(Stream user, Stream server, CancellationToken cancellation)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task[] directions = [SendAsync(user, server, ending.Token), server.CopyToAsync(user, ending.Token)];
+        await Task.WhenAny(directions);
+        await ending.CancelAsync();
+        try
+        {
+            await Task.WhenAll(directions);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or IOException)
+        {
+            // Whoever closes first may leave the other in the middle of a read.
+        }
+    }
+
     /// <summary>A server may close without reading all. What it wrote before still has to reach the user.</summary>
     private static async Task SendAsync(Stream user, Stream server, CancellationToken cancellation)
     {
@@ -75,22 +92,6 @@ public static class UpgradeRelay
             {
                 server = Stream.Null;
             }
-        }
-    }
-
-    private static async Task PassAsync(Stream user, Stream server, CancellationToken cancellation)
-    {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task[] directions = [SendAsync(user, server, ending.Token), server.CopyToAsync(user, ending.Token)];
-        await Task.WhenAny(directions);
-        await ending.CancelAsync();
-        try
-        {
-            await Task.WhenAll(directions);
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or IOException)
-        {
-            // Whoever closes first may leave the other in the middle of a read.
         }
     }
 }

@@ -1,7 +1,6 @@
-using Keelson.ApiServer.Representations;
 using Microsoft.AspNetCore.Http;
 
-namespace Keelson.ApiServer.OpenApi;
+namespace Keelson.ApiServer.Representations;
 
 /// <summary>Redirects to another URL.</summary>
 internal sealed class RedirectAnswer(string location) : Answer
