@@ -1,0 +1,46 @@
+using Keelson.Network.Policies;
+using Keelson.Network.Rules;
+using Keelson.Network.Services;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.DiscoveryV1;
+
+namespace Keelson.Network;
+
+/// <summary>Everything in a node's table of one family: services, host ports, masquerading and policies.</summary>
+internal sealed class NodeRules
+{
+    private TableItem[] _chains = [];
+    private List<TableItem> _policies = [];
+    private bool _masqueradesPods;
+
+    public NodeRules(ProxyNode node)
+    {
+        Node = node;
+        Table = new RuleTable(node.Family);
+        Services = new ServiceTable(Table, node);
+        SetPodRanges(new PodRanges([], null));
+    }
+
+    public ProxyNode Node { get; }
+
+    public RuleTable Table { get; }
+
+    public ServiceTable Services { get; }
+
+    /// <summary>False for a family that the cluster does not use, and which the kernel may lack.</summary>
+    public bool IsNeeded => _masqueradesPods || !Services.IsEmpty || _policies.Count > 0;
+
+    public void SetPodRanges(PodRanges pods)
+    {
+        _masqueradesPods = pods.OfCluster is not null && pods.OfNode.Any(one => one.BaseAddress.Family == Node.Family);
+        Table.Replace(_chains, _chains = [.. ServiceChains.Of(Node.Family, pods)]);
+    }
+
+    public void SetService(string space, string name, Service? service, IReadOnlyList<EndpointSlice> slices) =>
+        Services.Set($"service {space}/{name}", ServicePlan.Of(service, slices, Node));
+
+    public void SetHostPorts(string space, string name, Pod? pod) =>
+        Services.Set($"pod {space}/{name}", HostPortPlan.Of(pod, Node));
+
+    public void SetPolicies(PolicyInputs inputs) => Table.Replace(_policies, _policies = PolicyPlan.Of(inputs, Node));
+}

@@ -1,0 +1,21 @@
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Network;
+
+/// <summary>Where a pod is in the pod network.</summary>
+internal static class PodAddresses
+{
+    /// <summary>It has an address of its own, or will get one. That of a pod that has ended may be another's.</summary>
+    public static bool IsInNetwork(Pod pod) =>
+        !pod.Spec.HostNetwork && pod.Status.Phase is not ("Succeeded" or "Failed");
+
+    /// <summary>Null if it has none of its own.</summary>
+    public static IPAddress? Of(Pod pod, IPFamily family) => !IsInNetwork(pod) ? null
+        : Addresses.ParseAll(pod.Status.PodIPs?.Select(static one => one.Ip) ?? [pod.Status.PodIP])
+            .FirstOrDefault(one => one.Family == family);
+
+    /// <summary>Those of its containers and sidecars.</summary>
+    public static IEnumerable<ContainerPort> PortsOf(Pod pod) => (pod.Spec.Containers ?? [])
+        .Concat((pod.Spec.InitContainers ?? []).Where(static one => one.RestartPolicy == "Always"))
+        .SelectMany(static one => one.Ports ?? []);
+}

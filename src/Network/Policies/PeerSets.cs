@@ -1,0 +1,102 @@
+using Keelson.Network.Rules;
+using Keelson.Network.Services;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.NetworkingV1;
+using Keelson.Objects.Selection;
+using IPAddress = System.Net.IPAddress;
+
+namespace Keelson.Network.Policies;
+
+/// <summary>
+/// The addresses behind the selectors of policies, as sets. Policies with the same selectors share one, and a pod that
+/// comes or goes is one element.
+/// </summary>
+internal sealed class PeerSets
+{
+    private readonly IPFamily _family;
+    private readonly IReadOnlyList<Namespace> _namespaces;
+    private readonly ILookup<string, (Pod Pod, IPAddress Address)> _pods;
+    private readonly Dictionary<string, TableItem[]> _sets = new(StringComparer.Ordinal);
+
+    public PeerSets(PolicyInputs inputs, ProxyNode node)
+    {
+        _family = node.Family;
+        _namespaces = inputs.Namespaces;
+        // A new pod may have the address of one that the API server still knows.
+        Pods =
+        [
+            .. (from pod in node.NameServer is { } server ? inputs.Pods.Append(NameServerAt(server)) : inputs.Pods
+                let address = PodAddresses.Of(pod, node.Family)
+                where address is not null
+                orderby pod.Metadata.DeletionTimestamp is not null, pod.Metadata.CreationTimestamp descending
+                select (Pod: pod, Address: address)).DistinctBy(static one => one.Address),
+        ];
+        _pods = Pods.ToLookup(static one => one.Pod.Metadata.Namespace);
+    }
+
+    /// <summary>All that have an address.</summary>
+    public IReadOnlyList<(Pod Pod, IPAddress Address)> Pods { get; }
+
+    /// <summary>The sets that were asked for, with their elements.</summary>
+    public IEnumerable<TableItem> Items => _sets.Values.SelectMany(static one => one);
+
+    /// <summary>The ports that a pod has under a name.</summary>
+    public static IEnumerable<int> PortsOf(Pod pod, string protocol, string name) =>
+        from port in PodAddresses.PortsOf(pod)
+        where port.Name == name && NftWords.ProtocolOf(port.Protocol) == protocol
+            && NftWords.IsPort(port.ContainerPortValue)
+        select port.ContainerPortValue;
+
+    /// <summary>The name of the set with the pods that a peer of a policy in the namespace selects.</summary>
+    public string Select(NetworkPolicyPeer peer, string space)
+    {
+        string spaces = peer.NamespaceSelector is { } selector ? $"({LabelSelectors.Write(selector)})" : space;
+        string name = ContentNames.Of("pods", $"{spaces}\n{LabelSelectors.Write(peer.PodSelector ?? new())}");
+        IEnumerable<string> chosen = peer.NamespaceSelector is null ? [space] : _namespaces
+            .Where(one => LabelSelectors.Matches(peer.NamespaceSelector, one.Metadata.Labels))
+            .Select(static one => one.Metadata.Name);
+        return Add(name, _family.AddressType, from one in chosen.SelectMany(one => _pods[one])
+                                              where peer.PodSelector is null
+                                                  || LabelSelectors.Matches(peer.PodSelector, one.Pod.Metadata.Labels)
+                                              select one.Address.ToString());
+    }
+
+    /// <summary>The name of the set with the address and the number of every port that has this name.</summary>
+    public string Named(string protocol, string port) => Add(
+        ContentNames.Of("ports", $"{protocol} {port}"),
+        $"{_family.AddressType} . inet_service",
+        Pods.SelectMany(one => PortsOf(one.Pod, protocol, port).Select(number => $"{one.Address} . {number}")));
+
+    /// <summary>
+    /// Policies allow DNS by the labels and ports that its pods have elsewhere, so the node's server has them.
+    /// </summary>
+    private static Pod NameServerAt(IPAddress address) => new()
+    {
+        Metadata = { Namespace = "kube-system", Labels = new() { ["k8s-app"] = "kube-dns" } },
+        Spec =
+        {
+            Containers =
+            [
+                new Container
+                {
+                    Ports =
+                    [
+                        new() { Name = "dns", Protocol = "UDP", ContainerPortValue = 53 },
+                        new() { Name = "dns-tcp", Protocol = "TCP", ContainerPortValue = 53 },
+                    ],
+                },
+            ],
+        },
+        Status = { PodIP = address.ToString() },
+    };
+
+    private string Add(string name, string type, IEnumerable<string> keys)
+    {
+        if (!_sets.ContainsKey(name))
+        {
+            _sets[name] = [new NamedSet(name, type), .. keys.Select(key => new Element(name, key))];
+        }
+
+        return name;
+    }
+}

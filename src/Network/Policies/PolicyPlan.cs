@@ -1,0 +1,140 @@
+using Keelson.Network.Rules;
+using Keelson.Network.Services;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.NetworkingV1;
+using Keelson.Objects.Selection;
+using IPAddress = System.Net.IPAddress;
+
+namespace Keelson.Network.Policies;
+
+/// <summary>
+/// The rules by which a node enforces network policies for its own pods. They see a packet after its service was
+/// replaced by a backend, and before its source is masqueraded.
+/// </summary>
+internal sealed class PolicyPlan
+{
+    private const string KnownPods = "known-pods";
+
+    private readonly ProxyNode _node;
+    private readonly string _ip;
+    private readonly PeerSets _peers;
+    private readonly ILookup<string, NetworkPolicy> _policies;
+
+    private PolicyPlan(PolicyInputs inputs, ProxyNode node)
+    {
+        _node = node;
+        _ip = node.Family.Keyword;
+        _peers = new PeerSets(inputs, node);
+        _policies = inputs.Policies.ToLookup(static one => one.Metadata.Namespace);
+    }
+
+    /// <summary>Empty if no policy selects a pod of the node: its packets then pass no filter at all.</summary>
+    public static List<TableItem> Of(PolicyInputs inputs, ProxyNode node)
+    {
+        if (inputs.Policies.Count == 0)
+        {
+            return [];
+        }
+
+        var plan = new PolicyPlan(inputs, node);
+        Pod[] own = [.. inputs.Pods.Where(pod => pod.Spec.NodeName == node.Name && PodAddresses.IsInNetwork(pod))];
+        Direction[] directions = [Direction.Ingress, Direction.Egress];
+        return !own.Any(pod => directions.Any(direction => plan.Isolating(pod, direction).Any())) ? [] :
+        [
+            .. plan.BaseChains(),
+            .. directions.SelectMany(direction => plan.Isolate(own, direction)),
+            .. plan._peers.Items,
+        ];
+    }
+
+    private IEnumerable<(Pod Pod, IPAddress Address)> OwnPods =>
+        _peers.Pods.Where(one => one.Pod.Spec.NodeName == _node.Name);
+
+    private IEnumerable<NetworkPolicy> Isolating(Pod pod, Direction direction) =>
+        from policy in _policies[pod.Metadata.Namespace]
+        where policy.Spec.PolicyTypes?.Contains(direction.Type) == true
+            && LabelSelectors.Matches(policy.Spec.PodSelector, pod.Metadata.Labels)
+        select policy;
+
+    /// <summary>What the node itself sends passes neither chain, so probes reach every pod.</summary>
+    private TableItem[] BaseChains() =>
+    [
+        new NamedSet(KnownPods, _node.Family.AddressType),
+        .. OwnPods.Select(static one => new Element(KnownPods, one.Address.ToString())),
+        new Chain("forward", $"""
+            ct state established,related accept
+            {_ip} saddr . {_ip} daddr @{ServiceChains.Hairpins} accept
+            jump {Direction.Egress.Name}
+            jump {Direction.Ingress.Name}
+            """) { Hook = "type filter hook forward priority 0" },
+        new Chain("input", $"""
+            ct state established,related accept
+            iifname "lo" accept
+            {(_node.Family == IPFamily.IPv6 ? "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept" : "")}
+            jump {Direction.Egress.Name}
+            """) { Hook = "type filter hook input priority 0" },
+    ];
+
+    private IEnumerable<TableItem> Isolate(Pod[] own, Direction direction)
+    {
+        string map = $"{direction.Name}-pods";
+        string address = $"{_ip} {direction.Own}";
+        // A pod runs before the API server knows its address. While one that is to be isolated has none, no unknown
+        // address of the node's range passes.
+        bool isAwaited = own.Any(pod => pod.Status.PodIP.Length == 0 && Isolating(pod, direction).Any());
+        string hold = isAwaited ? $"{address} @{ServiceChains.NodePods} {address} != @{KnownPods} drop" : "";
+        yield return new NamedSet(map, $"{_node.Family.AddressType} : verdict");
+        yield return new Chain(direction.Name, $"{address} vmap @{map}\n{hold}");
+        foreach ((Pod pod, IPAddress of) in OwnPods.Where(one => Isolating(one.Pod, direction).Any()))
+        {
+            var chain = Chain.Shared(direction.Name, [.. Allow(pod, direction), "drop"]);
+            yield return chain;
+            yield return new Element(map, of.ToString(), $"jump {chain.Name}");
+        }
+    }
+
+    private IEnumerable<string> Allow(Pod pod, Direction direction) =>
+        (from policy in Isolating(pod, direction)
+         from rule in direction.RulesOf(policy)
+         from peer in rule.Peers.Count == 0 ? [""] : rule.Peers.SelectMany(one => Match(one, pod, direction))
+         from port in rule.Ports.Count == 0 ? [""] : rule.Ports.SelectMany(one => Match(one, pod, direction))
+         select $"{peer}{port}return").Distinct().Order(StringComparer.Ordinal);
+
+    /// <summary>Conditions of which one has to hold, each with a space behind it.</summary>
+    private IEnumerable<string> Match(NetworkPolicyPeer peer, Pod pod, Direction direction)
+    {
+        string address = $"{_ip} {direction.Other}";
+        if (peer.IpBlock is not { } block)
+        {
+            return [$"{address} @{_peers.Select(peer, pod.Metadata.Namespace)} "];
+        }
+
+        IEnumerable<IPNetwork> OfFamily(IEnumerable<string>? texts) =>
+            Addresses.ParseNetworks(texts).Where(one => one.BaseAddress.Family == _node.Family);
+
+        string exceptions = string.Concat(OfFamily(block.Except).Select(one => $"{address} != {one} "));
+        return OfFamily([block.Cidr]).Select(network => $"{address} {network} {exceptions}");
+    }
+
+    private IEnumerable<string> Match(NetworkPolicyPort port, Pod pod, Direction direction)
+    {
+        if (NftWords.ProtocolOf(port.Protocol) is not { } protocol)
+        {
+            return [];
+        }
+
+        IEnumerable<string> ports = port.Port switch
+        {
+            null => [""],
+            // A name means the port of the pod that is called.
+            { Text: { } name } when direction == Direction.Ingress =>
+                PeerSets.PortsOf(pod, protocol, name).Select(static number => $"th dport {number} "),
+            { Text: { } name } => [$"{_ip} daddr . th dport @{_peers.Named(protocol, name)} "],
+            { Number: var first } when !NftWords.IsPort(first) => [],
+            { Number: var first } when NftWords.IsPort(port.EndPort) && port.EndPort > first =>
+                [$"th dport {first}-{port.EndPort} "],
+            { Number: var only } => [$"th dport {only} "],
+        };
+        return ports.Select(one => $"meta l4proto {protocol} {one}");
+    }
+}

@@ -1,0 +1,22 @@
+namespace Keelson.Network.Rules;
+
+/// <param name="Name">Unique in the table.</param>
+/// <param name="Rules">In the syntax of nft, a line for each.</param>
+internal sealed record Chain(string Name, string Rules) : TableItem
+{
+    public const string Keyword = "chain";
+
+    /// <summary>Where the kernel enters the chain; empty for one that other chains lead to.</summary>
+    public string Hook { get; init; } = "";
+
+    public override (string Place, string Name) Id => (Keyword, Name);
+
+    public IReadOnlyList<string> Lines => Rules.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>A chain that is named after its rules: whoever has the same ones shares it.</summary>
+    public static Chain Shared(string prefix, IEnumerable<string> rules)
+    {
+        string text = string.Join('\n', rules);
+        return new Chain(ContentNames.Of(prefix, text), text);
+    }
+}

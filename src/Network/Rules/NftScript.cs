@@ -1,0 +1,106 @@
+using System.Text;
+
+namespace Keelson.Network.Rules;
+
+/// <summary>Commands for <c>nft -f</c>, which the kernel carries out as one transaction.</summary>
+internal sealed class NftScript(IPFamily family)
+{
+    public const string Table = "keelson";
+
+    private readonly StringBuilder _text = new();
+
+    /// <summary>Adds it first, so that it need not be there.</summary>
+    public NftScript DeleteTable() => Command("add table").Command("delete table");
+
+    /// <summary>Makes the table if it is not there.</summary>
+    public NftScript EmptyChains() => Command("add table").Command("flush table");
+
+    /// <summary>What is there under the same names is overwritten, but for elements.</summary>
+    public NftScript Add(IReadOnlyList<TableItem> items)
+    {
+        foreach (NamedSet set in items.OfType<NamedSet>())
+        {
+            Declare(set);
+        }
+
+        // A rule can only name a chain that is there.
+        Chain[] chains = [.. items.OfType<Chain>()];
+        foreach (Chain chain in chains)
+        {
+            Command("add chain", chain.Hook.Length > 0 ? $"{chain.Name} {{ {chain.Hook}; }}" : chain.Name);
+            Command("flush chain", chain.Name);
+        }
+
+        foreach (string rule in chains.SelectMany(static one => one.Lines.Select(line => $"{one.Name} {line}")))
+        {
+            Command("add rule", rule);
+        }
+
+        return Change(
+            "add", items.OfType<Element>(), static one => one.Value.Length > 0 ? $"{one.Key} : {one.Value}" : one.Key);
+    }
+
+    /// <summary>
+    /// Deletes elements, and empties chains that the kernel enters. The rest goes later: <see cref="TableListing"/>.
+    /// </summary>
+    public NftScript Disable(IReadOnlyList<TableItem> items)
+    {
+        foreach (Chain chain in items.OfType<Chain>().Where(static one => one.Hook.Length > 0))
+        {
+            Command("flush chain", chain.Name);
+        }
+
+        return Change("delete", items.OfType<Element>(), static one => one.Key);
+    }
+
+    /// <summary>Removes chains and sets, which may name each other.</summary>
+    public NftScript Remove(IReadOnlyList<(string Keyword, string Name)> unused)
+    {
+        foreach ((string keyword, string name) in unused.Where(static one => one.Keyword == Chain.Keyword))
+        {
+            Command($"flush {keyword}", name);
+        }
+
+        foreach ((string keyword, string name) in unused.OrderBy(static one => one.Keyword == Chain.Keyword))
+        {
+            Command($"delete {keyword}", name);
+        }
+
+        return this;
+    }
+
+    public override string ToString() => _text.ToString();
+
+    private void Declare(NamedSet set)
+    {
+        string flags = set.Ranges is not null ? " flags interval;"
+            : set.TimeoutSeconds > 0 ? $" flags dynamic,timeout; timeout {set.TimeoutSeconds}s;"
+            : "";
+        Command($"add {set.Keyword}", $"{set.Name} {{ type {set.Type};{flags} }}");
+        if (set.TimeoutSeconds == 0)
+        {
+            Command($"flush {set.Keyword}", set.Name);
+        }
+
+        if (set.Ranges is { Length: > 0 })
+        {
+            Command("add element", $"{set.Name} {{ {set.Ranges} }}");
+        }
+    }
+
+    private NftScript Change(string verb, IEnumerable<Element> elements, Func<Element, string> textOf)
+    {
+        foreach (IGrouping<string, Element> set in elements.GroupBy(static one => one.Set))
+        {
+            Command($"{verb} element", $"{set.Key} {{ {string.Join(", ", set.Select(textOf))} }}");
+        }
+
+        return this;
+    }
+
+    private NftScript Command(string verb, string rest = "")
+    {
+        _text.Append(CultureInfo.InvariantCulture, $"{verb} {family.Keyword} {Table} {rest}\n");
+        return this;
+    }
+}

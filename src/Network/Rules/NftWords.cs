@@ -1,0 +1,24 @@
+namespace Keelson.Network.Rules;
+
+/// <summary>What nft calls the things of a family.</summary>
+internal static class NftWords
+{
+    extension(IPFamily family)
+    {
+        /// <summary>Of its tables, and of its header in rules.</summary>
+        public string Keyword => family == IPFamily.IPv4 ? "ip" : "ip6";
+
+        public string AddressType => family == IPFamily.IPv4 ? "ipv4_addr" : "ipv6_addr";
+    }
+
+    /// <summary>"tcp" for "TCP". Objects leave TCP out; what is no protocol must never reach a rule.</summary>
+    public static string? ProtocolOf(string? name) => name switch
+    {
+        null or "" or "TCP" => "tcp",
+        "UDP" => "udp",
+        "SCTP" => "sctp",
+        _ => null,
+    };
+
+    public static bool IsPort(int? number) => number is > 0 and <= ushort.MaxValue;
+}

@@ -1,0 +1,76 @@
+using Keelson.Base;
+
+namespace Keelson.Network.Rules;
+
+/// <summary>
+/// What a node's table shall have, and how that differs from what was last written. An item stays as long as one of
+/// those who added it wants it.
+/// </summary>
+internal sealed class RuleTable(IPFamily family)
+{
+    private readonly Dictionary<(string, string), (TableItem Item, int Users)> _items = [];
+
+    /// <summary>What was last written, for the items that were touched since; null for nothing.</summary>
+    private Dictionary<(string, string), TableItem?> _written = [];
+
+    public IEnumerable<TableItem> Items => _items.Values.Select(static one => one.Item);
+
+    public void Replace(IEnumerable<TableItem> before, IEnumerable<TableItem> after)
+    {
+        foreach (TableItem item in before)
+        {
+            (TableItem known, int users) = _items[item.Id];
+            _written.TryAdd(item.Id, known);
+            if (users > 1)
+            {
+                _items[item.Id] = (known, users - 1);
+            }
+            else
+            {
+                _items.Remove(item.Id);
+            }
+        }
+
+        foreach (TableItem item in after)
+        {
+            (TableItem? known, int users) = _items.GetValueOrDefault(item.Id);
+            Invariant.Require(known is null || known == item);
+            _written.TryAdd(item.Id, known);
+            _items[item.Id] = (item, users + 1);
+        }
+    }
+
+    /// <summary>The commands for the difference, which counts as written from now on; empty if there is none.</summary>
+    public string TakeChanges()
+    {
+        List<TableItem> added = [];
+        List<TableItem> removed = [];
+        foreach (((string, string) id, TableItem? before) in _written)
+        {
+            TableItem? now = _items.GetValueOrDefault(id).Item;
+            if (now != before && now is not null)
+            {
+                added.Add(now);
+            }
+
+            if (now != before && before is not null)
+            {
+                removed.Add(before);
+            }
+        }
+
+        _written = [];
+        return new NftScript(family).Disable(removed).Add(added).ToString();
+    }
+
+    /// <summary>The commands that write everything, whatever is there.</summary>
+    /// <param name="startsOver">
+    /// Also works on a table whose sets have other types, but forgets which endpoint each client had.
+    /// </param>
+    public string TakeAll(bool startsOver)
+    {
+        _written = [];
+        var script = new NftScript(family);
+        return (startsOver ? script.DeleteTable() : script).EmptyChains().Add([.. Items]).ToString();
+    }
+}

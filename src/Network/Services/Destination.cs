@@ -1,0 +1,11 @@
+namespace Keelson.Network.Services;
+
+/// <summary>What a client connects to.</summary>
+/// <param name="Address">Null for every address of the node.</param>
+/// <param name="Protocol">As nft writes it.</param>
+/// <param name="Port">The port at that address.</param>
+internal readonly record struct Destination(IPAddress? Address, string Protocol, int Port)
+{
+    /// <summary>As a key of a map.</summary>
+    public override string ToString() => Address is null ? $"{Protocol} . {Port}" : $"{Address} . {Protocol} . {Port}";
+}

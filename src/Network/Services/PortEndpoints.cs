@@ -1,0 +1,66 @@
+using Keelson.Objects.DiscoveryV1;
+
+namespace Keelson.Network.Services;
+
+/// <summary>
+/// The endpoints of one port of a service, and which a node uses (kubernetes, pkg/proxy/topology.go).
+/// </summary>
+internal sealed class PortEndpoints
+{
+    private readonly ProxyNode _node;
+    private readonly List<Candidate> _ready;
+    private readonly List<Candidate> _ending;
+
+    /// <param name="all">With their addresses.</param>
+    /// <param name="node">The node that chooses.</param>
+    public PortEndpoints(IEnumerable<(IPEndPoint Address, Endpoint Endpoint)> all, ProxyNode node)
+    {
+        _node = node;
+        // While an endpoint moves between slices, two have it. A fixed order lets equal plans have equal rules.
+        Candidate[] candidates =
+        [
+            .. all.Select(static one => new Candidate(one.Address, one.Endpoint))
+                .OrderBy(static one => one.Address.ToString(), StringComparer.Ordinal)
+                .ThenByDescending(static one => one.IsReady)
+                .ThenByDescending(static one => one.IsEnding)
+                .DistinctBy(static one => one.Address),
+        ];
+        _ready = [.. candidates.Where(static one => one.IsReady)];
+        _ending = [.. candidates.Where(static one => !one.IsReady && one.IsEnding)];
+    }
+
+    public bool HasAny => _ready.Count + _ending.Count > 0;
+
+    public IEnumerable<IPAddress> ReadyOnNode => _ready.Where(IsLocal).Select(static one => one.Address.Address);
+
+    /// <summary>For the traffic policy Cluster.</summary>
+    public IReadOnlyList<Backend> InCluster() => ToBackends(
+        Hinted(static hints => hints.ForNodes?.Select(static one => one.Name), _node.Name)
+        ?? Hinted(static hints => hints.ForZones?.Select(static one => one.Name), _node.Zone)
+        ?? (_ready.Count > 0 ? _ready : _ending));
+
+    /// <summary>For the traffic policy Local.</summary>
+    public IReadOnlyList<Backend> OnNode() => ToBackends((_ready.Exists(IsLocal) ? _ready : _ending).Where(IsLocal));
+
+    private bool IsLocal(Candidate one) => one.Endpoint.NodeName == _node.Name;
+
+    /// <summary>Null unless all ready endpoints have such hints, and some are for this place.</summary>
+    private List<Candidate>? Hinted(Func<EndpointHints, IEnumerable<string>?> placesOf, string place)
+    {
+        IEnumerable<string> PlacesOf(Candidate one) => (one.Endpoint.Hints is { } hints ? placesOf(hints) : null) ?? [];
+
+        return _ready.TrueForAll(one => PlacesOf(one).Any())
+            && _ready.FindAll(one => PlacesOf(one).Contains(place)) is { Count: > 0 } hinted ? hinted : null;
+    }
+
+    private Backend[] ToBackends(IEnumerable<Candidate> chosen) =>
+        [.. chosen.Select(one => new Backend(one.Address, IsLocal(one) || one.Endpoint.NodeName is null))];
+
+    private sealed record Candidate(IPEndPoint Address, Endpoint Endpoint)
+    {
+        public bool IsReady => Endpoint.Conditions.Ready ?? true;
+
+        /// <summary>It is being deleted and still answers: better than nothing.</summary>
+        public bool IsEnding => (Endpoint.Conditions.Serving ?? true) && (Endpoint.Conditions.Terminating ?? false);
+    }
+}

@@ -1,0 +1,14 @@
+namespace Keelson.Network.Services;
+
+/// <summary>What the plan of a service depends on, beside the service and its endpoints.</summary>
+/// <param name="Name">Of the node.</param>
+/// <param name="Family">Each family has its own table, and its own plans.</param>
+internal sealed record ProxyNode(string Name, IPFamily Family)
+{
+    public string Zone { get; init; } = "";
+
+    /// <summary>Where the node itself answers DNS; null if it does not.</summary>
+    public IPAddress? NameServer { get; init; }
+
+    public IPAddress Loopback => Family == IPFamily.IPv4 ? IPAddress.Loopback : IPAddress.IPv6Loopback;
+}

@@ -1,0 +1,98 @@
+using Keelson.Network.Rules;
+
+namespace Keelson.Network.Services;
+
+/// <summary>The chains and maps that are there whatever the services are.</summary>
+internal static class ServiceChains
+{
+    public const string Firewalls = "firewalls";
+    public const string ClusterIPs = "cluster-ips";
+    public const string Hairpins = "hairpins";
+    public const string NodePods = "node-pods";
+    public const string Refuse = "refuse";
+    public const string MarkStrangers = "mark-strangers";
+
+    /// <summary>kube-proxy's bit for "masquerade this", which other programs know to leave alone.</summary>
+    private const string Masquerade = "0x4000";
+
+    /// <summary>
+    /// Policies trust source addresses, so a pod must not send with another's. IPv6 has no rp_filter, and for IPv4
+    /// the machine's loose setting overrules a link's strict one.
+    /// </summary>
+    private static readonly Chain ReversePath =
+        new("reverse-path", """iifname "keel*" fib saddr . iif oif missing drop""")
+        {
+            Hook = "type filter hook prerouting priority -300",
+        };
+
+    public static IEnumerable<TableItem> Of(IPFamily family, PodRanges pods)
+    {
+        string address = family.AddressType;
+        IPNetwork everything = new(family == IPFamily.IPv4 ? IPAddress.Any : IPAddress.IPv6Any, 0);
+        return
+        [
+            NamedSet.OfNetworks(NodePods, family, pods.OfNode),
+            NamedSet.OfNetworks("cluster-pods", family, pods.OfCluster?.Concat(pods.OfNode) ?? [everything]),
+            new NamedSet(ClusterIPs, address),
+            new NamedSet(Hairpins, $"{address} . {address}"),
+            new NamedSet(Firewalls, $"{address} . inet_proto . inet_service : verdict"),
+            .. Lookup.All.SelectMany(one => (NamedSet[])
+            [
+                new(one.Destinations, $"{one.KeyTypeOf(family)} : verdict"),
+                new(one.Backends, $"{one.KeyTypeOf(family)} . classid : {address} . inet_service"),
+            ]),
+            .. OfDestinations(family.Keyword, family == IPFamily.IPv4 ? "127.0.0.0/8" : "::1/128"),
+            .. OfSources(family.Keyword),
+            .. pods.OfCluster is not null ? [ReversePath] : Array.Empty<Chain>(),
+        ];
+    }
+
+    private static Chain[] OfDestinations(string ip, string loopback) =>
+    [
+        new("prerouting", $"""
+            {ip} daddr {loopback} return
+            {ip} daddr . meta l4proto . th dport vmap @{Firewalls}
+            {ip} saddr != @{NodePods} jump outside
+            goto services
+            """) { Hook = "type nat hook prerouting priority -100" },
+        // What comes from loopback cannot be routed; relays take it.
+        new("output", $"""
+            {ip} saddr {loopback} return
+            {ip} daddr . meta l4proto . th dport vmap @{Firewalls}
+            goto services
+            """) { Hook = "type nat hook output priority -100" },
+        new("outside", $"""
+            {ip} daddr . meta l4proto . th dport vmap @outside-addresses
+            fib daddr type local meta l4proto . th dport vmap @outside-ports
+            """),
+        new("services", $"""
+            {ip} daddr . meta l4proto . th dport vmap @addresses
+            {ip} daddr @{ClusterIPs} goto {Refuse}
+            fib daddr type local meta l4proto . th dport vmap @ports
+            """),
+        // The kernel sends few ICMP errors a second, and any number of resets.
+        new(Refuse, """
+            meta l4proto tcp reject with tcp reset
+            reject
+            """),
+    ];
+
+    /// <summary>
+    /// A reply has to pass the node that changed the destination; if it would not, the source changes too.
+    /// </summary>
+    private static Chain[] OfSources(string ip) =>
+    [
+        new(MarkStrangers, $"""
+            {ip} saddr @{NodePods} return
+            {ip} daddr @{ClusterIPs} {ip} saddr @cluster-pods fib saddr type != local return
+            meta mark set meta mark | {Masquerade}
+            """),
+        // The bit is cleared because vxlan's outer packet inherits the mark.
+        new("postrouting", $"""
+            oifname "lo" return
+            meta mark & {Masquerade} == {Masquerade} meta mark set meta mark ^ {Masquerade} masquerade fully-random
+            {ip} saddr . {ip} daddr @{Hairpins} masquerade
+            {ip} saddr @{NodePods} {ip} daddr != @cluster-pods masquerade fully-random
+            """) { Hook = "type nat hook postrouting priority 100" },
+    ];
+}

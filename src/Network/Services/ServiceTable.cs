@@ -1,0 +1,85 @@
+using Keelson.Network.Rules;
+
+namespace Keelson.Network.Services;
+
+/// <summary>
+/// The plans of all services and pods of one family, and their rules. A new plan costs what it has, however many others
+/// there are.
+/// </summary>
+internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
+{
+    private readonly Dictionary<string, ProxyPlan> _plans = new(StringComparer.Ordinal);
+
+    /// <summary>Who wants each destination; the first one has it.</summary>
+    private readonly Dictionary<Destination, Forwarding[]> _claims = [];
+
+    private readonly HashSet<Destination> _changedUdp = [];
+
+    public bool IsEmpty => _plans.Count == 0;
+
+    public IEnumerable<Relay> Relays => _plans.Values.SelectMany(static one => one.Relays);
+
+    public IEnumerable<HealthCheck> HealthChecks =>
+        _plans.Values.Select(static one => one.HealthCheck).OfType<HealthCheck>();
+
+    /// <param name="key">Names the service or the pod among all of both.</param>
+    /// <param name="plan">Takes the place of its last one.</param>
+    public void Set(string key, ProxyPlan plan)
+    {
+        _plans.Remove(key, out ProxyPlan? before);
+        if (plan.Forwardings.Count > 0)
+        {
+            _plans.Add(key, plan);
+        }
+
+        HashSet<Forwarding> gone = new(before?.Forwardings ?? [], ReferenceEqualityComparer.Instance);
+        ILookup<Destination, Forwarding> added = plan.Forwardings.ToLookup(static one => one.Destination);
+        IEnumerable<Destination> touched = gone.Concat(plan.Forwardings).Select(static one => one.Destination);
+        foreach (Destination destination in touched.Distinct())
+        {
+            Forwarding[] claims = _claims.GetValueOrDefault(destination, []);
+            Grant(destination, claims.FirstOrDefault(), [
+                .. claims.Where(one => !gone.Contains(one)).Concat(added[destination])
+                    .OrderBy(static one => one.Kind).ThenBy(static one => one.Owner, StringComparer.Ordinal)]);
+        }
+    }
+
+    /// <summary>
+    /// The UDP destinations that changed since the last call, with the backends that they have now. The kernel sends a
+    /// flow where its first packet went for as long as packets come, so other flows have to be deleted.
+    /// </summary>
+    public Dictionary<Destination, HashSet<IPEndPoint>> TakeChangedUdp()
+    {
+        var changed = _changedUdp.ToDictionary(static one => one, BackendsOf);
+        _changedUdp.Clear();
+        return changed;
+    }
+
+    private HashSet<IPEndPoint> BackendsOf(Destination destination) =>
+        _claims.GetValueOrDefault(destination) is [var first, ..]
+            ? [.. first.Backends.Concat(first.ForOutside ?? []).Select(static one => one.Address)]
+            : [];
+
+    private void Grant(Destination destination, Forwarding? before, Forwarding[] claims)
+    {
+        List<TableItem> old = ForwardingRules.Of(before, node);
+        List<TableItem> now = ForwardingRules.Of(claims.FirstOrDefault(), node);
+        if (claims.Length > 0)
+        {
+            _claims[destination] = claims;
+        }
+        else
+        {
+            _claims.Remove(destination);
+        }
+
+        if (!old.SequenceEqual(now))
+        {
+            rules.Replace(old, now);
+            if (destination.Protocol == "udp")
+            {
+                _changedUdp.Add(destination);
+            }
+        }
+    }
+}
