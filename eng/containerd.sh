@@ -1,4 +1,4 @@
-# Read by eng/run.sh: starts a containerd of its own, with its socket, images and pod network apart from others on the
+# Read by eng/run.sh: starts a containerd of its own, with its socket, images and network plugin apart from others on the
 # machine. Sets runtime to its socket and containerd to its process, or runtime to "none" after saying why.
 
 home=$data/containerd
@@ -6,13 +6,13 @@ socket=$home/containerd.sock
 
 # Prints why this machine cannot run containers; nothing if it can.
 obstacle() {
-    local packages=(containerd runc containernetworking-plugins)
+    local packages=(containerd runc nftables)
     if [ "$(id -u)" -ne 0 ]; then
         echo "containers need root"
     elif [ "${#socket}" -gt 100 ]; then
         echo "the path of $socket is too long for a socket"
-    elif ! command -v containerd runc ctr >/dev/null || [ ! -x /usr/lib/cni/bridge ]; then
-        command -v apt-get >/dev/null || { echo "containerd, runc and the CNI plugins are not installed"; return; }
+    elif ! command -v containerd >/dev/null || ! command -v runc >/dev/null || ! command -v nft >/dev/null; then
+        command -v apt-get >/dev/null || { echo "containerd, runc and nft are not installed"; return; }
         say "installing ${packages[*]} from this system's packages, to run pods in containers (RUNTIME=none does not)" >&2
         { apt-get -qq update && apt-get -qq install -y --no-install-recommends "${packages[@]}"; } \
             >"$home/install.log" 2>&1 </dev/null || echo "they could not be installed: see $home/install.log"
@@ -83,18 +83,14 @@ state = "$home/state"
   sandbox_image = "localhost/pause:1"
   restrict_oom_score_adj = $restricted
   [plugins."io.containerd.grpc.v1.cri".cni]
-    bin_dir = "/usr/lib/cni"
+    bin_dir = "$home/plugins"
     conf_dir = "$home/cni"
 [plugins."io.containerd.internal.v1.opt"]
   path = "$home/opt"
 TOML
-    cat >"$home/cni/10-pods.conflist" <<JSON
-{"cniVersion":"0.4.0","name":"keelson","plugins":[
-  {"type":"bridge","bridge":"keelson0","isGateway":true,"ipMasq":true,"hairpinMode":true,
-   "ipam":{"type":"host-local","dataDir":"$home/addresses","ranges":[[{"subnet":"10.244.0.0/24"}]],
-    "routes":[{"dst":"0.0.0.0/0"}]}},
-  {"type":"portmap","capabilities":{"portMappings":true}}]}
-JSON
+    # Earlier versions wrote this file, and the node leaves the network to any other plugin that it finds.
+    rm -f "$home/cni/10-pods.conflist"
+    ip link delete keelson0 2>/dev/null || true
 }
 
 start_containerd() {
@@ -110,7 +106,7 @@ start_containerd() {
     return 1
 }
 
-mkdir -p "$home/cni"
+mkdir -p "$home/cni" "$home/plugins"
 why=$(obstacle)
 if [ -z "$why" ]; then
     configure

@@ -51,6 +51,7 @@ internal static class Program
             ControllersCommand.Create(),
             SchedulerCommand.Create(),
             NodeCommand.Create(),
+            ProxyCommand.Create(),
         };
         ParseResult result = root.Parse(args);
         // System.CommandLine returns 1 for every error; here invalid arguments return 2.

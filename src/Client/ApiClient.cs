@@ -21,6 +21,13 @@ public sealed class ApiClient(IApiConnection connection)
     public static ApiClient FromKubeconfig(string? path = null, string? context = null) =>
         Connect(ConfigurationFiles.ReadKubeconfig(path, context));
 
+    /// <summary>The same, acting as another user, like <c>kubectl --as</c>.</summary>
+    /// <param name="user">The configuration's own user needs the right to impersonate this one.</param>
+    /// <param name="path">Null for the files in KUBECONFIG, or else ~/.kube/config, or else the pod's account.</param>
+    /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
+    public static ApiClient FromKubeconfigAs(string user, string? path = null) =>
+        Connect(ConfigurationFiles.ReadKubeconfig(path, null) with { Impersonation = [("Impersonate-User", [user])] });
+
     /// <summary>A client for programs in pods, as the pod's service account.</summary>
     /// <exception cref="InvalidOperationException">The program does not run in a pod.</exception>
     public static ApiClient InCluster() => Connect(ConfigurationFiles.ReadInCluster(

@@ -30,7 +30,6 @@ public sealed class WarningTests
     [TestCase("autoscaling", "horizontalpodautoscalers", "scales by them")]
     [TestCase("policy", "poddisruptionbudgets", "kubectl drain")]
     [TestCase("", "persistentvolumeclaims", "binds them to volumes")]
-    [TestCase("networking.k8s.io", "networkpolicies", "do not enforce them")]
     public async Task Write_OfAKindWithoutController_WarnsWhoChangesTheSpec(string group, string plural, string warning)
     {
         const string Pods = """

@@ -45,6 +45,10 @@ internal sealed class KeelsonProcess : IDisposable
     /// </summary>
     public static string[] Program { get; } = FindProgram();
 
+    /// <summary>For a node that runs in the machine's own network, which tests leave alone.</summary>
+    public static string[] WithoutNetwork { get; } =
+        ["--pod-network", "none", "--service-proxy=false", "--network-policy=false", "--dns=false"];
+
     public int Id => _process.Id;
 
     public static KeelsonProcess Start(params string[] arguments) =>

@@ -145,11 +145,7 @@ internal static class KindTable
         new(Ingress.Definition, new IngressStrategy()),
         new(IngressClass.Definition, Counted),
         new(IPAddress.Definition, new() { AddsSuffix = false, FaultsOfName = NetworkRules.FaultsOfPlainAddress }),
-        new(NetworkPolicy.Definition, new()
-        {
-            HasGeneration = true,
-            Missing = "network policies are stored, but Keelson's nodes do not enforce them yet",
-        }),
+        new(NetworkPolicy.Definition, Counted),
         new(ServiceCIDR.Definition, new ServiceCIDRStrategy()),
     ];
 

@@ -33,17 +33,8 @@ internal static class ApiServerFlags
         Description = "PEM file with that certificate's key.",
     };
 
-    private static readonly Option<string> Address = RoleOptions.Text(
-        "--bind-address", "127.0.0.1", "Where it listens, with TLS; 0.0.0.0 or :: for every address.")
-        .Accepting(IsAddress, "an IP address");
-
     private static readonly Option<int> Port =
         RoleOptions.Port<int>("--secure-port", "Its port there; 0 for a free one.");
-
-    private static readonly Option<string> Advertised = new Option<string>("--advertise-address")
-    {
-        Description = "The IP address by which others reach it: its certificate and admin.kubeconfig name it.",
-    }.Accepting(IsAddress, "an IP address");
 
     private static readonly Option<string> Directory = RoleOptions.Text(
         "--data-dir", "./data", "Where certificates and admin.kubeconfig are kept; objects are in the store.");
@@ -67,9 +58,9 @@ internal static class ApiServerFlags
         Port.DefaultValueFactory = static _ => ApiPort;
         Option[] all =
         [
-            Servers, StoreAuthority, StoreCertificate, StoreKey, Address, Port, Advertised, Directory, Tokens,
-            EventLife, CompactionInterval, Reads, Writes, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts,
-            Level,
+            Servers, StoreAuthority, StoreCertificate, StoreKey, ApiAddressFlags.Bound, Port,
+            ApiAddressFlags.Advertised, Directory, Tokens, EventLife, CompactionInterval, Reads, Writes,
+            ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Level,
         ];
         Array.ForEach(all, command.Options.Add);
         command.Validators.Add(static result =>
@@ -97,8 +88,8 @@ internal static class ApiServerFlags
 
     public static ApiServerOptions ReadOptions(ParseResult flags, CertificateFiles certificates) => new ApiServerOptions
     {
-        Listen = new IPEndPoint(IPAddress.Parse(flags.GetRequiredValue(Address)), flags.GetValue(Port)),
-        AdvertisedAddress = flags.GetValue(Advertised) is { } address ? IPAddress.Parse(address) : null,
+        Listen = new IPEndPoint(ApiAddressFlags.ReadBound(flags), flags.GetValue(Port)),
+        AdvertisedAddress = ApiAddressFlags.ReadAdvertised(flags),
         Certificates = certificates,
         DataDirectory = ReadDirectory(flags),
         TokenFile = flags.GetValue(Tokens),
@@ -109,8 +100,6 @@ internal static class ApiServerFlags
         ReadsInFlightMax = flags.GetValue(Reads),
         WritesInFlightMax = flags.GetValue(Writes),
     }.WithServiceRanges(flags);
-
-    private static bool IsAddress(string text) => IPAddress.TryParse(text, out _);
 
     /// <summary>Certificates without TLS have no effect, so the combination is refused.</summary>
     private static string? FindTlsFault(CommandResult flags)

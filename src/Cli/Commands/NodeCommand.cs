@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
+using Keelson.Client;
+using Keelson.Client.Caches;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 
@@ -14,9 +16,9 @@ internal static class NodeCommand
         var options = new ClusterOptions();
         var server = new NodeServerFlags();
         var pods = new NodePodFlags();
+        var network = new NetworkFlags(hasAll: true, hasPages: true);
         Option<string> runtime = RuntimeEndpoint(ContainerRuntimes.UsualSockets[0]);
-        Option<string> name = RoleOptions.Text(
-            "--hostname-override", Environment.MachineName.ToLowerInvariant(), "The name of the node.");
+        Option<string> name = NodeName();
         var address = new Option<string?>("--node-ip") { Description = "The address by which other nodes reach it." };
         Option<string> data = RoleOptions.Text(
             "--root-dir", "./node-data", "The directory for files of pods, such as their volumes.");
@@ -37,16 +39,21 @@ internal static class NodeCommand
         };
         server.AddTo(command);
         pods.AddTo(command);
+        network.AddTo(command);
         options.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Node", options, flags, async (session, stop) =>
         {
             string node = flags.GetRequiredValue(name);
+            (NetworkChoices choices, ApiClient reader) = await MachineNetwork.FindReaderAsync(
+                network.Read(flags), session, () => options.ConnectAs(MachineNetwork.User, flags));
+            await using var ofNetwork = new SharedInformers(reader, TimeProvider.System, session.Logger);
             await using MachineNode running = await MachineNode.StartAsync(
                 pods.Read(flags, new MachineNodeOptions(node, flags.GetRequiredValue(runtime))
                 {
-                    // A node may not read the pods of others.
-                    Pods = session.Informers.For<Pod>("", new ListOptions { FieldSelector = $"spec.nodeName={node}" }),
-                    Services = session.Informers.For<Service>().Lister,
+                    Pods = PodsOf(session, node),
+                    Services = session.Informers.For<Service>(),
+                    Network = choices,
+                    Informers = ofNetwork,
                     Address = flags.GetValue(address),
                     DataDirectory = flags.GetRequiredValue(data),
                     StaticPodDirectory = flags.GetRequiredValue(manifests),
@@ -57,11 +64,19 @@ internal static class NodeCommand
                 session.Client,
                 session.Logger);
             session.Informers.Start();
+            ofNetwork.Start();
             await Console.Out.WriteLineAsync($"node {node} is registered");
             await Task.Delay(Timeout.InfiniteTimeSpan, stop);
         }));
         return command;
     }
+
+    /// <summary>A node may not read the pods of others.</summary>
+    public static SharedInformer<Pod> PodsOf(ClusterSession session, string node) =>
+        session.Informers.For<Pod>("", new ListOptions { FieldSelector = $"spec.nodeName={node}" });
+
+    public static Option<string> NodeName() =>
+        RoleOptions.Text("--hostname-override", Environment.MachineName.ToLowerInvariant(), "The name of the node.");
 
     public static Option<string> RuntimeEndpoint(string initial) => RoleOptions.Text(
         "--container-runtime-endpoint",

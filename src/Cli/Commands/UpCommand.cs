@@ -18,6 +18,9 @@ internal static class UpCommand
     private const int SimulatedNodes = 3;
     private const int SimulatedNodesMax = 5000;
 
+    /// <summary>What the manifests of most network plugins expect.</summary>
+    private static readonly IPNetwork PodAddresses = IPNetwork.Parse("10.244.0.0/16");
+
     public static Command Create()
     {
         var directory = new Option<string>("--data-dir")
@@ -26,7 +29,7 @@ internal static class UpCommand
             DefaultValueFactory = static _ => "./data",
         };
         Option<int> apiPort =
-            RoleOptions.Port<int>("--api-port", "Where the API server listens on 127.0.0.1, with TLS.");
+            RoleOptions.Port<int>("--api-port", "The API server's port; 0 for a free one.");
         apiPort.DefaultValueFactory = static _ => ApiPort;
         Option<int?> storePort = RoleOptions.Port<int?>(
             "--store-port",
@@ -51,11 +54,16 @@ internal static class UpCommand
         {
             Description = "Pods wait for another scheduler.",
         };
+        Option<IReadOnlyList<IPNetwork>?> pods = ClusterCidrFlag.Create(
+            $"The addresses of all pods, otherwise {PodAddresses}; for dual stack one network of each family.");
+        var network = new NetworkFlags(hasAll: true, hasPages: false);
         var command = new Command("up", "Everything in one process, data in --data-dir.")
         {
             directory, apiPort, storePort, tokens, level, runtime, keepsPods, nodes,
-            withoutControllers, withoutScheduler, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts,
+            withoutControllers, withoutScheduler, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, pods,
+            ApiAddressFlags.Bound, ApiAddressFlags.Advertised,
         };
+        network.AddTo(command);
         command.SetAction((result, _) => RunAsync(new Settings(
             Path.GetFullPath(result.GetRequiredValue(directory)),
             result.GetRequiredValue(apiPort),
@@ -71,6 +79,8 @@ internal static class UpCommand
                 SimulatedNodes = result.GetValue(nodes),
                 RuntimeEndpoint = result.GetRequiredValue(runtime),
                 EndsPods = !result.GetValue(keepsPods),
+                PodRanges = result.GetValue(pods) ?? [PodAddresses],
+                Network = network.Read(result),
             },
         }));
         return command;
@@ -86,6 +96,12 @@ internal static class UpCommand
                 + $"{directory}/store: mv {directory} {directory}.old && mkdir {directory} && "
                 + $"mv {directory}.old {directory}/store");
             return ExitCode.Failure;
+        }
+
+        if (ServiceRangeFlags.FindOverlap(settings.Flags, settings.ControlPlane.PodRanges) is { } overlap)
+        {
+            await Console.Error.WriteLineAsync(overlap);
+            return ExitCode.Usage;
         }
 
         var socket = EndpointUrl.Unix(Path.Combine(directory, "store.sock"));
@@ -107,13 +123,19 @@ internal static class UpCommand
                 settings.StorePort is { } port ? OpenPort(store, certificates, port) : store,
                 new ApiServerOptions
                 {
-                    Listen = new IPEndPoint(IPAddress.Loopback, settings.ApiPort),
+                    Listen = new IPEndPoint(ApiAddressFlags.ReadBound(settings.Flags), settings.ApiPort),
+                    AdvertisedAddress = FindAdvertised(settings.Flags),
                     Certificates = certificates,
                     DataDirectory = directory,
                     TokenFile = settings.TokenFile,
                 }.WithServiceRanges(settings.Flags)),
             settings);
     }
+
+    /// <summary>Who listens at every address wants other machines to come, and their pods.</summary>
+    private static IPAddress? FindAdvertised(ParseResult flags) => ApiAddressFlags.ReadAdvertised(flags)
+        ?? (ApiAddressFlags.ReadBound(flags).GetAddressBytes().Any(static part => part != 0)
+            ? null : IPAddress.Parse(MachineNode.FindAddress()));
 
     /// <summary>Also serves the store on TCP, with mutual TLS.</summary>
     private static StoreServerOptions OpenPort(StoreServerOptions store, CertificateFiles certificates, int port) =>

@@ -21,6 +21,12 @@ internal sealed record ControlPlaneOptions
     /// <inheritdoc cref="MachineNodeOptions.Server"/>
     public Func<IPAddress, NodeServerOptions>? NodeServer { get; init; }
 
+    /// <summary>The addresses of all pods, a network for each family.</summary>
+    public IReadOnlyList<IPNetwork> PodRanges { get; init; } = [];
+
+    /// <summary>What this machine provides if it is a node.</summary>
+    public NetworkChoices Network { get; init; } = new();
+
     /// <inheritdoc cref="MachineNode.EndsPods"/>
     public bool EndsPods { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.ApiServer;
+using Keelson.Cli.Tools;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Connections;
@@ -19,9 +20,6 @@ namespace Keelson.Cli.ControlPlane;
 /// </summary>
 internal sealed class LocalControlPlane : IAsyncDisposable
 {
-    /// <summary>What the manifests of most network plugins expect.</summary>
-    private static readonly IPNetwork PodAddresses = IPNetwork.Parse("10.244.0.0/16");
-
     private readonly ApiServerNode _server;
     private readonly ILogger _logger;
     private readonly SharedInformers _informers;
@@ -47,7 +45,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         await EarlierNodes.RetireAsync(plane.ClientOf("system:apiserver", "system:masters"), options, MachineName);
         if (options.HasControllers)
         {
-            plane.StartControllers();
+            plane.StartControllers(options.PodRanges);
         }
 
         if (options.HasScheduler)
@@ -85,14 +83,15 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     private ApiClient ClientOf(string user, params string[] groups) => new(HttpConnection.Over(
         _server.CreateHandler(user, groups), new Uri(_server.Address), $"keelson/{user}", TimeProvider.System));
 
-    private void StartControllers()
+    private void StartControllers(IReadOnlyList<IPNetwork> podRanges)
     {
         _controllers = new ControllerHost(new ControllerHostOptions
         {
             ClientOf = name => ClientOf($"system:serviceaccount:kube-system:{name}"),
             Informers = _informers,
             RootCertificates = _server.RootCertificates,
-            ClusterCidr = PodAddresses,
+            ClusterCidr = podRanges.Primary(),
+            SecondaryClusterCidr = podRanges.Secondary(),
             Logger = _logger,
         });
         _running.Add(_controllers.RunAsync(_stop.Token));
@@ -118,7 +117,9 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             var machine = new MachineNodeOptions(name, options.RuntimeEndpoint)
             {
                 Pods = _informers.For<Pod>(),
-                Services = _informers.For<Service>().Lister,
+                Services = _informers.For<Service>(),
+                Network = options.Network,
+                Informers = _informers,
                 DataDirectory = options.DataDirectory,
                 Server = options.NodeServer,
                 EndsPods = options.EndsPods,

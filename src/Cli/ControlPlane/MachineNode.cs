@@ -5,6 +5,7 @@ using Keelson.ApiServer;
 using Keelson.Client;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
+using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.StoreServer.Logging;
@@ -20,6 +21,7 @@ internal sealed class MachineNode : IAsyncDisposable
     private readonly CriRuntime _runtime;
     private readonly NetworkProber _prober;
     private readonly ILogger _logger;
+    private NodeNetwork? _network;
     private NodeAgentHost? _agent;
 
     private MachineNode(string socket, ILogger logger)
@@ -42,16 +44,17 @@ internal sealed class MachineNode : IAsyncDisposable
         string address = options.Address ?? FindAddress();
         try
         {
+            node._network = options.Network.HasAny ? await node.StartNetworkAsync(options, client) : null;
             node._agent = await NodeAgentHost.StartAsync(new NodeAgentOptions
             {
                 NodeName = options.Name,
                 Client = client,
                 Pods = new NodePods(options.Pods),
-                Services = options.Services,
+                Services = options.Services.Lister,
                 Runtime = node._runtime,
                 Prober = node._prober,
                 Node = MachineDescription.Read([address]),
-                Settings = SettingsOf(options),
+                Settings = SettingsOf(options, node._network?.NameServer),
                 ReadManifest = static text => ManifestReader.ReadValidPod(text),
                 Server = options.Server?.Invoke(IPAddress.Parse(address)),
                 Logger = logger,
@@ -65,6 +68,16 @@ internal sealed class MachineNode : IAsyncDisposable
         }
     }
 
+    /// <summary>The first address by which others can reach the machine.</summary>
+    public static string FindAddress() =>
+        (from card in NetworkInterface.GetAllNetworkInterfaces()
+         where card.OperationalStatus == OperationalStatus.Up
+             && card.NetworkInterfaceType != NetworkInterfaceType.Loopback
+             && card.GetIPProperties().GatewayAddresses.Count > 0
+         from address in card.GetIPProperties().UnicastAddresses
+         where address.Address.AddressFamily == AddressFamily.InterNetwork
+         select address.Address.ToString()).FirstOrDefault(IPAddress.Loopback.ToString());
+
     public async ValueTask DisposeAsync()
     {
         if (_agent is not null)
@@ -76,11 +89,17 @@ internal sealed class MachineNode : IAsyncDisposable
             }
         }
 
+        if (_network is not null)
+        {
+            await (EndsPods ? _network.RemoveAsync() : Task.CompletedTask);
+            await _network.DisposeAsync();
+        }
+
         _prober.Dispose();
         _runtime.Dispose();
     }
 
-    private static NodeSettings SettingsOf(MachineNodeOptions options)
+    private static NodeSettings SettingsOf(MachineNodeOptions options, IPAddress? nameServer)
     {
         string directory = options.DataDirectory.Length > 0
             ? Path.GetFullPath(Path.Combine(options.DataDirectory, "node")) : "";
@@ -96,7 +115,9 @@ internal sealed class MachineNode : IAsyncDisposable
             LogDirectory = logs,
             LogLinkDirectory = isRoot ? "/var/log/containers" : "",
             CgroupRoot = isRoot ? "/kubepods" : "",
-            ResolverFile = options.ResolverFile.Length > 0 ? options.ResolverFile : FindResolverFile(),
+            ResolverFile = MachineNetwork.FindResolverFile(options.ResolverFile),
+            ClusterDns = nameServer is null ? options.Network.ClusterDns : [$"{nameServer}"],
+            ClusterDomain = options.Network.ClusterDomain,
             AllowedUnsafeSysctls = options.AllowedUnsafeSysctls,
             StaticPodDirectory = options.StaticPodDirectory,
             EvictionHard = options.EvictionHard,
@@ -105,22 +126,21 @@ internal sealed class MachineNode : IAsyncDisposable
         };
     }
 
-    /// <summary>With systemd-resolved, /etc/resolv.conf names a server on loopback, which pods cannot reach.</summary>
-    private static string FindResolverFile()
-    {
-        const string OfResolved = "/run/systemd/resolve/resolv.conf";
-        return File.Exists(OfResolved) ? OfResolved : "/etc/resolv.conf";
-    }
-
-    /// <summary>The first address by which others can reach the machine.</summary>
-    private static string FindAddress() =>
-        (from card in NetworkInterface.GetAllNetworkInterfaces()
-         where card.OperationalStatus == OperationalStatus.Up
-             && card.NetworkInterfaceType != NetworkInterfaceType.Loopback
-             && card.GetIPProperties().GatewayAddresses.Count > 0
-         from address in card.GetIPProperties().UnicastAddresses
-         where address.Address.AddressFamily == AddressFamily.InterNetwork
-         select address.Address.ToString()).FirstOrDefault(IPAddress.Loopback.ToString());
+    private async Task<NodeNetwork> StartNetworkAsync(MachineNodeOptions options, ApiClient client) =>
+        await MachineNetwork.StartAsync(
+            new NodeNetworkOptions
+            {
+                NodeName = options.Name,
+                Informers = options.Informers,
+                Services = options.Services,
+                OwnPods = options.Pods,
+                CniFolders = await _runtime.ReadCniFoldersAsync(CancellationToken.None),
+                DataDirectory = Path.Combine(options.DataDirectory, "node"),
+                ResolverFile = MachineNetwork.FindResolverFile(options.ResolverFile),
+                Logger = _logger,
+            },
+            options.Network,
+            client);
 
     private async Task EndPodsAsync(NodeAgentHost agent)
     {

@@ -13,7 +13,12 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>Those of the node, among others or not.</summary>
     public required SharedInformer<Pod> Pods { get; init; }
 
-    public required ILister<Service> Services { get; init; }
+    public required SharedInformer<Service> Services { get; init; }
+
+    public required NetworkChoices Network { get; init; }
+
+    /// <summary>The caches from which the network is made.</summary>
+    public required SharedInformers Informers { get; init; }
 
     /// <summary>By which the other nodes reach it; null for the machine's first one.</summary>
     public string? Address { get; init; }

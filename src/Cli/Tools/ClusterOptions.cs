@@ -23,4 +23,8 @@ internal sealed class ClusterOptions
 
     /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
     public ApiClient Connect(ParseResult flags) => ApiClient.FromKubeconfig(flags.GetValue(_kubeconfig));
+
+    /// <inheritdoc cref="Connect"/>
+    public ApiClient ConnectAs(string user, ParseResult flags) =>
+        ApiClient.FromKubeconfigAs(user, flags.GetValue(_kubeconfig));
 }

@@ -16,6 +16,8 @@ internal static class PathRules
         ["--data-dir"] = FaultOfDirectory,
         ["--root-dir"] = FaultOfDirectory,
         ["--pod-logs-dir"] = FaultOfDirectory,
+        ["--cni-conf-dir"] = FaultOfDirectory,
+        ["--cni-bin-dir"] = FaultOfDirectory,
         ["--resolv-conf"] = FaultOfFile,
         ["--container-runtime-endpoint"] = FaultOfRuntime,
         ["--kubeconfig"] = FaultOfFile,
@@ -36,7 +38,7 @@ internal static class PathRules
     private static readonly string[] MayBeEmpty =
     [
         "--container-runtime-endpoint", "--client-ca-file", "--tls-cert-file", "--tls-private-key-file",
-        "--pod-logs-dir", "--resolv-conf",
+        "--pod-logs-dir", "--resolv-conf", "--cni-conf-dir", "--cni-bin-dir",
     ];
 
     /// <summary>A path that is empty, as from a shell's variable that is not set; null if there is none.</summary>

@@ -33,6 +33,14 @@ internal static class ServiceRangeFlags
         return options with { ServiceRanges = Parse(flags.GetRequiredValue(Addresses))!, NodePorts = ports };
     }
 
+    /// <summary>Null unless an address could be both a service's and a pod's.</summary>
+    public static string? FindOverlap(ParseResult flags, IReadOnlyList<IPNetwork> ofPods) =>
+        (from services in Parse(flags.GetRequiredValue(Addresses))!
+         from pods in ofPods
+         where services.Contains(pods.BaseAddress) || pods.Contains(services.BaseAddress)
+         select $"{Addresses.Name} {services} and --cluster-cidr {pods} overlap: name networks that are apart")
+        .FirstOrDefault();
+
     /// <summary>Null if the text is invalid.</summary>
     private static List<IPNetwork>? Parse(string text)
     {

@@ -21,8 +21,10 @@ internal sealed class LostRuntimeTests
             await using (TestContainerd containerd = await TestContainerd.StartAsync())
             {
                 server = KeelsonProcess.Start(
+                [
                     "up", "--data-dir", directory, "--api-port", "0", "--container-runtime-endpoint",
-                    containerd.Socket);
+                    containerd.Socket, .. KeelsonProcess.WithoutNetwork,
+                ]);
                 await server.WaitForLineAsync("ready");
             }
 

@@ -32,10 +32,12 @@ internal sealed class NodeCommandTests
         _server = KeelsonProcess.Start("up", "--data-dir", _directory, "--api-port", "0", "--simulated-nodes", "0");
         await _server.WaitForLineAsync("ready");
         _node = KeelsonProcess.Start(
+        [
             "node", "--kubeconfig", Kubeconfig, "--container-runtime-endpoint", _containerd.Socket,
             "--hostname-override", "annex", "--node-ip", "127.0.0.1", "--port", "0",
             "--root-dir", Path.Combine(_directory, "annex"),
-            "--client-ca-file", Path.Combine(_directory, "pki", "node-ca.crt"));
+            "--client-ca-file", Path.Combine(_directory, "pki", "node-ca.crt"), .. KeelsonProcess.WithoutNetwork,
+        ]);
         await _node.WaitForLineAsync("node annex is registered");
     }
 

@@ -1,0 +1,47 @@
+using System.CommandLine;
+using Keelson.Cli.ControlPlane;
+using Keelson.Cli.Tools;
+using Keelson.NodeAgent.Network;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary><c>keelson proxy</c>: the network alone, on a machine whose pods another agent runs.</summary>
+internal static class ProxyCommand
+{
+    public static Command Create()
+    {
+        var options = new ClusterOptions();
+        var network = new NetworkFlags(hasAll: false, hasPages: true);
+        Option<string> name = NodeCommand.NodeName();
+        Option<string> data = RoleOptions.Text(
+            "--root-dir", "/var/lib/keelson", "The directory for the addresses of pods, with --pod-network.");
+        Option<string> resolver = RoleOptions.Text(
+            "--resolv-conf", "", "The file with the name servers for other domains; otherwise the machine's.");
+        var command = new Command("proxy", "Services on this machine, in kube-proxy's place; on request DNS and more.")
+        {
+            name, data, resolver,
+        };
+        network.AddTo(command);
+        options.AddTo(command);
+        command.SetAction((flags, _) => ClusterRunner.RunAsync("Proxy", options, flags, async (session, stop) =>
+        {
+            string node = flags.GetRequiredValue(name);
+            NetworkChoices choices = network.Read(flags);
+            var machine = new NodeNetworkOptions
+            {
+                NodeName = node,
+                Informers = session.Informers,
+                Services = session.Informers.For<Service>(),
+                OwnPods = choices.PodNetwork == NetworkChoices.NoPodNetwork ? null : NodeCommand.PodsOf(session, node),
+                DataDirectory = flags.GetRequiredValue(data),
+                ResolverFile = MachineNetwork.FindResolverFile(flags.GetRequiredValue(resolver)),
+                Logger = session.Logger,
+            };
+            await using NodeNetwork running = await MachineNetwork.StartAsync(machine, choices, session.Client);
+            session.Informers.Start();
+            await Task.Delay(Timeout.InfiniteTimeSpan, stop);
+        }));
+        return command;
+    }
+}

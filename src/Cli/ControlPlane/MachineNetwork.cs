@@ -1,0 +1,104 @@
+using System.Buffers.Binary;
+using System.Net;
+using Keelson.Client;
+using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Network.Cni;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.DiscoveryV1;
+using Keelson.Objects.MetaV1;
+using Keelson.StoreServer.Logging;
+
+namespace Keelson.Cli.ControlPlane;
+
+/// <summary>Makes this machine a part of the cluster's network, as its flags say.</summary>
+internal static class MachineNetwork
+{
+    /// <summary>
+    /// Every node may act as this user, who reads what the network needs (docs/operations/access.md).
+    /// </summary>
+    public const string User = "system:keelson-network";
+
+    /// <summary>Behind the address of the Service kubernetes: the tenth of the range, as everywhere.</summary>
+    private const int NameServerOffset = 9;
+
+    /// <param name="options">With the node's name, folders and caches.</param>
+    /// <param name="choices">The flags.</param>
+    /// <param name="client">May list services.</param>
+    public static async Task<NodeNetwork> StartAsync(
+        NodeNetworkOptions options, NetworkChoices choices, ApiClient client)
+    {
+        static string Folder(string given, string usual) => given.Length > 0 ? Path.GetFullPath(given) : usual;
+
+        return await NodeNetwork.StartAsync(options with
+        {
+            PodNetwork = choices.PodNetwork,
+            CniFolders = new CniFolders(
+                Folder(choices.CniConfiguration, options.CniFolders.Configuration),
+                Folder(choices.CniPrograms, options.CniFolders.Programs)),
+            HasServices = choices.HasServices,
+            HasPolicies = choices.HasPolicies,
+            NameServer = choices.HasDns ? await FindNameServerAsync(client) : null,
+            ClusterDomain = choices.ClusterDomain,
+            HealthAddress = choices.HealthAddress,
+            MetricsAddress = choices.MetricsAddress,
+        });
+    }
+
+    /// <summary>Who reads what the network needs, and what is left of the choices if nobody may.</summary>
+    /// <param name="choices">The flags.</param>
+    /// <param name="session">The node's own credentials, which are enough if they are an administrator's.</param>
+    /// <param name="asNetwork">The same, acting as <see cref="User"/>.</param>
+    public static async Task<(NetworkChoices Choices, ApiClient Reader)> FindReaderAsync(
+        NetworkChoices choices, ClusterSession session, Func<ApiClient> asNetwork)
+    {
+        if (!choices.HasAny || await FindRefusalAsync(session.Client, choices) is null)
+        {
+            return (choices, session.Client);
+        }
+
+        ApiClient reader = asNetwork();
+        if (await FindRefusalAsync(reader, choices) is not { } refusal)
+        {
+            return (choices, reader);
+        }
+
+        session.Logger.LogWarnings([
+            $"this node provides no pod network, services, policies or DNS: {refusal}. Let it act as {User}, "
+            + "who may list and watch nodes, endpoint slices, network policies, pods and namespaces"]);
+        return (new NetworkChoices { ClusterDns = choices.ClusterDns, ClusterDomain = choices.ClusterDomain }, reader);
+    }
+
+    /// <summary>With systemd-resolved, /etc/resolv.conf names a server on loopback, which pods cannot reach.</summary>
+    public static string FindResolverFile(string given)
+    {
+        const string OfResolved = "/run/systemd/resolve/resolv.conf";
+        return given.Length > 0 ? given : File.Exists(OfResolved) ? OfResolved : "/etc/resolv.conf";
+    }
+
+    /// <summary>Null if the client may read all that the choices need.</summary>
+    private static async Task<string?> FindRefusalAsync(ApiClient client, NetworkChoices choices)
+    {
+        var one = new ListOptions { Limit = 1 };
+        try
+        {
+            await client.ListAsync<EndpointSlice>("", one);
+            await (choices.HasPolicies ? client.ListAsync<Pod>("", one) : Task.CompletedTask);
+            return null;
+        }
+        catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Forbidden)
+        {
+            return exception.Message;
+        }
+    }
+
+    private static async Task<IPAddress> FindNameServerAsync(ApiClient client)
+    {
+        ObjectList<Service> found =
+            await client.ListAsync<Service>("default", new ListOptions { FieldSelector = "metadata.name=kubernetes" });
+        string first = found.Items is [var server] ? server.Spec.ClusterIP : "10.96.0.1";
+        byte[] address = IPAddress.Parse(first).GetAddressBytes();
+        Span<byte> end = address.AsSpan(^sizeof(uint));
+        BinaryPrimitives.WriteUInt32BigEndian(end, BinaryPrimitives.ReadUInt32BigEndian(end) + NameServerOffset);
+        return new IPAddress(address);
+    }
+}

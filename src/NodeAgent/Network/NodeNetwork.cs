@@ -1,0 +1,158 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Keelson.Client.Caches;
+using Keelson.Network.Routes;
+using Keelson.NodeAgent.Network.Names;
+using Keelson.NodeAgent.Network.Netlink;
+using Keelson.NodeAgent.Network.Proxy;
+using Keelson.NodeAgent.Network.Routes;
+using Keelson.Objects.DiscoveryV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.NodeAgent.Network;
+
+/// <summary>
+/// A node's part of the cluster's network: the interfaces of pods and the routes between nodes, services, policies and
+/// DNS. A part that the machine does not allow says so, and the others work.
+/// </summary>
+public sealed class NodeNetwork : IAsyncDisposable
+{
+    private const int DnsPort = 53;
+
+    private readonly NodeNetworkOptions _options;
+    private readonly ProxyMetrics _metrics = new();
+    private readonly CancellationTokenSource _stop = new();
+    private readonly NameServer? _names;
+    private readonly PodNetwork _pods;
+    private readonly ServiceProxy _proxy;
+    private readonly OpenPorts<IPEndPoint> _pages;
+    private Task _loops = Task.CompletedTask;
+
+    private NodeNetwork(NodeNetworkOptions options)
+    {
+        _options = options;
+        PodNetworkMode mode = Enum.Parse<PodNetworkMode>(options.PodNetwork, ignoreCase: true);
+        SharedInformer<Node> nodes = mode != PodNetworkMode.None ? options.Informers.For<Node>()
+            : options.Informers.For<Node>("", new ListOptions { FieldSelector = $"metadata.name={options.NodeName}" });
+        var inputs = new ProxyInputs(options, nodes);
+        _names = options.NameServer is { } address ? StartNames(address) : null;
+        _pods = new PodNetwork(new PodNetworkOptions
+        {
+            NodeName = options.NodeName,
+            Mode = mode,
+            Nodes = nodes,
+            CniFolders = options.CniFolders,
+            DataDirectory = options.DataDirectory,
+            OwnerChanged = inputs.Wake,
+            Time = options.Time,
+            Logger = options.Logger,
+        });
+        _proxy = new ServiceProxy(options, inputs, NameServer, () => _pods.IsOurs, _metrics);
+        _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
+    }
+
+    /// <summary>Where it answers DNS; null if it does not.</summary>
+    public IPAddress? NameServer => _names?.Endpoints[0].Address;
+
+    /// <summary>Returns at once; the work begins when the caller starts the informers.</summary>
+    public static async Task<NodeNetwork> StartAsync(NodeNetworkOptions options)
+    {
+        var network = new NodeNetwork(options);
+        await network._pages.SetAsync(
+            ((IPEndPoint?[])[options.HealthAddress, options.MetricsAddress]).OfType<IPEndPoint>().ToHashSet());
+        network._loops = Task.WhenAll(
+            network.UntilStoppedAsync(network._pods.RunAsync), network.UntilStoppedAsync(network._proxy.RunAsync));
+        return network;
+    }
+
+    /// <summary>Rules, routes and links stay, so that pods and their connections go on.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        await _pages.DisposeAsync();
+        await _proxy.DisposeAsync();
+        await (_names?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _metrics.Dispose();
+        _stop.Dispose();
+    }
+
+    /// <summary>For after all pods have ended: stops, and takes everything off the machine.</summary>
+    public async Task RemoveAsync()
+    {
+        await StopAsync();
+        try
+        {
+            _pods.Remove();
+            await _proxy.RemoveAsync();
+            if (NameServer is { } address)
+            {
+                LocalAddresses.Remove(address);
+            }
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            _options.Logger.NetworkNotRemoved(exception.Message);
+        }
+    }
+
+    /// <summary>The machine would no longer reach the neighbour that has the address.</summary>
+    private static string? FindOverlap(IPAddress address) =>
+        (from card in NetworkInterface.GetAllNetworkInterfaces()
+         where card.NetworkInterfaceType != NetworkInterfaceType.Loopback
+         from own in card.GetIPProperties().UnicastAddresses
+         where !own.Address.Equals(address) && new IPNetwork(own.Address, own.PrefixLength).Contains(address)
+         select $"the services' addresses overlap the network of {card.Name}; "
+             + "give the cluster another --service-cluster-ip-range").FirstOrDefault();
+
+    private NameServer? StartNames(IPAddress address)
+    {
+        try
+        {
+            if (FindOverlap(address) is { } overlap)
+            {
+                throw new IOException(overlap);
+            }
+
+            LocalAddresses.Add(address);
+            var names = Names.NameServer.Start(new NameServerOptions
+            {
+                Listen = [new IPEndPoint(address, DnsPort)],
+                ClusterDomain = _options.ClusterDomain,
+                ResolverFile = _options.ResolverFile,
+                Services = _options.Services,
+                Slices = _options.Informers.For<EndpointSlice>(),
+                Time = _options.Time,
+                Logger = _options.Logger,
+            });
+            _metrics.Add(names.Counters);
+            return names;
+        }
+        catch (Exception exception) when (exception is IOException or SocketException)
+        {
+            _options.Logger.NoNameServer($"{address}", exception.Message);
+            return null;
+        }
+    }
+
+    private Task<IAsyncDisposable> OpenPagesAsync(IPEndPoint address) => PageServer.StartAsync(
+        address, address.Equals(_options.HealthAddress) ? _proxy.Health.AnswerAsync : _metrics.AnswerAsync);
+
+    private async Task StopAsync()
+    {
+        await _stop.CancelAsync();
+        await _loops;
+    }
+
+    private async Task UntilStoppedAsync(Func<CancellationToken, Task> loop)
+    {
+        try
+        {
+            await loop(_stop.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // As asked, or with the informers.
+        }
+    }
+}

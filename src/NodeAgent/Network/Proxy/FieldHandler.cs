@@ -1,0 +1,20 @@
+using Keelson.Client.Caches;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>Hears of objects that come and go, and of those updates that change certain fields.</summary>
+internal sealed class FieldHandler<T>(Func<T, IEnumerable<object?>> fieldsOf, Action<T> changed) : IObjectHandler<T>
+    where T : KubernetesObject
+{
+    public void Added(T value) => changed(value);
+
+    public void Updated(T before, T after)
+    {
+        if (!fieldsOf(before).SequenceEqual(fieldsOf(after)))
+        {
+            changed(after);
+        }
+    }
+
+    public void Deleted(T last) => changed(last);
+}

@@ -1,0 +1,34 @@
+using Keelson.Network;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>
+/// Docker and ufw let iptables drop whatever is forwarded, and no other table can overrule a drop. Where that is so,
+/// packets of pods are accepted there; network policies have their own table, and still hold.
+/// </summary>
+internal sealed class ForwardPolicy(IPFamily family, TimeProvider time)
+{
+    private readonly Tool _iptables = new(family == IPFamily.IPv4 ? "iptables" : "ip6tables", time);
+
+    /// <param name="isOpen">False takes the rules away.</param>
+    /// <param name="cancellation">Gives up.</param>
+    /// <exception cref="IOException">iptables failed.</exception>
+    public async Task SetAsync(bool isOpen, CancellationToken cancellation)
+    {
+        if (_iptables.Find() is null)
+        {
+            return;
+        }
+
+        string[] rules = (await _iptables.RunAsync(["--wait", "-S", "FORWARD"], cancellation)).Split('\n');
+        foreach (string side in (string[])["-i", "-o"])
+        {
+            string rule = $"FORWARD {side} keel+ -j ACCEPT";
+            bool isThere = rules.Contains($"-A {rule}");
+            if (isOpen ? !isThere && rules.Contains("-P FORWARD DROP") : isThere)
+            {
+                await _iptables.RunAsync(["--wait", isOpen ? "-A" : "-D", .. rule.Split(' ')], cancellation);
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>
+/// Keeps a listener for each thing that wants one. A port that is in use is named once, and tried again.
+/// </summary>
+/// <param name="open">Throws <see cref="IOException"/> or <see cref="SocketException"/> if it cannot.</param>
+/// <param name="logger">Hears of that.</param>
+internal sealed class OpenPorts<TKey>(Func<TKey, Task<IAsyncDisposable>> open, ILogger logger) : IAsyncDisposable
+    where TKey : notnull
+{
+    /// <summary>Null for one that could not be opened.</summary>
+    private readonly Dictionary<TKey, IAsyncDisposable?> _listeners = [];
+
+    public async Task SetAsync(IReadOnlySet<TKey> wanted)
+    {
+        foreach (TKey key in _listeners.Keys.Where(key => !wanted.Contains(key)).ToArray())
+        {
+            _listeners.Remove(key, out IAsyncDisposable? listener);
+            await (listener?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+
+        foreach (TKey key in wanted.Where(key => _listeners.GetValueOrDefault(key) is null))
+        {
+            try
+            {
+                _listeners[key] = await open(key);
+            }
+            catch (Exception exception) when (exception is IOException or SocketException)
+            {
+                if (_listeners.TryAdd(key, null))
+                {
+                    logger.PortNotOpened($"{key}", exception.Message);
+                }
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync() => await SetAsync(new HashSet<TKey>());
+}

@@ -1,0 +1,50 @@
+using System.Net;
+using Keelson.Rpc.Server;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>Plain HTTP at one address, for load balancers and monitoring.</summary>
+internal sealed class PageServer : IHttpApplication<HttpContext>, IAsyncDisposable
+{
+    private readonly HttpServer _server;
+    private readonly RequestDelegate _answer;
+
+    private PageServer(IPEndPoint address, RequestDelegate answer)
+    {
+        _server = new HttpServer(new HttpServerOptions { Listen = [ListenAddress.Tcp(address)] });
+        _answer = answer;
+    }
+
+    /// <exception cref="IOException">The address is in use.</exception>
+    public static async Task<IAsyncDisposable> StartAsync(IPEndPoint address, RequestDelegate answer)
+    {
+        var pages = new PageServer(address, answer);
+        try
+        {
+            await pages._server.StartAsync(pages, CancellationToken.None);
+            return pages;
+        }
+        catch
+        {
+            await pages._server.DisposeAsync();
+            throw;
+        }
+    }
+
+    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+    public Task ProcessRequestAsync(HttpContext context) => _answer(context);
+
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _server.StopAsync(TimeSpan.Zero);
+        await _server.DisposeAsync();
+    }
+}

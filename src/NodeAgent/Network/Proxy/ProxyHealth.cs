@@ -1,0 +1,79 @@
+using Keelson.Network.Services;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>
+/// What load balancers ask a node: whether its proxy works, and whether it has endpoints of a service (kubernetes,
+/// pkg/proxy/healthcheck).
+/// </summary>
+internal sealed class ProxyHealth(TimeProvider time)
+{
+    /// <summary>For so long rules may lag before the proxy counts as broken.</summary>
+    private static readonly TimeSpan LagMax = TimeSpan.FromMinutes(1);
+
+    private volatile State _state = new(null, null, []);
+    private volatile bool _isNodeLeaving;
+
+    public IReadOnlySet<int> Ports => _state.Checks.Keys.ToHashSet();
+
+    public DateTimeOffset LastWritten => _state.Written ?? DateTimeOffset.UnixEpoch;
+
+    private bool IsWell => _state is { Written: not null } state
+        && (state.LagsSince is not { } since || time.GetElapsedTime(since) < LagMax);
+
+    /// <summary>Balancers stop using a node that is about to go.</summary>
+    public void Observe(Node? node) => _isNodeLeaving = node?.Metadata.DeletionTimestamp is not null
+        || node?.Spec.Taints?.Exists(static one => one.Key == "ToBeDeletedByClusterAutoscaler") == true;
+
+    public void BeginWriting() => _state = _state with { LagsSince = _state.LagsSince ?? time.GetTimestamp() };
+
+    /// <param name="checks">Of all families: a pod has an address in each, and counts once.</param>
+    public void EndWriting(IEnumerable<HealthCheck> checks) => _state = new State(
+        time.GetUtcNow(),
+        null,
+        checks.GroupBy(static one => one.Port)
+            .ToDictionary(static same => same.Key, static same => same.MaxBy(static one => one.LocalEndpoints)!));
+
+    public Task AnswerAsync(HttpContext context) => context.Request.Path.Value switch
+    {
+        "/healthz" => AnswerProxyAsync(context, IsWell && !_isNodeLeaving),
+        "/livez" => AnswerProxyAsync(context, IsWell),
+        _ => WriteAsync(context, StatusCodes.Status404NotFound, "{}"),
+    };
+
+    public Task AnswerServiceAsync(HttpContext context, int port)
+    {
+        HealthCheck check = _state.Checks.GetValueOrDefault(port) ?? new HealthCheck(port, "", "", 0);
+        bool isWell = IsWell;
+        context.Response.Headers["X-Load-Balancing-Endpoint-Weight"] = $"{check.LocalEndpoints}";
+        // Names of objects have nothing in them that would need an escape.
+        return WriteAsync(context, CodeOf(isWell && check.LocalEndpoints > 0), $$"""
+            {
+              "service": {"namespace": "{{check.Namespace}}", "name": "{{check.Name}}"},
+              "localEndpoints": {{check.LocalEndpoints}},
+              "serviceProxyHealthy": {{(isWell ? "true" : "false")}}
+            }
+            """);
+    }
+
+    private static int CodeOf(bool isWell) =>
+        isWell ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+
+    private static Task WriteAsync(HttpContext context, int code, string json)
+    {
+        context.Response.StatusCode = code;
+        context.Response.ContentType = "application/json";
+        return context.Response.WriteAsync(json + "\n");
+    }
+
+    private Task AnswerProxyAsync(HttpContext context, bool isWell) => WriteAsync(context, CodeOf(isWell), $$"""
+        {
+          "lastUpdated": "{{LastWritten:O}}",
+          "currentTime": "{{time.GetUtcNow():O}}",
+          "healthy": {{(isWell ? "true" : "false")}}
+        }
+        """);
+
+    private sealed record State(DateTimeOffset? Written, long? LagsSince, Dictionary<int, HealthCheck> Checks);
+}

@@ -1,0 +1,212 @@
+using System.Net;
+using Keelson.Client;
+using Keelson.Client.Caches;
+using Keelson.Network;
+using Keelson.Network.Policies;
+using Keelson.Network.Services;
+using Keelson.Objects.DiscoveryV1;
+using Keelson.Objects.NetworkingV1;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>Follows the objects that a node's rules depend on, and hands those that changed to the plans.</summary>
+internal sealed class ProxyInputs
+{
+    private const string ByService = "proxy-service";
+
+    private readonly NodeNetworkOptions _options;
+    private readonly SharedInformer<EndpointSlice>? _slices;
+    private readonly SharedInformer<Node> _nodes;
+    private readonly SharedInformer<NetworkPolicy>? _policies;
+    private readonly Lock _lock = new();
+    private SharedInformer<Pod>? _pods;
+    private SharedInformer<Namespace>? _namespaces;
+    private Changes _changes = new();
+    private Waiter<bool> _changed = new();
+
+    /// <param name="options">What to follow.</param>
+    /// <param name="nodes">This node, and where it has the pod network all others.</param>
+    public ProxyInputs(NodeNetworkOptions options, SharedInformer<Node> nodes)
+    {
+        _options = options;
+        _nodes = nodes;
+        nodes.AddHandler(new FieldHandler<Node>(FieldsOf, _ => Mark(static all => all.HasNodes = true)));
+        options.OwnPods?.AddHandler(new ChangeHandler<Pod>(MarkHostPorts));
+        if (options.HasServices)
+        {
+            _slices = options.Informers.For<EndpointSlice>();
+            _slices.AddIndex(ByService, ServiceOf);
+            _slices.AddHandler(new ChangeHandler<EndpointSlice>(slice => Mark(all => all.Services.Add(KeyOf(slice)))));
+            options.Services.AddHandler(
+                new ChangeHandler<Service>(one => Mark(all => all.Services.Add(ObjectKey.Of(one)))));
+        }
+
+        if (options.HasPolicies)
+        {
+            _policies = options.Informers.For<NetworkPolicy>();
+            _policies.AddHandler(new ChangeHandler<NetworkPolicy>(_ => MarkPolicies()));
+        }
+    }
+
+    /// <summary>Null if the API server does not have it.</summary>
+    public Node? OwnNode => _nodes.Lister.Find("", _options.NodeName);
+
+    /// <summary>Rules from half a cache would take services away, or let pods talk that must not.</summary>
+    public async Task WaitForSyncAsync(CancellationToken cancellation)
+    {
+        foreach (IInformer? one in (IInformer?[])[_nodes, _options.OwnPods, _options.Services, _slices, _policies])
+        {
+            await (one?.WaitForSyncAsync(cancellation) ?? Task.CompletedTask);
+        }
+
+        await FollowPeersAsync(cancellation);
+    }
+
+    /// <summary>Returns when something has changed since the last <see cref="Plan"/>, or after the time.</summary>
+    public Task WaitAsync(TimeSpan timeout, CancellationToken cancellation) =>
+        Volatile.Read(ref _changed).WaitAsync(otherwise: false, timeout, _options.Time, cancellation);
+
+    /// <summary>Ends the wait.</summary>
+    public void Wake() => Mark(static all => all.HasNodes = true);
+
+    /// <summary>Brings the rules up to date.</summary>
+    /// <param name="tables">Of each family.</param>
+    /// <param name="hasPodNetwork">Our plugin gives pods their interfaces.</param>
+    /// <param name="plansAll">Not only what has changed.</param>
+    public void Plan(IReadOnlyList<NodeRules> tables, bool hasPodNetwork, bool plansAll)
+    {
+        Changes changes;
+        lock (_lock)
+        {
+            (changes, _changes, _changed) = (_changes, new Changes(), new Waiter<bool>());
+        }
+
+        if (plansAll)
+        {
+            changes.Services.UnionWith(_slices is null ? [] : _options.Services.Lister.List().Select(ObjectKey.Of));
+            changes.Pods.UnionWith(_options.OwnPods?.Lister.List().Where(HasHostPorts).Select(ObjectKey.Of) ?? []);
+        }
+
+        PodRanges? ranges = plansAll || changes.HasNodes ? ReadRanges(hasPodNetwork) : null;
+        PolicyInputs? policies = plansAll || changes.HasPolicies ? ReadPolicies() : null;
+        foreach (NodeRules rules in tables)
+        {
+            PlanPorts(rules, changes, hasPodNetwork);
+            if (ranges is not null)
+            {
+                rules.SetPodRanges(ranges);
+            }
+
+            if (policies is not null)
+            {
+                rules.SetPolicies(policies);
+            }
+        }
+    }
+
+    /// <summary>The pods of all nodes take much memory, and are not read before there is a policy.</summary>
+    public async Task FollowPeersAsync(CancellationToken cancellation)
+    {
+        if (_pods is not null || _policies?.Lister.List() is not { Count: > 0 })
+        {
+            return;
+        }
+
+        _pods = _options.Informers.For<Pod>();
+        _namespaces = _options.Informers.For<Namespace>();
+        _pods.AddHandler(new FieldHandler<Pod>(FieldsOf, _ => MarkPolicies()));
+        _namespaces.AddHandler(new ChangeHandler<Namespace>(_ => MarkPolicies()));
+        _options.Informers.Start();
+        await ((IInformer)_pods).WaitForSyncAsync(cancellation);
+        await ((IInformer)_namespaces).WaitForSyncAsync(cancellation);
+    }
+
+    private static ObjectKey KeyOf(EndpointSlice slice) => new(
+        slice.Metadata.Namespace, slice.Metadata.Labels?.GetValueOrDefault(ServicePlan.ServiceLabel) ?? "");
+
+    private static IEnumerable<string> ServiceOf(EndpointSlice slice) => [KeyOf(slice).ToString()];
+
+    private static bool HasHostPorts(Pod pod) => PodAddresses.PortsOf(pod).Any(static one => one.HostPort > 0);
+
+    private static IEnumerable<IPNetwork> RangesOf(Node? node) => Addresses.ParseNetworks(node?.Spec.PodCIDRs);
+
+    /// <summary>Heartbeats and the states of containers change none of these.</summary>
+    private static IEnumerable<object?> FieldsOf(Node node) =>
+    [
+        node.Metadata.DeletionTimestamp, .. node.Metadata.Labels ?? [], .. node.Spec.PodCIDRs ?? [],
+        .. node.Spec.Taints?.Select(static one => one.Key) ?? [],
+    ];
+
+    private static IEnumerable<object?> FieldsOf(Pod pod) =>
+    [
+        pod.Metadata.Uid, pod.Metadata.DeletionTimestamp, pod.Spec.NodeName, PodAddresses.IsInNetwork(pod),
+        .. pod.Status.PodIPs?.Select(static one => one.Ip) ?? [], .. pod.Metadata.Labels ?? [],
+    ];
+
+    private void PlanPorts(NodeRules rules, Changes changes, bool hasPodNetwork)
+    {
+        foreach (ObjectKey key in changes.Services)
+        {
+            Service? service = _options.Services.Lister.Find(key.Namespace, key.Name);
+            rules.SetService(key.Namespace, key.Name, service, _slices!.Lister.ByIndex(ByService, key.ToString()));
+        }
+
+        // Other plugins open host ports themselves.
+        foreach ((string space, string name) in hasPodNetwork ? changes.Pods : [])
+        {
+            rules.SetHostPorts(space, name, _options.OwnPods!.Lister.Find(space, name));
+        }
+    }
+
+    private PodRanges ReadRanges(bool hasPodNetwork) =>
+        new([.. RangesOf(OwnNode)], hasPodNetwork ? [.. _nodes.Lister.List().SelectMany(RangesOf)] : null);
+
+    private PolicyInputs? ReadPolicies()
+    {
+        IReadOnlyList<NetworkPolicy> policies = _policies?.Lister.List() ?? [];
+        if (policies.Count == 0)
+        {
+            return new PolicyInputs([], [], []);
+        }
+
+        if (_pods is null)
+        {
+            // The first one has just come.
+            MarkPolicies();
+            return null;
+        }
+
+        return new PolicyInputs(policies, _pods.Lister.List(), _namespaces!.Lister.List());
+    }
+
+    private void MarkHostPorts(Pod pod)
+    {
+        if (pod.Spec.NodeName == _options.NodeName && HasHostPorts(pod))
+        {
+            Mark(all => all.Pods.Add(ObjectKey.Of(pod)));
+        }
+    }
+
+    private void MarkPolicies() => Mark(static all => all.HasPolicies = true);
+
+    private void Mark(Action<Changes> change)
+    {
+        lock (_lock)
+        {
+            change(_changes);
+            _changed.TrySetResult(true);
+        }
+    }
+
+    /// <summary>Never more than there are objects, or were since the last plan.</summary>
+    private sealed class Changes
+    {
+        public HashSet<ObjectKey> Services { get; } = [];
+
+        public HashSet<ObjectKey> Pods { get; } = [];
+
+        public bool HasNodes { get; set; }
+
+        public bool HasPolicies { get; set; }
+    }
+}

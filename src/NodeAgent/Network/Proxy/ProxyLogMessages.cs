@@ -1,0 +1,38 @@
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>The log messages of the service proxy; templates contain no values.</summary>
+internal static partial class ProxyLogMessages
+{
+    [LoggerMessage(4301, LogLevel.Warning, "the rules for services, host ports and network policies cannot be written: "
+        + "that needs the program nft (package nftables) and root. Pods run all the same; trying again")]
+    public static partial void RulesNotWritten(this ILogger logger, string reason);
+
+    [LoggerMessage(4302, LogLevel.Information, "the rules for services are written")]
+    public static partial void RulesWritten(this ILogger logger);
+
+    [LoggerMessage(4303, LogLevel.Warning, "another program changed or removed the table keelson; writing it again")]
+    public static partial void TableChanged(this ILogger logger, string family);
+
+    [LoggerMessage(4304, LogLevel.Debug, "nft refused a transaction")]
+    public static partial void TransactionRefused(this ILogger logger, string reason);
+
+    [LoggerMessage(4305, LogLevel.Warning, "a port cannot be opened; trying again")]
+    public static partial void PortNotOpened(this ILogger logger, string port, string reason);
+
+    [LoggerMessage(4306, LogLevel.Warning, "flows of UDP may keep endpoints that are gone")]
+    public static partial void FlowsNotDeleted(this ILogger logger, string reason);
+
+    [LoggerMessage(4307, LogLevel.Debug, "it is not known whether iptables lets packets of pods pass")]
+    public static partial void ForwardPolicyUnknown(this ILogger logger, string reason);
+
+    [LoggerMessage(4308, LogLevel.Warning, "this node cannot answer DNS; its pods get the machine's name servers")]
+    public static partial void NoNameServer(this ILogger logger, string address, string reason);
+
+    [LoggerMessage(4309, LogLevel.Warning, "a part of the pod network stays on this machine")]
+    public static partial void NetworkNotRemoved(this ILogger logger, string reason);
+
+    [LoggerMessage(4310, LogLevel.Error, "the service proxy failed by a fault of this program; starting over")]
+    public static partial void ProxyFailed(this ILogger logger, Exception exception);
+}

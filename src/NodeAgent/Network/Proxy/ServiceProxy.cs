@@ -1,0 +1,234 @@
+using System.Net;
+using System.Net.Sockets;
+using Keelson.Client;
+using Keelson.Network;
+using Keelson.Network.Services;
+using Keelson.NodeAgent.Network.Netlink;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>
+/// Writes a node's rules for services, host ports and policies, and opens the ports that belong to them. The rules stay
+/// when it ends, and for as long as the API server is away.
+/// </summary>
+internal sealed class ServiceProxy : IAsyncDisposable
+{
+    private const string ZoneLabel = "topology.kubernetes.io/zone";
+
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
+
+    private readonly NodeNetworkOptions _options;
+    private readonly ProxyInputs _inputs;
+    private readonly Func<bool> _hasPodNetwork;
+    private readonly ProxyMetrics _metrics;
+    private readonly KernelTable[] _tables;
+    private readonly OpenPorts<Relay> _relays;
+    private readonly OpenPorts<int> _healthChecks;
+    private readonly TableLock _lock = new();
+    private readonly HashSet<IPAddress> _relayAddresses = [];
+
+    /// <summary>What all plans were made for; null if they have to be made.</summary>
+    private (string Zone, bool HasPodNetwork)? _planned;
+
+    private long? _checkedAt;
+    private string? _failure;
+
+    /// <param name="options">What to do.</param>
+    /// <param name="inputs">The objects.</param>
+    /// <param name="nameServer">Where the node answers DNS; null for nowhere.</param>
+    /// <param name="hasPodNetwork">Whether our plugin gives pods their interfaces now.</param>
+    /// <param name="metrics">Hears of the writes.</param>
+    public ServiceProxy(
+        NodeNetworkOptions options,
+        ProxyInputs inputs,
+        IPAddress? nameServer,
+        Func<bool> hasPodNetwork,
+        ProxyMetrics metrics)
+    {
+        _options = options;
+        _inputs = inputs;
+        _hasPodNetwork = hasPodNetwork;
+        _metrics = metrics;
+        _tables =
+        [
+            .. Enum.GetValues<IPFamily>().Select(family => new KernelTable(
+                new ProxyNode(options.NodeName, family) { NameServer = nameServer }, options.Time, options.Logger)),
+        ];
+        Health = new ProxyHealth(options.Time);
+        _relays = new OpenPorts<Relay>(OpenAsync, options.Logger);
+        _healthChecks = new OpenPorts<int>(OpenAsync, options.Logger);
+    }
+
+    public ProxyHealth Health { get; }
+
+    private TimeProvider Time => _options.Time;
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        var backoff = new Backoff(Time, "proxy");
+        await _inputs.WaitForSyncAsync(cancellation);
+        while (true)
+        {
+            await _inputs.FollowPeersAsync(cancellation);
+            long began = Time.GetTimestamp();
+            if (await TrySyncAsync(cancellation))
+            {
+                // Changes gather for as long as the last write took, so that writing takes half a core at most.
+                TimeSpan took = Time.GetElapsedTime(began);
+                await Task.Delay(took < PauseMax ? took : PauseMax, Time, cancellation);
+                await _inputs.WaitAsync(CheckPeriod, cancellation);
+            }
+            else
+            {
+                await Task.Delay(backoff.Next(), Time, cancellation);
+            }
+        }
+    }
+
+    /// <summary>For after it has run: takes its tables and addresses off the machine.</summary>
+    /// <exception cref="IOException">They stay.</exception>
+    public async Task RemoveAsync()
+    {
+        foreach (KernelTable table in _lock.IsHeld ? _tables.Where(static one => one.IsWritten) : [])
+        {
+            await table.RemoveAsync(CancellationToken.None);
+            await LetPodsPassAsync(table, isOpen: false, CancellationToken.None);
+        }
+
+        foreach (IPAddress address in _relayAddresses)
+        {
+            LocalAddresses.Remove(address);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _relays.DisposeAsync();
+        await _healthChecks.DisposeAsync();
+        _lock.Dispose();
+    }
+
+    private async Task<bool> TrySyncAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await SyncAsync(cancellation);
+            if (Interlocked.Exchange(ref _failure, null) is not null)
+            {
+                _options.Logger.RulesWritten();
+            }
+
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            if (Interlocked.Exchange(ref _failure, exception.Message) is null)
+            {
+                _options.Logger.RulesNotWritten(exception.Message);
+            }
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            _planned = null;
+            _options.Logger.ProxyFailed(exception);
+        }
+
+        _metrics.CountFailure();
+        return false;
+    }
+
+    private async Task SyncAsync(CancellationToken cancellation)
+    {
+        long began = Time.GetTimestamp();
+        Health.BeginWriting();
+        Plan();
+        if (_lock.IsHeld || _tables.Any(static one => one.Rules.IsNeeded))
+        {
+            _lock.Take();
+            await WriteAsync(cancellation);
+        }
+
+        Health.EndWriting(_tables.SelectMany(static one => one.Rules.Services.HealthChecks));
+        _metrics.CountSync(Time.GetElapsedTime(began), Health.LastWritten);
+        await _relays.SetAsync(_tables.SelectMany(static one => one.Rules.Services.Relays).ToHashSet());
+        await _healthChecks.SetAsync(Health.Ports);
+        if (_lock.IsHeld && (_checkedAt is not { } at || Time.GetElapsedTime(at) >= CheckPeriod))
+        {
+            _checkedAt = Time.GetTimestamp();
+            await CheckAsync(cancellation);
+        }
+    }
+
+    private void Plan()
+    {
+        Node? node = _inputs.OwnNode;
+        Health.Observe(node);
+        (string Zone, bool HasPodNetwork) now =
+            (node?.Metadata.Labels?.GetValueOrDefault(ZoneLabel) ?? "", _hasPodNetwork());
+        bool plansAll = _planned != now;
+        foreach (KernelTable table in plansAll ? _tables : [])
+        {
+            table.StartOver(table.Rules.Node with { Zone = now.Zone });
+            _checkedAt = null;
+        }
+
+        _planned = now;
+        _inputs.Plan([.. _tables.Select(static one => one.Rules)], now.HasPodNetwork, plansAll);
+    }
+
+    private async Task WriteAsync(CancellationToken cancellation)
+    {
+        foreach (KernelTable table in _tables)
+        {
+            await table.WriteAsync(cancellation);
+            try
+            {
+                StaleFlows.Delete(table.Rules.Node.Family, table.Rules.Services.TakeChangedUdp());
+            }
+            catch (IOException exception)
+            {
+                _options.Logger.FlowsNotDeleted(exception.Message);
+            }
+        }
+    }
+
+    private async Task CheckAsync(CancellationToken cancellation)
+    {
+        foreach (KernelTable table in _tables)
+        {
+            await table.CheckAsync(cancellation);
+            if (table.IsWritten && _hasPodNetwork())
+            {
+                await LetPodsPassAsync(table, isOpen: true, cancellation);
+            }
+        }
+    }
+
+    private async Task LetPodsPassAsync(KernelTable table, bool isOpen, CancellationToken cancellation)
+    {
+        try
+        {
+            await new ForwardPolicy(table.Rules.Node.Family, Time).SetAsync(isOpen, cancellation);
+        }
+        catch (IOException exception)
+        {
+            _options.Logger.ForwardPolicyUnknown(exception.Message);
+        }
+    }
+
+    private Task<IAsyncDisposable> OpenAsync(Relay relay)
+    {
+        if (!IPAddress.IsLoopback(relay.Listen.Address))
+        {
+            LocalAddresses.Add(relay.Listen.Address);
+            _relayAddresses.Add(relay.Listen.Address);
+        }
+
+        return Task.FromResult<IAsyncDisposable>(new TcpRelay(relay, Time));
+    }
+
+    private Task<IAsyncDisposable> OpenAsync(int healthCheckPort) => PageServer.StartAsync(
+        new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, healthCheckPort),
+        context => Health.AnswerServiceAsync(context, healthCheckPort));
+}

@@ -1,0 +1,38 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using Keelson.Network;
+using Keelson.Network.Services;
+using Keelson.NodeAgent.Network.Netlink;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>
+/// Lets flows of UDP choose again when their backend is gone, or when they came before there was one.
+/// </summary>
+internal static class StaleFlows
+{
+    /// <param name="family">Of the table.</param>
+    /// <param name="changed">Destinations with the backends that they have now.</param>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    public static void Delete(IPFamily family, Dictionary<Destination, HashSet<IPEndPoint>> changed)
+    {
+        if (changed.Count == 0)
+        {
+            return;
+        }
+
+        HashSet<IPAddress> own =
+        [
+            .. NetworkInterface.GetAllNetworkInterfaces()
+                .SelectMany(static card => card.GetIPProperties().UnicastAddresses)
+                .Select(static one => one.Address).Where(one => one.Family == family && !IPAddress.IsLoopback(one)),
+        ];
+        Conntrack.DeleteUdp(flow =>
+        {
+            var exact = new Destination(flow.Destination.Address, "udp", flow.Destination.Port);
+            HashSet<IPEndPoint>? backends = changed.GetValueOrDefault(exact)
+                ?? (own.Contains(exact.Address!) ? changed.GetValueOrDefault(exact with { Address = null }) : null);
+            return backends?.Contains(flow.Replier) == false;
+        });
+    }
+}

@@ -1,0 +1,73 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Keelson.NodeAgent.Tests.Network;
+
+namespace Keelson.Cli.Tests.Network;
+
+/// <summary>What a client in a network namespace gets.</summary>
+internal static class Calls
+{
+    public const string Silence = "silence";
+    public const string Refused = nameof(SocketError.ConnectionRefused);
+
+    /// <summary>Longer than the second after which a lost SYN is sent again.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
+
+    public static async Task<Socket> ConnectAsync(
+        this NetworkNamespace client, IPEndPoint target, CancellationToken cancellation, SocketType type =
+            SocketType.Stream)
+    {
+        Socket socket = client.Run(() => new Socket(target.AddressFamily, type, ProtocolType.Unspecified));
+        try
+        {
+            await socket.ConnectAsync(target, cancellation);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The answer over TCP, or the name of the error, or <see cref="Silence"/>.</summary>
+    public static Task<string> CallAsync(
+        this NetworkNamespace client, string address, int port, string request = "", TimeSpan? patience = null) =>
+        TryAsync(patience ?? Patience, async cancellation =>
+        {
+            using Socket socket = await client.ConnectAsync(new(IPAddress.Parse(address), port), cancellation);
+            await socket.SendAsync(Encoding.UTF8.GetBytes(request), cancellation);
+            using var answer = new StreamReader(new NetworkStream(socket));
+            return await answer.ReadToEndAsync(cancellation);
+        });
+
+    public static Task<string> GetAsync(this NetworkNamespace client, string address, int port, string path) =>
+        client.CallAsync(address, port, $"GET {path} HTTP/1.0\r\n\r\n");
+
+    /// <summary>The different answers to so many calls that each of a few backends gets one.</summary>
+    public static async Task<string[]> CallOftenAsync(this NetworkNamespace client, string address, int port) =>
+        [.. (await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => client.CallAsync(address, port)))).Distinct()];
+
+    /// <summary>The answer to one more datagram of a flow.</summary>
+    public static Task<string> AskAsync(this Socket flow) => TryAsync(Patience, async cancellation =>
+    {
+        byte[] answer = new byte[100];
+        await flow.SendAsync(new byte[1], cancellation);
+        return Encoding.UTF8.GetString(answer, 0, await flow.ReceiveAsync(answer, cancellation));
+    });
+
+    private static async Task<string> TryAsync(TimeSpan patience, Func<CancellationToken, Task<string>> call)
+    {
+        using var ending = new CancellationTokenSource(patience);
+        try
+        {
+            return await call(ending.Token);
+        }
+        catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
+        {
+            return exception.GetBaseException() is SocketException failure && !ending.IsCancellationRequested
+                ? $"{failure.SocketErrorCode}" : Silence;
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+
+namespace Keelson.Cli.Tests.Network;
+
+/// <summary>Goal: a node on the API server's machine works, and goes on when something is missing.</summary>
+[NonParallelizable]
+internal sealed class OneMachineTests
+{
+    private PacketCluster _cluster = null!;
+
+    private string Kubeconfig => Path.Combine(_cluster.Folder, "admin.kubeconfig");
+
+    [SetUp]
+    public async Task StartAsync()
+    {
+        PacketCluster.IgnoreIfImpossible();
+        _cluster = new PacketCluster(isOnLoopback: true);
+        await _cluster.WaitAsync();
+    }
+
+    [TearDown]
+    public void Stop() => _cluster?.Dispose();
+
+    [Test]
+    public async Task APod_ReachesTheApiServerOnLoopback_AndServicesByName_AlsoWhenItIsAway()
+    {
+        PacketNode node = await _cluster.AddNodeAsync(_cluster.Outside, PacketCluster.RouterAddress);
+        PacketPod pod = await node.AddPodAsync("a");
+        string address = (await _cluster.AddServiceAsync("web", null, pod)).Spec.ClusterIP;
+        await _cluster.UntilAsync(() => pod.Network.CallAsync(address, 80), static () => Does.StartWith("a "));
+        await _cluster.UntilAsync(() => ReadSubjectAsync(pod), static () => Does.StartWith("CN="));
+
+        await _cluster.Server.KillAsync();
+
+        Assert.That(await pod.Network.CallAsync(address, 80), Does.StartWith("a "));
+        Assert.That(
+            pod.Network.Execute("dig", ["+short", "@10.96.0.10", "web.default.svc.cluster.local"]).Trim(),
+            Is.EqualTo(address));
+        Assert.That(
+            await node.Machine.GetAsync("127.0.0.1", 10249, "/metrics"),
+            Does.Match("coredns_dns_requests_total [1-9]").And.Match(
+                "kubeproxy_sync_proxy_rules_duration_seconds_count [1-9]"));
+    }
+
+    [Test]
+    public async Task WithoutRights_TheProxySaysSo_AndIsNotHealthy()
+    {
+        using var proxy = KeelsonProcess.StartWrapped("nsenter", [
+            $"--net={_cluster.Outside.Path}", "setpriv", "--bounding-set=-net_admin", .. KeelsonProcess.Program,
+            "proxy", "--kubeconfig", Kubeconfig, "--dns"]);
+
+        await proxy.WaitForLineAsync("this node cannot answer DNS");
+        Assert.That(await proxy.WaitForLineAsync("needs the program nft"), Does.Contain("not permitted"));
+        Assert.That(await _cluster.Outside.GetAsync("127.0.0.1", 10256, "/healthz"), Does.Contain(" 503 "));
+    }
+
+    [Test]
+    public async Task ASecondProxyOnTheMachine_LeavesTheTableAlone()
+    {
+        using KeelsonProcess first = PacketCluster.Start(_cluster.Outside, "proxy", "--kubeconfig", Kubeconfig);
+        await _cluster.UntilAsync(
+            () => _cluster.Outside.GetAsync("127.0.0.1", 10256, "/livez"), static () => Does.Contain(" 200 "));
+
+        using KeelsonProcess second = PacketCluster.Start(_cluster.Outside, "proxy", "--kubeconfig", Kubeconfig);
+
+        await second.WaitForLineAsync("another keelson writes this machine's rules");
+    }
+
+    /// <summary>Of the certificate that the Service kubernetes shows; empty if there is no handshake.</summary>
+    private static async Task<string> ReadSubjectAsync(PacketPod pod)
+    {
+        try
+        {
+            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(5));
+            using Socket socket = await pod.Network.ConnectAsync(IPEndPoint.Parse("10.96.0.1:443"), patience.Token);
+            await using var tls =
+                new SslStream(new NetworkStream(socket), false, static (_, shown, _, _) => shown is not null);
+            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions(), patience.Token);
+            return tls.RemoteCertificate!.Subject;
+        }
+        catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
+        {
+            return "";
+        }
+    }
+}
