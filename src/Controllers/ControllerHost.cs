@@ -1,3 +1,4 @@
+using Keelson.Controllers.Balancers;
 using Keelson.Controllers.Deployments;
 using Keelson.Controllers.EndpointObjects;
 using Keelson.Controllers.EndpointSlices;
@@ -13,6 +14,7 @@ using Keelson.Controllers.ReplicaSets;
 using Keelson.Controllers.RoleAggregation;
 using Keelson.Controllers.RootCertificates;
 using Keelson.Controllers.ServiceAccounts;
+using Keelson.Controllers.ServiceRanges;
 using Keelson.Controllers.TaintEviction;
 
 namespace Keelson.Controllers;
@@ -47,6 +49,10 @@ public sealed class ControllerHost : IAsyncDisposable
             "endpointslicemirroring-controller", static (watches, _) => new MirroringController(watches)),
         ["endpoints-controller"] = new(
             "endpoint-controller", static (watches, _) => new EndpointsController(watches)),
+        ["service-lb-controller"] = new(
+            "service-controller", static (watches, options) => new BalancerController(watches, options.BalancerPool)),
+        ["service-cidr-controller"] = new(
+            "service-cidrs-controller", static (watches, _) => new ServiceRangeController(watches)),
         ["clusterrole-aggregation-controller"] = new(
             "clusterrole-aggregation-controller", static (watches, _) => new RoleAggregationController(watches)),
         ["node-lifecycle-controller"] = new(

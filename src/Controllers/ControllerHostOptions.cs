@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.Client.Caches;
+using Keelson.Controllers.Balancers;
 using Keelson.Controllers.NodeLifecycle;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -26,6 +27,9 @@ public sealed record ControllerHostOptions
 
     /// <summary>How fast nodes that are not ready lose their pods.</summary>
     public EvictionLimits Evictions { get; init; } = new();
+
+    /// <summary>From where services of the type LoadBalancer get addresses; null leaves them alone.</summary>
+    public AddressPool? BalancerPool { get; init; }
 
     /// <summary>The addresses of all pods, of which each node gets a range; null if none does.</summary>
     public IPNetwork? ClusterCidr { get; init; }

@@ -1,6 +1,7 @@
 using System.Net;
 using Keelson.Client.Caches;
 using Keelson.Client.Tests;
+using Keelson.Controllers.Balancers;
 using Keelson.Controllers.Tests.Jobs;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -12,6 +13,7 @@ namespace Keelson.Controllers.Tests.World;
 internal sealed class TestCluster : IAsyncDisposable
 {
     public const string RootCertificates = "root certificates";
+    public const string BalancerAddress = "192.0.2.1";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
@@ -33,6 +35,7 @@ internal sealed class TestCluster : IAsyncDisposable
             Informers = _informers,
             RootCertificates = RootCertificates,
             ClusterCidr = IPNetwork.Parse("10.244.0.0/16"),
+            BalancerPool = AddressPool.Parse(BalancerAddress),
             Time = time,
         });
         _running = _manager.RunAsync(_stop.Token);

@@ -1,0 +1,100 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Keelson.Controllers.Balancers;
+
+/// <summary>The addresses that services of the type LoadBalancer can get.</summary>
+public sealed class AddressPool
+{
+    private readonly Stretch[] _parts;
+
+    private AddressPool(Stretch[] parts) => _parts = parts;
+
+    /// <summary>Gives no address, and takes back those that were given.</summary>
+    public static AddressPool Empty { get; } = new([]);
+
+    /// <summary>
+    /// Reads networks (<c>192.168.1.240/28</c>), ranges (<c>192.168.1.240-192.168.1.249</c>) and single addresses, with
+    /// commas between. A network's own address is left out, and so is its broadcast address.
+    /// </summary>
+    /// <exception cref="FormatException">A part is none of these.</exception>
+    public static AddressPool Parse(string text) =>
+        new([.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParsePart)]);
+
+    public bool Contains(IPAddress address) =>
+        Array.Exists(_parts, part => part.Overlaps(new(address.AddressFamily, NumberOf(address), 0)));
+
+    public bool Overlaps(IPNetwork network) => Array.Exists(_parts, part => part.Overlaps(AllOf(network)));
+
+    public override string ToString() => string.Join(',', _parts.Select(
+        static part => part.More == 0 ? $"{part.At(0)}" : $"{part.At(0)}-{part.At(part.More)}"));
+
+    /// <summary>In the order in which they were named. There may be more than can be counted.</summary>
+    internal IEnumerable<IPAddress> Of(AddressFamily family)
+    {
+        foreach (Stretch part in _parts.Where(part => part.Family == family))
+        {
+            for (UInt128 index = 0; index <= part.More; index++)
+            {
+                yield return part.At(index);
+            }
+        }
+    }
+
+    private static Stretch ParsePart(string text)
+    {
+        Stretch part = text.Split('-', StringSplitOptions.TrimEntries) switch
+        {
+            [var one] when ParseAddress(one.Split('/')[0]) is { } named
+                && IPNetwork.TryParse(one, out IPNetwork network) && named.Equals(network.BaseAddress) =>
+                HostsOf(AllOf(network)),
+            [var one] when ParseAddress(one) is { } only => new Stretch(only.AddressFamily, NumberOf(only), 0),
+            [var from, var to] when ParseAddress(from) is { } first && ParseAddress(to) is { } last
+                && first.AddressFamily == last.AddressFamily && NumberOf(first) <= NumberOf(last) =>
+                new Stretch(first.AddressFamily, NumberOf(first), NumberOf(last) - NumberOf(first)),
+            _ => throw new FormatException($"\"{text}\" is neither a network such as 192.168.1.240/28 "
+                + "nor a range such as 192.168.1.240-192.168.1.249"),
+        };
+        string[] special =
+            ["0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/64", "fe80::/10", "ff00::/8"];
+        return Array.Find(special, one => part.Overlaps(AllOf(IPNetwork.Parse(one)))) is { } found
+            ? throw new FormatException($"\"{text}\" has addresses of {found}, at which no service can be reached")
+            : part;
+    }
+
+    /// <summary>.NET alone would read "249" as 0.0.0.249.</summary>
+    private static IPAddress? ParseAddress(string text) =>
+        IPAddress.TryParse(text, out IPAddress? address)
+        && (address.AddressFamily == AddressFamily.InterNetworkV6 || address.ToString() == text) ? address : null;
+
+    private static UInt128 NumberOf(IPAddress address) =>
+        address.GetAddressBytes().Aggregate(UInt128.Zero, static (sum, next) => (sum << 8) | next);
+
+    private static Stretch AllOf(IPNetwork network)
+    {
+        int hostBits = (network.BaseAddress.GetAddressBytes().Length * 8) - network.PrefixLength;
+        UInt128 more = hostBits == 0 ? 0 : UInt128.MaxValue >> (128 - hostBits);
+        return new Stretch(network.BaseAddress.AddressFamily, NumberOf(network.BaseAddress), more);
+    }
+
+    private static Stretch HostsOf(Stretch network) => network.More < 3 ? network : network with
+    {
+        First = network.First + 1,
+        More = network.More - (network.Family == AddressFamily.InterNetwork ? 2u : 1u),
+    };
+
+    /// <summary>An address, and so many more after it.</summary>
+    private readonly record struct Stretch(AddressFamily Family, UInt128 First, UInt128 More)
+    {
+        public bool Overlaps(Stretch other) =>
+            Family == other.Family && First <= other.First + other.More && other.First <= First + More;
+
+        public IPAddress At(UInt128 index)
+        {
+            byte[] bytes = new byte[16];
+            BinaryPrimitives.WriteUInt128BigEndian(bytes, First + index);
+            return new IPAddress(Family == AddressFamily.InterNetwork ? bytes[^4..] : bytes);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+using System.Net;
+using System.Net.Sockets;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Balancers;
+
+/// <summary>
+/// Gives each service of the type LoadBalancer an address of each of its families from a pool. The services' statuses
+/// are all that it remembers.
+/// </summary>
+internal sealed class BalancerPlan
+{
+    private readonly AddressPool _pool;
+    private readonly List<Report> _reports = [];
+
+    /// <summary>
+    /// Also those that this plan takes back: that write may fail, so only the next plan gives them to another.
+    /// </summary>
+    private readonly HashSet<IPAddress> _taken;
+
+    /// <summary>Who has the best claim to each address that a status names.</summary>
+    private readonly Dictionary<IPAddress, Service> _holders = [];
+
+    /// <summary>By family: as many free addresses as can be needed, without those that a service asks for.</summary>
+    private readonly Dictionary<AddressFamily, Queue<IPAddress>> _free = [];
+
+    private BalancerPlan(AddressPool pool, Service[] services)
+    {
+        _pool = pool;
+        _taken = [.. services.SelectMany(BalancerStatus.AddressesOf)];
+        foreach ((Service service, IPAddress address) in
+            from service in services
+            from address in BalancerStatus.AddressesOf(service)
+            orderby BalancerStatus.GivenTo(service).Contains(address) descending, IsServed(service)
+            select (service, address))
+        {
+            _holders.TryAdd(address, service);
+        }
+
+        HashSet<IPAddress> named =
+        [
+            .. services.SelectMany(static one =>
+                BalancerStatus.ParseAll([one.Spec.LoadBalancerIP, .. one.Spec.ExternalIPs ?? []])),
+        ];
+        foreach (AddressFamily family in (AddressFamily[])[AddressFamily.InterNetwork, AddressFamily.InterNetworkV6])
+        {
+            _free[family] = new(pool.Of(family).Where(one => !_taken.Contains(one) && !named.Contains(one))
+                .Distinct().Take(services.Length));
+        }
+    }
+
+    /// <summary>Whether the service can have, want or block an address.</summary>
+    public static bool Concerns(Service service) =>
+        service.Spec.Type == "LoadBalancer" || service.Spec.ExternalIPs is { Count: > 0 }
+        || service.Status.LoadBalancer.Ingress is { Count: > 0 } || BalancerStatus.ConditionOf(service) is not null;
+
+    /// <param name="pool">The addresses.</param>
+    /// <param name="services">All. The oldest are served first.</param>
+    /// <param name="now">The current time.</param>
+    public static Plan Of(AddressPool pool, IEnumerable<Service> services, Moment now)
+    {
+        Service[] concerned =
+        [
+            .. services.Where(Concerns).OrderBy(static one => one.Metadata.CreationTimestamp)
+                .ThenBy(static one => $"{one.Metadata.Namespace}/{one.Metadata.Name}", StringComparer.Ordinal),
+        ];
+        var plan = new BalancerPlan(pool, concerned);
+        Write[] writes = [.. concerned.Select(one => plan.Correct(one, now)).OfType<Write>()];
+        return new Plan { Writes = writes, Reports = plan._reports };
+    }
+
+    private static IEnumerable<AddressFamily> FamiliesOf(Service service) => (service.Spec.IpFamilies ?? ["IPv4"])
+        .Select(static one => one == "IPv6" ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork);
+
+    private static string NameOf(AddressFamily family) => family == AddressFamily.InterNetwork ? "IPv4" : "IPv6";
+
+    /// <summary>One with a class, or with an address from elsewhere, has another balancer.</summary>
+    private bool IsServed(Service service) =>
+        service.Spec is { Type: "LoadBalancer", LoadBalancerClass: null } && _pool != AddressPool.Empty
+        && (service.Status.LoadBalancer.Ingress ?? []).TrueForAll(entry => IPAddress.TryParse(entry.Ip, out var address)
+            && (_pool.Contains(address) || BalancerStatus.GivenTo(service).Contains(address)));
+
+    private Write.UpdateStatus? Correct(Service service, Moment now)
+    {
+        IPAddress[] given = [.. BalancerStatus.GivenTo(service)];
+        if (!IsServed(service))
+        {
+            bool IsOthers(LoadBalancerIngress entry) => !BalancerStatus.ParseAll([entry.Ip]).Any(given.Contains);
+            return BalancerStatus.ConditionOf(service) is null
+                ? null
+                : new Write.UpdateStatus(BalancerStatus.With(service, [], IsOthers, now));
+        }
+
+        IPAddress[] wanted = Choose(service);
+        return wanted.SequenceEqual(BalancerStatus.AddressesOf(service)) && wanted.SequenceEqual(given)
+            ? null
+            : new Write.UpdateStatus(BalancerStatus.With(service, wanted, static _ => false, now))
+            {
+                Done = wanted.Length == 0
+                    ? null
+                    : Report.Normal(service, "IPAllocated", $"Assigned {string.Join(" and ", wanted.AsEnumerable())}"),
+            };
+    }
+
+    private IPAddress[] Choose(Service service)
+    {
+        AddressFamily[] families = [.. FamiliesOf(service)];
+        IPAddress? asked = BalancerStatus.ParseAll([service.Spec.LoadBalancerIP]).FirstOrDefault();
+        if (service.Spec.LoadBalancerIP.Length > 0 && FaultOf(service, asked) is { } fault)
+        {
+            Refuse(service, $"spec.loadBalancerIP {service.Spec.LoadBalancerIP} {fault}");
+            return [];
+        }
+
+        // A family that the service can do without is no fault of the pool.
+        AddressFamily[] offered = [.. families.Where(family => _pool.Of(family).Any())];
+        return
+        [
+            .. (offered.Length > 0 && service.Spec.IpFamilyPolicy != "RequireDualStack" ? offered : families)
+                .Select(family => family == asked?.AddressFamily ? Take(asked) : Choose(service, family))
+                .OfType<IPAddress>(),
+        ];
+    }
+
+    private string? FaultOf(Service service, IPAddress? asked) =>
+        asked is null || !_pool.Contains(asked) ? $"is not in the pool {_pool}"
+        : !FamiliesOf(service).Contains(asked.AddressFamily) ? "is of no family in spec.ipFamilies"
+        : _taken.Contains(asked) && !ReferenceEquals(_holders.GetValueOrDefault(asked), service)
+            ? "belongs to another service"
+        : null;
+
+    private IPAddress Take(IPAddress address)
+    {
+        _taken.Add(address);
+        return address;
+    }
+
+    private IPAddress? Choose(Service service, AddressFamily family)
+    {
+        IPAddress? held = BalancerStatus.AddressesOf(service).FirstOrDefault(
+            one => one.AddressFamily == family && _pool.Contains(one) && ReferenceEquals(_holders[one], service));
+        if (held is null && !_free[family].TryDequeue(out held))
+        {
+            Refuse(service, $"no {NameOf(family)} address is free in the pool {_pool}; "
+                + "--load-balancer-range names the pool");
+        }
+
+        return held;
+    }
+
+    private void Refuse(Service service, string why) => _reports.Add(Report.Warning(service, "AllocationFailed", why));
+}

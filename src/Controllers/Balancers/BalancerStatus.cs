@@ -1,0 +1,58 @@
+using System.Net;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Controllers.Balancers;
+
+/// <summary>
+/// The addresses of a load balancer in its service's status. A condition names those that are from the pool: by it
+/// they are known after the pool has changed, and nodes know for which they may answer on their link.
+/// </summary>
+internal static class BalancerStatus
+{
+    public const string ConditionType = "AddressFromPool";
+
+    public static IEnumerable<IPAddress> AddressesOf(Service service) =>
+        ParseAll(service.Status.LoadBalancer.Ingress?.Select(static one => one.Ip));
+
+    public static IEnumerable<IPAddress> GivenTo(Service service) =>
+        ParseAll(ConditionOf(service)?.Message.Split(','));
+
+    public static Condition? ConditionOf(Service service) =>
+        service.Status.Conditions?.Find(static one => one.Type == ConditionType);
+
+    public static IEnumerable<IPAddress> ParseAll(IEnumerable<string>? texts) =>
+        (texts ?? []).Select(static text => IPAddress.TryParse(text, out IPAddress? one) ? one : null)
+            .OfType<IPAddress>();
+
+    /// <summary>A copy in which these are the pool's addresses.</summary>
+    /// <param name="service">As it is.</param>
+    /// <param name="addresses">Empty for none.</param>
+    /// <param name="isOthers">Says which of its entries are not the pool's, and stay.</param>
+    /// <param name="now">For the condition.</param>
+    public static Service With(
+        Service service, IReadOnlyList<IPAddress> addresses, Predicate<LoadBalancerIngress> isOthers, Moment now)
+    {
+        var copy = (Service)service.Clone();
+        copy.Status.LoadBalancer.Ingress =
+        [
+            .. copy.Status.LoadBalancer.Ingress?.FindAll(isOthers) ?? [],
+            .. addresses.Select(static one => new LoadBalancerIngress { Ip = one.ToString(), IpMode = "VIP" }),
+        ];
+        copy.Status.Conditions?.RemoveAll(static one => one.Type == ConditionType);
+        if (addresses.Count > 0)
+        {
+            (copy.Status.Conditions ??= []).Add(new Condition
+            {
+                Type = ConditionType,
+                Status = "True",
+                Reason = "Allocated",
+                Message = string.Join(',', addresses),
+                LastTransitionTime = now.Date,
+            });
+        }
+
+        return copy;
+    }
+}
