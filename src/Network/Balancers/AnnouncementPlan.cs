@@ -1,0 +1,94 @@
+using System.Text;
+using Keelson.Base.Codec;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.DiscoveryV1;
+
+namespace Keelson.Network.Balancers;
+
+/// <summary>
+/// For which addresses of load balancers a node answers on its links. All nodes read the same objects and rank
+/// themselves by the same hash, so each address has one without an election, and a node that comes or goes moves only
+/// its own share (rendezvous hashing, as in MetalLB's layer 2 mode).
+/// </summary>
+internal static class AnnouncementPlan
+{
+    /// <summary>
+    /// The controller of the pool names its addresses in this condition. Others belong to a cloud or another
+    /// balancer, which may answer for them itself.
+    /// </summary>
+    public const string PoolCondition = "AddressFromPool";
+
+    private const string ExcludedLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
+    private const string SimulatedLabel = "simulated.keelson/node";
+
+    /// <summary>Those that are from the pool, and that nodes carry to the service's pods.</summary>
+    public static IEnumerable<IPAddress> AddressesOf(Service service) =>
+        service.Spec.Type == "LoadBalancer"
+        && service.Status.Conditions?.Find(static one => one.Type == PoolCondition) is { } given
+            ? Addresses.ParseAll(service.Status.LoadBalancer.Ingress
+                    ?.Where(static one => one.IpMode != "Proxy").Select(static one => one.Ip))
+                .Intersect(Addresses.ParseAll(given.Message.Split(',')))
+            : [];
+
+    /// <summary>Where this machine could answer for the service, whatever other nodes do.</summary>
+    public static IEnumerable<Announcement> Reachable(Service service, IReadOnlyList<LinkNetwork> machine) =>
+        from address in AddressesOf(service)
+        where !machine.Any(one => one.Own.Equals(address))
+        from link in machine.Where(one => one.Network.Contains(address)).Select(static one => one.Link).Distinct()
+        select new Announcement(link, address);
+
+    /// <summary>All that matters of a node here. A heartbeat changes none of it.</summary>
+    public static IEnumerable<object?> FieldsOf(Node node) => [IsWilling(node), .. AddressesOf(node)];
+
+    /// <param name="own">The node's name.</param>
+    /// <param name="machine">Its addresses.</param>
+    /// <param name="nodes">All.</param>
+    /// <param name="services">Each with its slices, which are read only for the traffic policy Local.</param>
+    public static HashSet<Announcement> Of(
+        string own,
+        IReadOnlyList<LinkNetwork> machine,
+        IEnumerable<Node> nodes,
+        IEnumerable<(Service Service, IEnumerable<EndpointSlice> Slices)> services)
+    {
+        Node[] real = [.. nodes.Where(static one => one.Metadata.Labels?.ContainsKey(SimulatedLabel) != true)];
+        HashSet<IPAddress> ofNodes = [.. real.SelectMany(AddressesOf)];
+        Dictionary<int, string[]> byLink = machine.GroupBy(static one => one.Link, static one => one.Network)
+            .ToDictionary(static link => link.Key, link => WillingAt([.. link], real));
+        return
+        [
+            .. from one in services
+               from wanted in Reachable(one.Service, machine)
+               where !ofNodes.Contains(wanted.Address)
+               let able = one.Service.Spec.ExternalTrafficPolicy == "Local"
+                   ? byLink[wanted.Link].Intersect(NodesOf(one.Slices, wanted.Address.Family))
+                   : byLink[wanted.Link]
+               where able.MaxBy(name => Hash64.Compute(Encoding.UTF8.GetBytes($"{wanted.Address} {name}"))) == own
+               select wanted,
+        ];
+    }
+
+    private static bool IsWilling(Node node) =>
+        node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(ExcludedLabel) != true
+        && node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+
+    private static IEnumerable<IPAddress> AddressesOf(Node node) =>
+        Addresses.ParseAll(node.Status.Addresses?.Select(static one => one.Address));
+
+    /// <summary>
+    /// A node is on a link if it has an address in one of its networks. If no node says so, as of a second card, all
+    /// are taken to be there.
+    /// </summary>
+    private static string[] WillingAt(IPNetwork[] link, Node[] nodes)
+    {
+        Node[] known = Array.FindAll(
+            nodes, node => AddressesOf(node).Any(address => Array.Exists(link, one => one.Contains(address))));
+        return [.. (known.Length > 0 ? known : nodes).Where(IsWilling).Select(static one => one.Metadata.Name)];
+    }
+
+    private static IEnumerable<string> NodesOf(IEnumerable<EndpointSlice> slices, IPFamily family) =>
+        from slice in slices
+        where slice.AddressType == (family == IPFamily.IPv4 ? "IPv4" : "IPv6")
+        from endpoint in slice.Endpoints ?? []
+        where endpoint.Conditions.Ready != false
+        select endpoint.NodeName ?? "";
+}

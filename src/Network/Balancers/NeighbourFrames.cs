@@ -1,0 +1,100 @@
+using System.Buffers.Binary;
+
+namespace Keelson.Network.Balancers;
+
+/// <summary>
+/// Ethernet frames that ask and say who has an address: ARP (RFC 826) and neighbour discovery (RFC 4861, sections 4.3,
+/// 4.4 and 7).
+/// </summary>
+internal static class NeighbourFrames
+{
+    /// <summary>Where a frame of IPv6 says what follows its header.</summary>
+    public const int NextHeaderAt = 20;
+
+    /// <summary>Where it has the type of its ICMP message.</summary>
+    public const int IcmpAt = 54;
+
+    public const byte Icmp = 58;
+    public const byte Solicitation = 135;
+
+    private const byte Advertisement = 136;
+
+    /// <summary>What has passed a router has less.</summary>
+    private const byte HopLimit = 255;
+
+    private const byte Solicited = 0x40;
+    private const byte Override = 0x20;
+
+    /// <summary>The frame's type, then Ethernet, IPv4 and the lengths of their addresses.</summary>
+    private static ReadOnlySpan<byte> ArpStart => [8, 6, 0, 1, 8, 0, 6, 4];
+
+    private static ReadOnlySpan<byte> Broadcast => [255, 255, 255, 255, 255, 255];
+
+    public static ushort TypeOf(IPFamily family) => family == IPFamily.IPv4 ? (ushort)0x0806 : (ushort)0x86DD;
+
+    /// <summary>The multicast group to which neighbours send their questions for an address of IPv6.</summary>
+    public static IPAddress GroupOf(IPAddress address) =>
+        new([0xFF, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xFF, .. address.GetAddressBytes().AsSpan(13)]);
+
+    /// <summary>Tells all neighbours that the address is at this card now.</summary>
+    public static byte[] Announce(IPAddress address, ReadOnlySpan<byte> mac)
+    {
+        byte[] own = address.GetAddressBytes();
+        return address.Family == IPFamily.IPv4
+            ? [.. Broadcast, .. mac, .. ArpStart, 0, 1, .. mac, .. own, 0, 0, 0, 0, 0, 0, .. own]
+            : Advertise(own, mac, [0x33, 0x33, 0, 0, 0, 1], [0xFF, 2, .. new byte[13], 1], Override);
+    }
+
+    /// <summary>Null unless the frame asks this card, or all, for one of the addresses.</summary>
+    public static byte[]? Answer(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> mac, IReadOnlySet<IPAddress> addresses)
+    {
+        const int arpBytes = 42, solicitationBytes = 78;
+        if (frame.Length < arpBytes || ((frame[0] & 1) == 0 && !frame.StartsWith(mac)))
+        {
+            return null;
+        }
+
+        if (frame[12..].StartsWith(ArpStart) && frame[20..22] is [0, 1])
+        {
+            // Who names the address as its own is announcing it, not asking.
+            ReadOnlySpan<byte> sender = frame[22..32], wanted = frame[38..42];
+            return addresses.Contains(new IPAddress(wanted)) && !sender.EndsWith(wanted)
+                ? [.. sender[..6], .. mac, .. ArpStart, 0, 2, .. mac, .. wanted, .. sender]
+                : null;
+        }
+
+        if (frame.Length < solicitationBytes || frame[12..14] is not [0x86, 0xDD]
+            || frame[NextHeaderAt..] is not [Icmp, HopLimit, ..] || frame[IcmpAt..] is not [Solicitation, 0, ..]
+            || !addresses.Contains(new IPAddress(frame[62..78])))
+        {
+            return null;
+        }
+
+        // Who has no address yet is asking whether it may take this one, and hears only what all hear.
+        return frame[22..38].ContainsAnyExcept((byte)0)
+            ? Advertise(frame[62..78], mac, frame[6..12], frame[22..38], Solicited | Override)
+            : Announce(new IPAddress(frame[62..78]), mac);
+    }
+
+    private static byte[] Advertise(
+        ReadOnlySpan<byte> address, ReadOnlySpan<byte> mac, ReadOnlySpan<byte> toMac, ReadOnlySpan<byte> to, byte flags)
+    {
+        const byte length = 32;
+        byte[] frame =
+        [
+            .. toMac, .. mac, 0x86, 0xDD,
+            0x60, 0, 0, 0, 0, length, Icmp, HopLimit, .. address, .. to,
+            Advertisement, 0, 0, 0, flags, 0, 0, 0, .. address, 2, 1, .. mac,
+        ];
+        // The checksum covers both addresses, the length, the protocol and the message (RFC 8200, section 8.1).
+        int sum = length + Icmp;
+        for (int at = 22; at < frame.Length; at += 2)
+        {
+            sum += BinaryPrimitives.ReadUInt16BigEndian(frame.AsSpan(at));
+            sum = (sum & 0xFFFF) + (sum >> 16);
+        }
+
+        BinaryPrimitives.WriteUInt16BigEndian(frame.AsSpan(IcmpAt + 2), (ushort)(0xFFFF - sum));
+        return frame;
+    }
+}
