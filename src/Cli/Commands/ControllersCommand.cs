@@ -5,6 +5,7 @@ using Keelson.Cli.Tools;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Controllers;
+using Keelson.Controllers.Balancers;
 using Keelson.Controllers.NodeLifecycle;
 
 namespace Keelson.Cli.Commands;
@@ -25,17 +26,20 @@ internal static class ControllersCommand
         Option<IReadOnlyList<IPNetwork>?> range = ClusterCidrFlag.Create(
             "The addresses of all pods, such as 10.244.0.0/16; for dual stack one network of each family, with a comma "
             + "between. With it, each node gets a podCIDR.");
+        Option<AddressPool?> pool = BalancerRangeFlag.Create("Without it, they are left to another balancer.");
         var command = new Command("controllers", "The controllers alone; several may run, and one of them works.")
         {
             roots,
             range,
+            pool,
         };
         options.AddTo(command);
         evictions.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Controllers", options, flags, async (session, stop) =>
         {
             string certificates = flags.GetValue(roots) is { } file ? await File.ReadAllTextAsync(file, stop) : "";
-            var settings = new Settings(certificates, evictions.Read(flags), flags.GetValue(range));
+            var settings =
+                new Settings(certificates, evictions.Read(flags), flags.GetValue(range), flags.GetValue(pool));
             await session.LeadAsync(Lease, client => term => WorkAsync(session, client, settings, term), stop);
         }));
         return command;
@@ -56,10 +60,12 @@ internal static class ControllersCommand
             Evictions = settings.Evictions,
             ClusterCidr = settings.Ranges.Primary(),
             SecondaryClusterCidr = settings.Ranges.Secondary(),
+            BalancerPool = settings.Pool,
             Logger = session.Logger,
         });
         await controllers.RunAsync(term);
     }
 
-    private sealed record Settings(string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges);
+    private sealed record Settings(
+        string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges, AddressPool? Pool);
 }

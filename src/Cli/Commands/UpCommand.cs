@@ -5,6 +5,7 @@ using Keelson.ApiServer.Access;
 using Keelson.ApiServer.Certificates;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
+using Keelson.Controllers.Balancers;
 using Keelson.NodeAgent.Runtime;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
@@ -20,6 +21,9 @@ internal static class UpCommand
 
     /// <summary>What the manifests of most network plugins expect.</summary>
     private static readonly IPNetwork PodAddresses = IPNetwork.Parse("10.244.0.0/16");
+
+    private static readonly Option<AddressPool?> Balancers = BalancerRangeFlag.Create(
+        $"With a real node it is otherwise {BalancerRangeFlag.ForOneMachine}, which only nodes and pods reach.");
 
     public static Command Create()
     {
@@ -61,7 +65,7 @@ internal static class UpCommand
         {
             directory, apiPort, storePort, tokens, level, runtime, keepsPods, nodes,
             withoutControllers, withoutScheduler, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, pods,
-            ApiAddressFlags.Bound, ApiAddressFlags.Advertised,
+            ApiAddressFlags.Bound, ApiAddressFlags.Advertised, Balancers,
         };
         network.AddTo(command);
         command.SetAction((result, _) => RunAsync(new Settings(
@@ -80,11 +84,22 @@ internal static class UpCommand
                 RuntimeEndpoint = result.GetRequiredValue(runtime),
                 EndsPods = !result.GetValue(keepsPods),
                 PodRanges = result.GetValue(pods) ?? [PodAddresses],
+                BalancerPool = result.GetValue(Balancers) ?? DefaultPool(result.GetRequiredValue(runtime)),
                 Network = network.Read(result),
             },
         }));
         return command;
     }
+
+    /// <summary>Simulated nodes would carry nothing to an address.</summary>
+    private static AddressPool? DefaultPool(string runtime) =>
+        runtime.Length > 0 ? AddressPool.Parse(BalancerRangeFlag.ForOneMachine) : null;
+
+    private static string? FindOverlap(Settings settings) =>
+        ServiceRangeFlags.FindOverlap(settings.Flags, settings.ControlPlane.PodRanges)
+        ?? BalancerRangeFlag.FindOverlap(
+            settings.ControlPlane.BalancerPool,
+            [.. settings.ControlPlane.PodRanges, .. ServiceRangeFlags.Read(settings.Flags)]);
 
     private static async Task<int> RunAsync(Settings settings)
     {
@@ -98,7 +113,7 @@ internal static class UpCommand
             return ExitCode.Failure;
         }
 
-        if (ServiceRangeFlags.FindOverlap(settings.Flags, settings.ControlPlane.PodRanges) is { } overlap)
+        if (FindOverlap(settings) is { } overlap)
         {
             await Console.Error.WriteLineAsync(overlap);
             return ExitCode.Usage;

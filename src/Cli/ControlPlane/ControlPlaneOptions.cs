@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Controllers.Balancers;
 using Keelson.NodeAgent;
 
 namespace Keelson.Cli.ControlPlane;
@@ -23,6 +24,9 @@ internal sealed record ControlPlaneOptions
 
     /// <summary>The addresses of all pods, a network for each family.</summary>
     public IReadOnlyList<IPNetwork> PodRanges { get; init; } = [];
+
+    /// <summary>The addresses of load balancers; null leaves them to others.</summary>
+    public AddressPool? BalancerPool { get; init; }
 
     /// <summary>What this machine provides if it is a node.</summary>
     public NetworkChoices Network { get; init; } = new();

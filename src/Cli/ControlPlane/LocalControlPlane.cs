@@ -1,4 +1,3 @@
-using System.Net;
 using Keelson.ApiServer;
 using Keelson.Cli.Tools;
 using Keelson.Client;
@@ -45,7 +44,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         await EarlierNodes.RetireAsync(plane.ClientOf("system:apiserver", "system:masters"), options, MachineName);
         if (options.HasControllers)
         {
-            plane.StartControllers(options.PodRanges);
+            plane.StartControllers(options);
         }
 
         if (options.HasScheduler)
@@ -83,15 +82,16 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     private ApiClient ClientOf(string user, params string[] groups) => new(HttpConnection.Over(
         _server.CreateHandler(user, groups), new Uri(_server.Address), $"keelson/{user}", TimeProvider.System));
 
-    private void StartControllers(IReadOnlyList<IPNetwork> podRanges)
+    private void StartControllers(ControlPlaneOptions options)
     {
         _controllers = new ControllerHost(new ControllerHostOptions
         {
             ClientOf = name => ClientOf($"system:serviceaccount:kube-system:{name}"),
             Informers = _informers,
             RootCertificates = _server.RootCertificates,
-            ClusterCidr = podRanges.Primary(),
-            SecondaryClusterCidr = podRanges.Secondary(),
+            ClusterCidr = options.PodRanges.Primary(),
+            SecondaryClusterCidr = options.PodRanges.Secondary(),
+            BalancerPool = options.BalancerPool,
             Logger = _logger,
         });
         _running.Add(_controllers.RunAsync(_stop.Token));

@@ -27,15 +27,17 @@ internal static class ServiceRangeFlags
         "--service-node-port-range", "30000-32767", "The ports that services can have on nodes, both ends included.")
         .Accepting(static text => PortRange.TryParse(text, out _), "ports from 1 to 65535, such as 30000-32767");
 
+    public static List<IPNetwork> Read(ParseResult flags) => Parse(flags.GetRequiredValue(Addresses))!;
+
     public static ApiServerOptions WithServiceRanges(this ApiServerOptions options, ParseResult flags)
     {
         Base.Invariant.Require(PortRange.TryParse(flags.GetRequiredValue(NodePorts), out PortRange ports));
-        return options with { ServiceRanges = Parse(flags.GetRequiredValue(Addresses))!, NodePorts = ports };
+        return options with { ServiceRanges = Read(flags), NodePorts = ports };
     }
 
     /// <summary>Null unless an address could be both a service's and a pod's.</summary>
     public static string? FindOverlap(ParseResult flags, IReadOnlyList<IPNetwork> ofPods) =>
-        (from services in Parse(flags.GetRequiredValue(Addresses))!
+        (from services in Read(flags)
          from pods in ofPods
          where services.Contains(pods.BaseAddress) || pods.Contains(services.BaseAddress)
          select $"{Addresses.Name} {services} and --cluster-cidr {pods} overlap: name networks that are apart")

@@ -3,6 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
+using Keelson.NodeAgent.Network.Balancers;
 using Keelson.NodeAgent.Network.Names;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.NodeAgent.Network.Proxy;
@@ -26,6 +27,7 @@ public sealed class NodeNetwork : IAsyncDisposable
     private readonly NameServer? _names;
     private readonly PodNetwork _pods;
     private readonly ServiceProxy _proxy;
+    private readonly BalancerAnnouncer? _balancers;
     private readonly OpenPorts<IPEndPoint> _pages;
     private Task _loops = Task.CompletedTask;
 
@@ -49,6 +51,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             Logger = options.Logger,
         });
         _proxy = new ServiceProxy(options, inputs, NameServer, () => _pods.IsOurs, _metrics);
+        _balancers = options.HasServices ? new BalancerAnnouncer(options) : null;
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }
 
@@ -62,7 +65,9 @@ public sealed class NodeNetwork : IAsyncDisposable
         await network._pages.SetAsync(
             ((IPEndPoint?[])[options.HealthAddress, options.MetricsAddress]).OfType<IPEndPoint>().ToHashSet());
         network._loops = Task.WhenAll(
-            network.UntilStoppedAsync(network._pods.RunAsync), network.UntilStoppedAsync(network._proxy.RunAsync));
+            network.UntilStoppedAsync(network._pods.RunAsync),
+            network.UntilStoppedAsync(network._proxy.RunAsync),
+            network._balancers is { } balancers ? network.UntilStoppedAsync(balancers.RunAsync) : Task.CompletedTask);
         return network;
     }
 

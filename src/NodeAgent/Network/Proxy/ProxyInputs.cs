@@ -12,7 +12,8 @@ namespace Keelson.NodeAgent.Network.Proxy;
 /// <summary>Follows the objects that a node's rules depend on, and hands those that changed to the plans.</summary>
 internal sealed class ProxyInputs
 {
-    private const string ByService = "proxy-service";
+    /// <summary>The index of slices by <see cref="KeyOf"/>.</summary>
+    public const string ByService = "proxy-service";
 
     private readonly NodeNetworkOptions _options;
     private readonly SharedInformer<EndpointSlice>? _slices;
@@ -121,7 +122,8 @@ internal sealed class ProxyInputs
         await ((IInformer)_namespaces).WaitForSyncAsync(cancellation);
     }
 
-    private static ObjectKey KeyOf(EndpointSlice slice) => new(
+    /// <summary>That of the slice's service.</summary>
+    public static ObjectKey KeyOf(EndpointSlice slice) => new(
         slice.Metadata.Namespace, slice.Metadata.Labels?.GetValueOrDefault(ServicePlan.ServiceLabel) ?? "");
 
     private static IEnumerable<string> ServiceOf(EndpointSlice slice) => [KeyOf(slice).ToString()];
