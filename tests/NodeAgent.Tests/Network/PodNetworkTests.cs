@@ -216,6 +216,20 @@ public sealed class PodNetworkTests
     }
 
     [Test]
+    public void Remove_SparesTheProgram_IfItIsKeptAmongThePlugins()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        string program = Path.Combine(Directory.CreateDirectory(one.Folders.Programs).FullName, "keelson");
+        File.WriteAllText(program, "the only one");
+        var network = new PodNetwork(one.OptionsFor(Informer) with { Program = program });
+        network.Sync(Nodes);
+
+        network.Remove();
+
+        Assert.That(Directory.GetFiles(one.Folders.Programs), Is.EqualTo([program]));
+    }
+
+    [Test]
     public void Flannel_Settings_AreTaken()
     {
         RoutedMachine one = Join(1, "192.168.1.1/24");

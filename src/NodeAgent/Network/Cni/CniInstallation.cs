@@ -70,7 +70,8 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     public void RemoveConfiguration() => Delete(Configuration);
 
     /// <summary>They stay if another plugin's pods need <c>loopback</c> from us.</summary>
-    public void RemovePrograms()
+    /// <param name="program">The original, which stays even if its owner keeps it among the plugins.</param>
+    public void RemovePrograms(string program)
     {
         bool isOurLoopback = File.Exists(Loopback) && new FileInfo(Loopback).Length == LoopbackScript.Length
             && File.ReadAllText(Loopback) == LoopbackScript;
@@ -84,7 +85,10 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             Delete(Loopback);
         }
 
-        Delete(Plugin);
+        if (Path.GetFullPath(program) != Path.GetFullPath(Plugin))
+        {
+            Delete(Plugin);
+        }
     }
 
     /// <summary>As that of Multus does, or a copy with more plugins in its chain.</summary>

@@ -104,7 +104,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
                 PodLinks.RemoveAll(kernel, _dataDirectory, static _ => true);
                 Withdraw(kernel);
             });
-            _files.RemovePrograms();
+            _files.RemovePrograms(_options.Program);
             _hasWritten = false;
         }
     }
