@@ -49,7 +49,7 @@ internal sealed class OneMachineTests
     {
         using var proxy = KeelsonProcess.StartWrapped("nsenter", [
             $"--net={_cluster.Outside.Path}", "setpriv", "--bounding-set=-net_admin", .. KeelsonProcess.Program,
-            "proxy", "--kubeconfig", Kubeconfig, "--dns"]);
+            "proxy", "--kubeconfig", Kubeconfig, "--dns", "--resolv-conf", "/dev/null"]);
 
         await proxy.WaitForLineAsync("this node cannot answer DNS");
         Assert.That(await proxy.WaitForLineAsync("needs the program nft"), Does.Contain("not permitted"));
@@ -66,6 +66,37 @@ internal sealed class OneMachineTests
         using KeelsonProcess second = PacketCluster.Start(_cluster.Outside, "proxy", "--kubeconfig", Kubeconfig);
 
         await second.WaitForLineAsync("another keelson writes this machine's rules");
+    }
+
+    [Test]
+    public async Task WhereIptablesDropsWhatIsForwarded_PodsReachEachOther()
+    {
+        if (!File.Exists("/usr/sbin/iptables"))
+        {
+            Assert.Ignore("iptables is not installed");
+        }
+
+        _cluster.Outside.Execute("iptables", ["-P", "FORWARD", "DROP"]);
+        PacketNode node = await _cluster.AddNodeAsync(_cluster.Outside, PacketCluster.RouterAddress);
+        (PacketPod client, PacketPod server) = (await node.AddPodAsync("a"), await node.AddPodAsync("b"));
+
+        await _cluster.UntilAsync(
+            () => client.Network.CallAsync(server.Addresses[0], PacketPod.Port), static () => Does.StartWith("b "));
+    }
+
+    [Test]
+    public async Task RangesThatOverlap_AreNamed()
+    {
+        _cluster.Outside.Ip("addr add 10.96.0.200/24 dev br0");
+        using KeelsonProcess proxy =
+            PacketCluster.Start(_cluster.Outside, "proxy", "--kubeconfig", Kubeconfig, "--dns");
+        using KeelsonProcess server = PacketCluster.Start(
+            _cluster.Outside, "up", "--data-dir", Path.Combine(
+                _cluster.Folder, "other"), "--cluster-cidr", "10.0.0.0/8");
+
+        await proxy.WaitForLineAsync("overlap the network of br0");
+        await server.WaitForLineAsync("10.96.0.0/16 and --cluster-cidr 10.0.0.0/8 overlap");
+        Assert.That(await server.WaitForExitAsync(), Is.EqualTo(2));
     }
 
     /// <summary>Of the certificate that the Service kubernetes shows; empty if there is no handshake.</summary>

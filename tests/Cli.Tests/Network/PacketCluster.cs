@@ -17,6 +17,9 @@ internal sealed class PacketCluster : IDisposable
 {
     public const string RouterAddress = "192.168.77.254";
 
+    /// <summary>Of the node "real".</summary>
+    public const string NodeToken = "for-the-node";
+
     private const string Token = "for-the-tests";
 
     private readonly TestLan _lan = new($"{RouterAddress}/24", "192.168.78.254/24", "fd77::fe/64", "fd78::fe/64");
@@ -28,7 +31,7 @@ internal sealed class PacketCluster : IDisposable
     {
         string address = isOnLoopback ? "127.0.0.1" : RouterAddress;
         string tokens = Path.Combine(Folder, "tokens.csv");
-        File.WriteAllText(tokens, $"{Token},tester,1,system:masters\n");
+        File.WriteAllText(tokens, $"{Token},tester,1,system:masters\n{NodeToken},system:node:real,2,system:nodes\n");
         Server = Start(
             Outside, "up", "--data-dir", Folder, "--simulated-nodes", "0", "--disable-controllers",
             "--disable-scheduler", "--token-auth-file", tokens, "--bind-address", address,
@@ -115,7 +118,11 @@ internal sealed class PacketCluster : IDisposable
         return await Client.CreateAsync(service);
     }
 
-    public async Task SetEndpointsAsync(string service, params PacketPod[] pods)
+    public Task SetEndpointsAsync(string service, params PacketPod[] pods) =>
+        SetEndpointsAsync(service, pods.Select(static one => (one.NodeName, one.Addresses)));
+
+    public async Task SetEndpointsAsync(
+        string service, IEnumerable<(string NodeName, IReadOnlyList<string> Addresses)> pods)
     {
         foreach ((int index, string family) in ((string[])["IPv4", "IPv6"]).Index())
         {

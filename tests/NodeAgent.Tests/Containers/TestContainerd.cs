@@ -20,11 +20,13 @@ internal sealed class TestContainerd : IAsyncDisposable
         ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/bin/ctr", "/usr/lib/cni/bridge", "/usr/bin/busybox"];
 
     private readonly string _programs;
+    private readonly string? _network;
     private readonly string _forwarding = File.ReadAllText(Forwarding);
     private Process? _process;
 
-    private TestContainerd(string folder, string programs)
+    private TestContainerd(string folder, string programs, string? network)
     {
+        _network = network;
         Folder = folder;
         _programs = programs;
     }
@@ -58,11 +60,12 @@ internal sealed class TestContainerd : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts the containerd in the folder <paramref name="programs"/>.</summary>
-    public static async Task<TestContainerd> StartAsync(string programs = "/usr/bin")
+    /// <param name="programs">The folder with the containerd to start.</param>
+    /// <param name="network">The path of a network namespace in which it runs, without any network plugin.</param>
+    public static async Task<TestContainerd> StartAsync(string programs = "/usr/bin", string? network = null)
     {
         string folder = Directory.CreateTempSubdirectory("keelson-containers-").FullName;
-        var daemon = new TestContainerd(folder, programs);
+        var daemon = new TestContainerd(folder, programs, network);
         daemon.Configure();
         await daemon.RunAsync();
         daemon.Import(Pause, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
@@ -81,7 +84,9 @@ internal sealed class TestContainerd : IAsyncDisposable
         string log = Path.Combine(Folder, "log");
         string[] arguments = ["-c", Path.Combine(Folder, "config.toml")];
         string program = Path.Combine(_programs, "containerd");
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardError = true };
+        ProcessStartInfo start =
+            _network is null ? new(program, arguments) : new("nsenter", [$"--net={_network}", program, .. arguments]);
+        start.RedirectStandardError = true;
         // It finds its own shim by this path.
         start.Environment["PATH"] = $"{_programs}:{Environment.GetEnvironmentVariable("PATH")}";
         _process = Process.Start(start)!;
@@ -128,8 +133,12 @@ internal sealed class TestContainerd : IAsyncDisposable
         await RemovePodsAsync();
         Run("kill", "-TERM", $"{_process!.Id}");
         await _process.WaitForExitAsync();
-        Run("ip", "link", "delete", Bridge);
-        File.WriteAllText(Forwarding, _forwarding);
+        if (_network is null)
+        {
+            Run("ip", "link", "delete", Bridge);
+            File.WriteAllText(Forwarding, _forwarding);
+        }
+
         Directory.Delete(Folder, recursive: true);
     }
 
@@ -176,12 +185,17 @@ internal sealed class TestContainerd : IAsyncDisposable
               sandbox_image = "{Pause}"
               restrict_oom_score_adj = true
               [plugins."io.containerd.grpc.v1.cri".cni]
-                bin_dir = "/usr/lib/cni"
+                bin_dir = "{(_network is null ? "/usr/lib/cni" : $"{Folder}/plugins")}"
                 conf_dir = "{Folder}/cni"
             [plugins."io.containerd.internal.v1.opt"]
               path = "{Folder}/opt"
             """);
         Directory.CreateDirectory(Path.Combine(Folder, "cni"));
+        if (_network is not null)
+        {
+            return;
+        }
+
         File.WriteAllText(Path.Combine(Folder, "cni", "10-pods.conflist"), $$"""
             {"cniVersion":"0.4.0","name":"keelson-test","plugins":[{"type":"bridge","bridge":"{{Bridge}}",
             "isGateway":true,"ipMasq":false,"ipam":{"type":"host-local","dataDir":"{{Folder}}/ipam",
