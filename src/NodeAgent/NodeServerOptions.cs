@@ -11,9 +11,10 @@ public sealed record NodeServerOptions(IPEndPoint Listen, Func<SslServerAuthenti
 {
     /// <summary>
     /// Whose certificate a caller shows; null for an unknown one. The API server is asked what callers may do, and who
-    /// has sent a token. Without it only tokens are accepted.
+    /// has sent a token. Without it every client may do everything: then <see cref="Tls"/> must accept the API server's
+    /// certificate only.
     /// </summary>
-    public Func<X509Certificate2, NodeCaller?> Identify { get; init; } = static _ => null;
+    public Func<X509Certificate2, NodeCaller?>? Identify { get; init; }
 
     /// <summary>
     /// The certificate's, by which the API server recognises the node; empty if it knows the certificate's authority.

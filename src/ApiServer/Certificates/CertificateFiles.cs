@@ -122,6 +122,21 @@ public sealed class CertificateFiles : IDisposable
         };
     }
 
+    /// <summary>TLS settings for a node's port, which only the API server may use.</summary>
+    /// <param name="address">The node's.</param>
+    public Func<SslServerAuthenticationOptions> ServeNode(IPAddress address)
+    {
+        var serving =
+            SslStreamCertificateContext.Create(LoadNode(address), additionalCertificates: null, offline: true);
+        return () => new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = serving,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 shown
+                && NodeClients.HasSigned(shown, Authority.ClientAuthentication, Now),
+        };
+    }
+
     /// <summary>The certificate of the node in the API server's process.</summary>
     internal X509Certificate2 LoadNode(IPAddress address) =>
         LoadServer("node-serving", "CN=keelson-node", [], [address]);

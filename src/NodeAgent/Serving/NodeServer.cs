@@ -26,7 +26,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     private readonly PodWorkers _workers;
     private readonly UsageMeter _usage;
     private readonly TimeProvider _time;
-    private readonly CallerAccess _access;
+    private readonly CallerAccess? _access;
     private readonly HttpServer _server;
 
     public NodeServer(AgentContext agent, PodWorkers workers, NodeServerOptions options)
@@ -36,7 +36,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         _workers = workers;
         _usage = new UsageMeter(agent, workers);
         _time = agent.Time;
-        _access = new CallerAccess(agent, options.Identify);
+        _access = options.Identify is { } identify ? new CallerAccess(agent, identify) : null;
         _server = new HttpServer(new HttpServerOptions { Listen = [ListenAddress.Tcp(options.Listen, options.Tls)] });
     }
 
@@ -58,7 +58,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         string[] path = (context.Request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
         try
         {
-            if (await _access.RefuseAsync(context, path, ending.Token) is var (refusal, text))
+            if (_access is not null && await _access.RefuseAsync(context, path, ending.Token) is var (refusal, text))
             {
                 await FailAsync(context, refusal, text);
                 return;

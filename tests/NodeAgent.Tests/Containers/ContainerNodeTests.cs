@@ -1,5 +1,4 @@
 using System.Net;
-using Keelson.ApiServer.Access;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Probes;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -282,7 +281,6 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
     {
         _runtime = _containerd.Connect();
         _prober = new NetworkProber(_runtime, TimeProvider.System);
-        var certificates = NodeCertificates.Of(_cluster.Certificates, IPAddress.Loopback, TimeProvider.System);
         _node = await NodeAgentHost.StartAsync(new NodeAgentOptions
         {
             NodeName = Node,
@@ -292,11 +290,8 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
             Runtime = _runtime,
             Prober = _prober,
             Node = MachineDescription.Read(["127.0.0.1"]),
-            Server = new NodeServerOptions(new IPEndPoint(IPAddress.Loopback, 0), certificates.Serve())
-            {
-                Identify = one => certificates.Identify(one) is var (user, groups)
-                    ? new NodeCaller(user, groups) : null,
-            },
+            Server = new NodeServerOptions(
+                new IPEndPoint(IPAddress.Loopback, 0), _cluster.Certificates.ServeNode(IPAddress.Loopback)),
             Settings = new NodeSettings
             {
                 DataDirectory = Path.Combine(_containerd.Folder, "agent"),
