@@ -1,4 +1,6 @@
 using Keelson.Controllers.Balancers;
+using Keelson.Controllers.CronJobs;
+using Keelson.Controllers.DaemonSets;
 using Keelson.Controllers.Deployments;
 using Keelson.Controllers.EndpointObjects;
 using Keelson.Controllers.EndpointSlices;
@@ -15,6 +17,7 @@ using Keelson.Controllers.RoleAggregation;
 using Keelson.Controllers.RootCertificates;
 using Keelson.Controllers.ServiceAccounts;
 using Keelson.Controllers.ServiceRanges;
+using Keelson.Controllers.StatefulSets;
 using Keelson.Controllers.TaintEviction;
 
 namespace Keelson.Controllers;
@@ -40,6 +43,12 @@ public sealed class ControllerHost : IAsyncDisposable
             "replicaset-controller", static (watches, _) => new ReplicaSetController(watches)),
         ["replicationcontroller-controller"] = new(
             "replication-controller", static (watches, _) => new ReplicationControllerController(watches)),
+        ["daemonset-controller"] =
+            new("daemon-set-controller", static (watches, _) => new DaemonSetController(watches)),
+        ["statefulset-controller"] = new(
+            "statefulset-controller", static (watches, _) => new StatefulSetController(watches)),
+        ["cronjob-controller"] = new(
+            "cronjob-controller", static (watches, options) => new CronJobController(watches, options.Time)),
         ["job-controller"] = new("job-controller", static (watches, _) => new JobController(watches)),
         ["ttl-after-finished-controller"] = new(
             "ttl-after-finished-controller", static (watches, _) => new FinishedJobController(watches)),

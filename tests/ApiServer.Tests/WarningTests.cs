@@ -24,25 +24,13 @@ public sealed class WarningTests
         Assert.That(await SendAsync(HttpMethod.Post, $"{Core}/{plural}", body), Does.Contain(warning));
 
     /// <summary>Nothing happens to such objects, and kubectl says only that they were created.</summary>
-    [TestCase("apps", "daemonsets", "starts their pods")]
-    [TestCase("apps", "statefulsets", "starts their pods")]
-    [TestCase("batch", "cronjobs", "starts their jobs")]
     [TestCase("autoscaling", "horizontalpodautoscalers", "scales by them")]
     [TestCase("policy", "poddisruptionbudgets", "kubectl drain")]
     [TestCase("", "persistentvolumeclaims", "binds them to volumes")]
     public async Task Write_OfAKindWithoutController_WarnsWhoChangesTheSpec(string group, string plural, string warning)
     {
-        const string Pods = """
-            "selector":{"matchLabels":{"app":"a"}},"template":{"metadata":{"labels":{"app":"a"}},
-              "spec":{"restartPolicy":"Always","containers":[{"name":"c","image":"i"}]}}
-            """;
         string spec = plural switch
         {
-            "daemonsets" or "statefulsets" => Pods,
-            "cronjobs" => """
-                "schedule":"@daily","jobTemplate":{"spec":{"template":{"spec":{"restartPolicy":"Never",
-                  "containers":[{"name":"c","image":"i"}]}}}}
-                """,
             "horizontalpodautoscalers" => """
                 "maxReplicas":3,"scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"a"}
                 """,

@@ -15,7 +15,6 @@ internal sealed class DaemonSetStrategy : StatusStrategy<DaemonSet>
         : base(static (to, from) => to.Status = from.Status)
     {
         HasGeneration = true;
-        Missing = "daemon sets are stored, but Keelson has no controller yet that starts their pods";
     }
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)

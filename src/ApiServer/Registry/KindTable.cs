@@ -114,7 +114,6 @@ internal static class KindTable
         {
             HasGeneration = true,
             FaultsOfName = Names.FaultsOfDnsLabel,
-            Missing = "stateful sets are stored, but Keelson has no controller yet that starts their pods",
         }),
         new(HorizontalPodAutoscaler.Definition, new StatusStrategy<HorizontalPodAutoscaler>(
             static (to, from) => to.Status = from.Status)
@@ -125,7 +124,6 @@ internal static class KindTable
         {
             HasGeneration = true,
             NameUse = ObjectStrategy.PodNames,
-            Missing = "cron jobs are stored, but Keelson has no controller yet that starts their jobs",
         }),
         new(Job.Definition, new JobStrategy()),
         new(PodDisruptionBudget.Definition, new StatusStrategy<PodDisruptionBudget>(

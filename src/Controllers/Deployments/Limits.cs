@@ -1,3 +1,4 @@
+using Keelson.Controllers.Pods;
 using Keelson.Objects.AppsV1;
 
 namespace Keelson.Controllers.Deployments;
@@ -20,20 +21,8 @@ internal readonly record struct Limits(int MaxSurge, int MaxUnavailable)
 
         int replicas = deployment.Spec.Replicas ?? 1;
         // The sum with the replicas is a number of pods too.
-        int surge = Math.Min(Resolve(rolling.MaxSurge, replicas, roundsUp: true), int.MaxValue - replicas);
-        int unavailable = Resolve(rolling.MaxUnavailable, replicas, roundsUp: false);
+        int surge = Math.Min(PodShares.Of(rolling.MaxSurge, replicas, roundsUp: true), int.MaxValue - replicas);
+        int unavailable = PodShares.Of(rolling.MaxUnavailable, replicas, roundsUp: false);
         return new Limits(surge, Math.Min(surge == 0 && unavailable == 0 ? 1 : unavailable, replicas));
-    }
-
-    private static int Resolve(IntOrString? value, int total, bool roundsUp)
-    {
-        if (value?.Text is not { } text)
-        {
-            return value?.Number ?? 0;
-        }
-
-        _ = long.TryParse(text.AsSpan().TrimEnd('%'), CultureInfo.InvariantCulture, out long percent);
-        long share = (Math.Min(percent, int.MaxValue) * total) + (roundsUp ? 99 : 0);
-        return (int)Math.Min(share / 100, int.MaxValue);
     }
 }

@@ -1,4 +1,5 @@
 using Keelson.Base.Codec;
+using Keelson.Controllers.Pods;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
@@ -11,9 +12,6 @@ internal static class Templates
     public const string HashLabel = "pod-template-hash";
 
     private const int NameLengthMax = 253;
-
-    // Without vowels and their look-alikes, no hash is a word (apimachinery, util/rand: SafeEncodeString).
-    private const string SafeCharacters = "bcdfghjklmnpqrstvwxz2456789";
 
     /// <summary>Equal apart from the hash, which only the ReplicaSet's has.</summary>
     public static bool AreEqual(PodTemplateSpec one, PodTemplateSpec other) =>
@@ -41,8 +39,7 @@ internal static class Templates
             hash = Mix(hash, unchecked((byte)rest.Value));
         }
 
-        return string.Concat(hash.ToString(CultureInfo.InvariantCulture)
-            .Select(static digit => SafeCharacters[digit % SafeCharacters.Length]));
+        return HashText.Of(hash);
     }
 
     /// <summary>The Deployment's name is cut if it leaves no place for the hash.</summary>

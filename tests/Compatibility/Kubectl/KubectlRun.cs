@@ -109,7 +109,8 @@ internal sealed partial class KubectlRun : ScriptPlayer
     private static partial Regex Version();
 
     /// <summary>What "kubectl rollout status" shows on the way depends on the moments at which it looks.</summary>
-    [GeneratedRegex("^Waiting for .*\n(?=(?s:.*) successfully rolled out)", RegexOptions.Multiline)]
+    [GeneratedRegex(
+        "^Waiting for .*\n(?=(?s:.*) (?:successfully rolled out|roll out complete))", RegexOptions.Multiline)]
     private static partial Regex Progress();
 
     /// <summary>Names that controllers give to pods: the hash of their template stays.</summary>

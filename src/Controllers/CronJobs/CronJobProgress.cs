@@ -1,0 +1,59 @@
+using Keelson.Client.Events;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.BatchV1;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.CronJobs;
+
+/// <summary>What a CronJob says of its jobs (kubernetes, pkg/controller/cronjob: syncCronJob).</summary>
+internal static class CronJobProgress
+{
+    /// <param name="cron">With its present status.</param>
+    /// <param name="jobs">Its jobs.</param>
+    /// <param name="find">Any job in its namespace, by name.</param>
+    /// <param name="reports">Receives the events.</param>
+    public static CronJobStatus Of(CronJob cron, IReadOnlyList<Job> jobs, Func<string, Job?> find, List<Report> reports)
+    {
+        CronJobStatus status = cron.Status.Clone();
+        List<ObjectReference> active = status.Active ?? [];
+        foreach (Job job in jobs)
+        {
+            string name = job.Metadata.Name;
+            bool isListed = active.Exists(one => one.Uid == job.Metadata.Uid);
+            // A job has its uid only after the plan that made it, so it is listed by the next one.
+            DateTimeOffset? time = isListed ? null : ScheduledJobs.TimeOf(cron, job);
+            bool isNew = time is not null && !(time < cron.Status.LastScheduleTime);
+            status.LastScheduleTime = isNew ? Later(status.LastScheduleTime, time) : status.LastScheduleTime;
+            string? end = ScheduledJobs.EndOf(job);
+            if (end is null && isNew)
+            {
+                active.Add(EventRecorder.ReferenceTo(job));
+            }
+            else if (end is null && !isListed)
+            {
+                reports.Add(Report.Warning(
+                    cron, "UnexpectedJob", $"Saw a job that the controller did not create or forgot: {name}"));
+            }
+            else if (end is not null && isListed)
+            {
+                active.RemoveAll(one => one.Uid == job.Metadata.Uid);
+                reports.Add(Report.Normal(cron, "SawCompletedJob", $"Saw completed job: {name}, condition: {end}"));
+            }
+
+            status.LastSuccessfulTime =
+                Later(status.LastSuccessfulTime, end == "Complete" ? job.Status.CompletionTime : null);
+        }
+
+        foreach (ObjectReference gone in active.FindAll(one => find(one.Name)?.Metadata.Uid != one.Uid))
+        {
+            active.Remove(gone);
+            reports.Add(Report.Normal(cron, "MissingJob", $"Active job went missing: {gone.Name}"));
+        }
+
+        status.Active = active.Count > 0 ? active : null;
+        return status;
+    }
+
+    private static DateTimeOffset? Later(DateTimeOffset? one, DateTimeOffset? other) =>
+        one is null || other > one ? other : one;
+}

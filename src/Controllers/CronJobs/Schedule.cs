@@ -1,0 +1,87 @@
+namespace Keelson.Controllers.CronJobs;
+
+/// <summary>The times at which a CronJob is due, as github.com/robfig/cron/v3 finds them for Kubernetes.</summary>
+internal abstract record Schedule
+{
+    /// <summary>The first time after the given one; null if none comes within five years.</summary>
+    public abstract DateTimeOffset? Next(DateTimeOffset after);
+
+    /// <summary>The last time after one and not after the other; null if there is none.</summary>
+    public abstract DateTimeOffset? Last(DateTimeOffset after, DateTimeOffset until);
+
+    /// <summary><c>@every 90m</c>: counts from the time before.</summary>
+    public sealed record Every(long Seconds) : Schedule
+    {
+        public override DateTimeOffset? Next(DateTimeOffset after) =>
+            DateTimeOffset.FromUnixTimeSeconds(after.ToUnixTimeSeconds() + Seconds);
+
+        public override DateTimeOffset? Last(DateTimeOffset after, DateTimeOffset until)
+        {
+            long times = (until.ToUnixTimeSeconds() - after.ToUnixTimeSeconds()) / Seconds;
+            return times > 0 ? DateTimeOffset.FromUnixTimeSeconds(after.ToUnixTimeSeconds() + (times * Seconds)) : null;
+        }
+    }
+
+    /// <summary>
+    /// Goes by the clocks of a zone: a time that they skip does not come, and one that they repeat comes twice.
+    /// </summary>
+    /// <param name="Fields">Minutes, hours, days, months and days of the week, with a bit for each value.</param>
+    /// <param name="Zone">Whose clocks count.</param>
+    public sealed record Calendar(IReadOnlyList<ulong> Fields, TimeZoneInfo Zone) : Schedule
+    {
+        /// <summary>The bit of a field that was written as a star.</summary>
+        public const int Star = 63;
+
+        public override DateTimeOffset? Next(DateTimeOffset after)
+        {
+            if (after.Year > 9990)
+            {
+                return null;
+            }
+
+            DateTimeOffset time = after.AddTicks(TimeSpan.TicksPerMinute - (after.UtcTicks % TimeSpan.TicksPerMinute));
+            while (time.Year <= after.Year + 5)
+            {
+                DateTime clock = TimeZoneInfo.ConvertTime(time, Zone).DateTime;
+                // A day is not left in one step: its clocks may be put forward.
+                int minutes = !HasDay(clock) ? (Math.Max(1, 21 - clock.Hour) * 60) - clock.Minute
+                    : !Has(1, clock.Hour) ? 60 - clock.Minute
+                    : !Has(0, clock.Minute) ? 1
+                    : 0;
+                if (minutes == 0)
+                {
+                    return time;
+                }
+
+                time = time.AddMinutes(minutes);
+            }
+
+            return null;
+        }
+
+        /// <summary>Looks back twice as far each time, so that years of missed minutes cost nothing.</summary>
+        public override DateTimeOffset? Last(DateTimeOffset after, DateTimeOffset until)
+        {
+            TimeSpan back = TimeSpan.FromMinutes(1);
+            while (back < until - after && !(Next(until - back) <= until))
+            {
+                back *= 2;
+            }
+
+            DateTimeOffset? last = null;
+            while (Next(last ?? (back < until - after ? until - back : after)) is { } next && next <= until)
+            {
+                last = next;
+            }
+
+            return last;
+        }
+
+        /// <summary>If both kinds of days are restricted, either is enough.</summary>
+        private bool HasDay(DateTime clock) => Has(3, clock.Month) && (Has(2, Star) || Has(4, Star)
+            ? Has(2, clock.Day) && Has(4, (int)clock.DayOfWeek)
+            : Has(2, clock.Day) || Has(4, (int)clock.DayOfWeek));
+
+        private bool Has(int field, int value) => ((Fields[field] >> value) & 1) == 1;
+    }
+}

@@ -1,0 +1,40 @@
+using Keelson.Controllers.Plans;
+
+namespace Keelson.Controllers.DaemonSets;
+
+/// <summary>
+/// When the failed pods of one generation of a DaemonSet may be replaced: on each node the first at once, then after
+/// 1, 2, 4 seconds and so on. A node that rejects the pod would otherwise get new ones as fast as it can.
+/// </summary>
+internal sealed class FailureBackoff
+{
+    private static readonly TimeSpan First = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(15);
+
+    private readonly Dictionary<string, (TimeSpan At, TimeSpan Pause)> _byNode = new(StringComparer.Ordinal);
+
+    /// <summary>How long a failed pod on the node has to stay. If not at all, its replacement is counted.</summary>
+    public TimeSpan Take(string node, Moment now)
+    {
+        bool isKnown = _byNode.TryGetValue(node, out (TimeSpan At, TimeSpan Pause) last);
+        if (isKnown && last.At + last.Pause > now.Elapsed)
+        {
+            return last.At + last.Pause - now.Elapsed;
+        }
+
+        _byNode[node] = (now.Elapsed, !isKnown ? First : last.Pause * 2 < Longest ? last.Pause * 2 : Longest);
+        return TimeSpan.Zero;
+    }
+
+    /// <summary>Drops the nodes on which nothing has failed for long.</summary>
+    public void Expire(Moment now)
+    {
+        foreach ((string node, (TimeSpan at, _)) in _byNode)
+        {
+            if (now.Elapsed - at > Longest * 2)
+            {
+                _byNode.Remove(node);
+            }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using Keelson.Client.Caches;
+using Keelson.Controllers.History;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
+
+namespace Keelson.Controllers.StatefulSets;
+
+/// <summary>Looks after StatefulSets by <see cref="StatefulSetPlan"/>.</summary>
+internal sealed class StatefulSetController : IController
+{
+    private readonly ILister<StatefulSet> _sets;
+    private readonly ILister<PersistentVolumeClaim> _claims;
+    private readonly ILister<ControllerRevision> _allRevisions;
+    private readonly Children<StatefulSet, ControllerRevision> _revisions;
+    private readonly Children<StatefulSet, Pod> _pods;
+
+    public StatefulSetController(Watches watches)
+    {
+        _sets = watches.Follow<StatefulSet>();
+        _claims = watches.Follow<PersistentVolumeClaim>(SetsNamedIn);
+        _allRevisions = watches.Read<ControllerRevision>().Lister;
+        _revisions = watches.FollowChildren<StatefulSet, ControllerRevision>(_sets, Selects);
+        _pods = watches.FollowChildren<StatefulSet, Pod>(_sets, Selects);
+    }
+
+    public Plan PlanFor(ObjectKey key, Moment now)
+    {
+        if (_sets.Find(key.Namespace, key.Name) is not { } set)
+        {
+            return Plan.Nothing;
+        }
+
+        var history = RevisionHistory.Of(
+            StatefulSetPlan.OwnerOf(set), _revisions.WithOrphans(set), name => _allRevisions.Find(key.Namespace, name));
+        return StatefulSetPlan.Of(set, history, _pods.WithOrphans(set), name => _claims.Find(key.Namespace, name), now);
+    }
+
+    private static bool Selects(StatefulSet set, KubernetesObject value) =>
+        LabelSelectors.Matches(set.Spec.Selector, value.Metadata.Labels);
+
+    /// <summary>A claim is called template-set-ordinal, and the first two may have dashes of their own.</summary>
+    private IEnumerable<ObjectKey> SetsNamedIn(PersistentVolumeClaim claim)
+    {
+        string[] words = claim.Metadata.Name.Split('-');
+        return Enumerable.Range(1, Math.Max(0, words.Length - 2))
+            .Select(first => new ObjectKey(claim.Metadata.Namespace, string.Join('-', words[first..^1])))
+            .Where(key => _sets.Find(key.Namespace, key.Name) is not null);
+    }
+}

@@ -1,0 +1,152 @@
+using Keelson.Controllers.History;
+using Keelson.Controllers.Plans;
+using Keelson.Controllers.Pods;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.StatefulSets;
+
+/// <summary>
+/// What happens next to a StatefulSet's pods (kubernetes, pkg/controller/statefulset/stateful_set_control.go): missing
+/// ones come, lowest first; then surplus ones go, highest first; then outdated ones are replaced, highest first.
+/// </summary>
+/// <param name="set">What is wanted.</param>
+/// <param name="pods">Its pods by their ordinals.</param>
+/// <param name="claims">Their volume claims.</param>
+/// <param name="now">The current time.</param>
+internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, PodClaims claims, Moment now)
+{
+    private const int CreationsMax = 250;
+
+    private readonly Ordinals _wanted = Ordinals.Of(set);
+    private readonly bool _isOrdered = set.Spec.PodManagementPolicy != "Parallel";
+    private readonly List<Write> _writes = [];
+    private readonly List<Write> _creations = [];
+    private readonly List<Report> _reports = [];
+
+    /// <param name="revision">The name of the latest.</param>
+    /// <param name="make">Makes the pod of an ordinal.</param>
+    public Plan ToPlan(string revision, Func<long, Pod> make)
+    {
+        if (Fill(make) && Shrink() && _writes.Count + _creations.Count == 0
+            && set.Spec.UpdateStrategy.Type != "OnDelete")
+        {
+            Roll(revision);
+        }
+
+        return new Plan { Writes = [.. _writes, .. _creations], Reports = _reports };
+    }
+
+    /// <returns>Whether the next step may follow.</returns>
+    private bool Fill(Func<long, Pod> make)
+    {
+        for (long ordinal = _wanted.Start; ordinal < _wanted.End && _creations.Count < CreationsMax; ordinal++)
+        {
+            if (pods.TryGetValue(ordinal, out Pod? pod))
+            {
+                Tend(pod);
+            }
+            else
+            {
+                Start(make(ordinal));
+            }
+
+            if (_isOrdered && !IsAvailable(pod))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private void Start(Pod pod)
+    {
+        if (claims.AreStale(pod))
+        {
+            return;
+        }
+
+        Write creation = StatefulPods.Create(set, pod);
+        if (claims.Ending(pod) is { } ending)
+        {
+            _reports.Add(creation.Refused!.With($"pvc {ending} is being deleted"));
+            return;
+        }
+
+        _writes.AddRange(claims.CreateMissing(pod).Concat(claims.Retain(pod)));
+        _reports.AddRange(claims.Conflicts(pod));
+        _creations.Add(creation);
+    }
+
+    private void Tend(Pod pod)
+    {
+        if (PodStates.HasEnded(pod))
+        {
+            Delete(pod);
+        }
+        else if (pod.Status.Phase == "Pending" && pod.Metadata.DeletionTimestamp is null)
+        {
+            _writes.AddRange(claims.CreateMissing(pod).Concat(claims.Retain(pod)));
+        }
+        else if (!_isOrdered || IsAvailable(pod))
+        {
+            _writes.AddRange(claims.Retain(pod).Select(write => StatefulPods.Told(write, set, pod, "Update")));
+            _writes.AddRange(StatefulPods.Repair(set, pod));
+        }
+    }
+
+    /// <returns>Whether the next step may follow.</returns>
+    private bool Shrink()
+    {
+        Pod[] surplus =
+        [
+            .. pods.Where(one => !_wanted.Has(one.Key)).OrderByDescending(static one => one.Key)
+                .Select(static one => one.Value),
+        ];
+        // A claim that shall go with its pod has to belong to it before the pod goes.
+        _writes.AddRange(surplus.SelectMany(claims.Retain));
+        if (!_isOrdered)
+        {
+            Array.ForEach(surplus, Delete);
+            return true;
+        }
+
+        // Of several pods that are not available, only the lowest may go.
+        if (surplus is [var highest, .. var lower] && (IsAvailable(highest) || Array.TrueForAll(lower, IsAvailable)))
+        {
+            Delete(highest);
+        }
+
+        return surplus.Length == 0;
+    }
+
+    private void Roll(string revision)
+    {
+        long lowest = _wanted.Start + (set.Spec.UpdateStrategy.RollingUpdate?.Partition ?? 0);
+        for (long ordinal = _wanted.End - 1; ordinal >= lowest && pods.TryGetValue(ordinal, out Pod? pod); ordinal--)
+        {
+            if (RevisionHistory.LabelOf(pod) != revision)
+            {
+                Delete(pod);
+                return;
+            }
+
+            if (!IsAvailable(pod))
+            {
+                return;
+            }
+        }
+    }
+
+    private void Delete(Pod pod)
+    {
+        if (pod.Metadata.DeletionTimestamp is null)
+        {
+            _writes.Add(StatefulPods.Delete(set, pod));
+        }
+    }
+
+    private bool IsAvailable(Pod? pod) => pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
+        && PodStates.UntilAvailable(pod, set.Spec.MinReadySeconds, now) == TimeSpan.Zero;
+}
