@@ -1,6 +1,6 @@
 # What people and scripts call. `make` alone lists the targets; the work is in eng/.
 .DEFAULT_GOAL := help
-.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos overload mutants cluster bench bench-full bench-cluster bench-raft bench-micro bench-scheduler bench-embedded bench-api package compare-kinds
+.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos overload mutants cluster bench bench-full bench-cluster bench-raft bench-micro bench-scheduler bench-network bench-embedded bench-api package compare-kinds
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -61,6 +61,9 @@ bench-micro: ## nanoseconds and bytes of single parts, and of our log beside FAS
 
 bench-scheduler: ## pods a second that get one of 5,000 nodes; NODES=n, CASE=name for some
 	@eng/bench-scheduler.sh "$(or $(NODES),5000)" $(CASE)
+
+bench-network: build ## how soon services work on a node, as root; SERVICES=n, KUBE_PROXY=path to measure that too
+	@eng/bench-network.sh "$(or $(SERVICES),10000)"
 
 bench-embedded: ## the store inside a program beside SQLite, LiteDB and RocksDB; CASE=word for some cases, ROUNDS=n
 	@ROUNDS="$(or $(ROUNDS),5)" eng/bench-embedded.sh $(CASE)
