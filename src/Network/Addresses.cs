@@ -10,6 +10,14 @@ internal static class Addresses
         public IPFamily Family => address.AddressFamily == AddressFamily.InterNetwork ? IPFamily.IPv4 : IPFamily.IPv6;
     }
 
+    extension(IPFamily family)
+    {
+        public IPAddress AnyAddress => family == IPFamily.IPv4 ? IPAddress.Any : IPAddress.IPv6Any;
+
+        /// <summary>The network of all its addresses, as a default route has it.</summary>
+        public IPNetwork Everywhere => new(family.AnyAddress, 0);
+    }
+
     public static IPAddress? Parse(string? text) =>
         !IPAddress.TryParse(text, out IPAddress? address) ? null
         : address.IsIPv4MappedToIPv6 ? address.MapToIPv4()

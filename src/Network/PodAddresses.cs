@@ -5,6 +5,9 @@ namespace Keelson.Network;
 /// <summary>Where a pod is in the pod network.</summary>
 internal static class PodAddresses
 {
+    /// <summary>How the names of a node's links to its pods begin; rules know pods' packets by it.</summary>
+    public const string LinkPrefix = "keel";
+
     /// <summary>It has an address of its own, or will get one. That of a pod that has ended may be another's.</summary>
     public static bool IsInNetwork(Pod pod) =>
         !pod.Spec.HostNetwork && pod.Status.Phase is not ("Succeeded" or "Failed");

@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.Base.Codec;
+using Keelson.Network.Routes;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 
@@ -19,7 +20,6 @@ internal static class AnnouncementPlan
     public const string PoolCondition = "AddressFromPool";
 
     private const string ExcludedLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
-    private const string SimulatedLabel = "simulated.keelson/node";
 
     /// <summary>Those that are from the pool, and that nodes carry to the service's pods.</summary>
     public static IEnumerable<IPAddress> AddressesOf(Service service) =>
@@ -50,7 +50,7 @@ internal static class AnnouncementPlan
         IEnumerable<Node> nodes,
         IEnumerable<(Service Service, IEnumerable<EndpointSlice> Slices)> services)
     {
-        Node[] real = [.. nodes.Where(static one => one.Metadata.Labels?.ContainsKey(SimulatedLabel) != true)];
+        Node[] real = [.. nodes.Where(static one => !RoutedNode.IsSimulated(one))];
         HashSet<IPAddress> ofNodes = [.. real.SelectMany(AddressesOf)];
         Dictionary<int, string[]> byLink = machine.GroupBy(static one => one.Link, static one => one.Network)
             .ToDictionary(static link => link.Key, link => WillingAt([.. link], real));

@@ -35,5 +35,5 @@ internal static class ResolverList
     private static bool Reaches(IPEndPoint resolver, IPEndPoint listener) =>
         resolver.Equals(listener)
         || (resolver.Port == listener.Port && IPAddress.IsLoopback(resolver.Address)
-            && listener.Address.Equals(resolver.Address.Family == IPFamily.IPv4 ? IPAddress.Any : IPAddress.IPv6Any));
+            && listener.Address.Equals(resolver.Address.Family.AnyAddress));
 }

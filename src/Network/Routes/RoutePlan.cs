@@ -164,7 +164,7 @@ internal sealed class RoutePlan
     }
 
     private Tunnel TunnelOf(IPFamily family, TunnelPeer[] peers) => new(
-        LinkOf(family)?.Address ?? (family == IPFamily.IPv4 ? IPAddress.Any : IPAddress.IPv6Any),
+        LinkOf(family)?.Address ?? family.AnyAddress,
         _own.TunnelMac,
         MtuOf(family),
         [.. OwnRanges.Select(static range => range.BaseAddress)],

@@ -19,10 +19,12 @@ internal sealed record RoutedNode(string Name, IReadOnlyList<IPNetwork> Ranges, 
         ? "026B" + Convert.ToHexString(bytes)
         : "06" + Hash64.Compute(bytes).ToString("X16", CultureInfo.InvariantCulture)[..10];
 
+    public static bool IsSimulated(Node node) => node.Metadata.Labels?.ContainsKey(SimulatedLabel) == true;
+
     /// <summary>Null for a node without pods that packets could reach.</summary>
     public static RoutedNode? Of(Node node)
     {
-        if (node.Metadata.Labels?.ContainsKey(SimulatedLabel) == true)
+        if (IsSimulated(node))
         {
             return null;
         }

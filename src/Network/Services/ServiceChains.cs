@@ -20,7 +20,7 @@ internal static class ServiceChains
     /// the machine's loose setting overrules a link's strict one.
     /// </summary>
     private static readonly Chain ReversePath =
-        new("reverse-path", """iifname "keel*" fib saddr . iif oif missing drop""")
+        new("reverse-path", $"""iifname "{PodAddresses.LinkPrefix}*" fib saddr . iif oif missing drop""")
         {
             Hook = "type filter hook prerouting priority -300",
         };
@@ -28,11 +28,10 @@ internal static class ServiceChains
     public static IEnumerable<TableItem> Of(IPFamily family, PodRanges pods)
     {
         string address = family.AddressType;
-        IPNetwork everything = new(family == IPFamily.IPv4 ? IPAddress.Any : IPAddress.IPv6Any, 0);
         return
         [
             NamedSet.OfNetworks(NodePods, family, pods.OfNode),
-            NamedSet.OfNetworks("cluster-pods", family, pods.OfCluster?.Concat(pods.OfNode) ?? [everything]),
+            NamedSet.OfNetworks("cluster-pods", family, pods.OfCluster?.Concat(pods.OfNode) ?? [family.Everywhere]),
             new NamedSet(ClusterIPs, address),
             new NamedSet(Hairpins, $"{address} . {address}"),
             new NamedSet(Firewalls, $"{address} . inet_proto . inet_service : verdict"),

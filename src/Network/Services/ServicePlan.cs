@@ -7,9 +7,6 @@ namespace Keelson.Network.Services;
 /// <summary>What a node does for a service (kubernetes, pkg/proxy/nftables/proxier.go: syncProxyRules).</summary>
 internal sealed class ServicePlan
 {
-    /// <summary>The label by which a slice names its service.</summary>
-    public const string ServiceLabel = "kubernetes.io/service-name";
-
     /// <summary>A service with this label is left to the proxy that it names.</summary>
     private const string OtherProxyLabel = "service.kubernetes.io/service-proxy-name";
 

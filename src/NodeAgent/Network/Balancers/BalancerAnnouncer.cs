@@ -25,6 +25,7 @@ internal sealed class BalancerAnnouncer
     private readonly SteadyClock _clock;
     private readonly WakeSignal _signal;
     private readonly SharedInformer<EndpointSlice> _slices;
+    private readonly ServiceSlices _byService;
     private readonly Dictionary<(Link Link, IPFamily Family), LinkResponder> _responders = [];
     private SharedInformer<Node>? _nodes;
     private DateTimeOffset? _nextRepetition;
@@ -36,6 +37,7 @@ internal sealed class BalancerAnnouncer
         _clock = new SteadyClock(options.Time);
         _signal = new WakeSignal(options.Time, _clock);
         _slices = options.Informers.For<EndpointSlice>();
+        _byService = new ServiceSlices(_slices);
         _slices.AddHandler(new ChangeHandler<EndpointSlice>(WakeIfLocal));
         options.Services.AddHandler(new ChangeHandler<Service>(WakeIfFromPool));
     }
@@ -86,7 +88,7 @@ internal sealed class BalancerAnnouncer
 
     private void WakeIfLocal(EndpointSlice slice)
     {
-        Service? service = _options.Services.Lister.Find(slice.Metadata.Namespace, ProxyInputs.KeyOf(slice).Name);
+        Service? service = _options.Services.Lister.Find(slice.Metadata.Namespace, ServiceSlices.KeyOf(slice).Name);
         WakeIfFromPool(service?.Spec.ExternalTrafficPolicy == "Local" ? service : null);
     }
 
@@ -127,7 +129,7 @@ internal sealed class BalancerAnnouncer
         }
 
         return AnnouncementPlan.Of(_options.NodeName, machine, _nodes.Lister.List(), services.Select(
-            one => (one, _slices.Lister.ByIndex(ProxyInputs.ByService, ObjectKey.Of(one).ToString()).AsEnumerable())));
+            one => (one, _byService.Of(ObjectKey.Of(one)).AsEnumerable())));
     }
 
     private async Task CorrectAsync(ILookup<(Link Link, IPFamily Family), IPAddress> wanted)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Keelson.Network;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Netlink;
 
@@ -101,7 +102,8 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
 
         PodLinks.Check(node, call.NodeLink, [], addresses.Select(PodRanges.Only));
         using OpenFile sandbox = call.OpenSandbox();
-        sandbox.Inside(pod => PodLinks.Check(pod, call.PodLink, addresses, addresses.Select(PodLinks.Everywhere)));
+        IEnumerable<IPNetwork> defaults = addresses.Select(static one => one.Family.Everywhere);
+        sandbox.Inside(pod => PodLinks.Check(pod, call.PodLink, addresses, defaults));
     }
 
     private void Collect()

@@ -13,9 +13,7 @@ namespace Keelson.NodeAgent.Network.Cni;
 /// </summary>
 internal static class PodLinks
 {
-    /// <summary>How the names of the node's ends begin.</summary>
-    public const string Prefix = "keel";
-
+    private const string Prefix = PodAddresses.LinkPrefix;
     private const int NameLength = 15;
 
     public static string NameOf(string containerId, string podLink) => Prefix
@@ -24,10 +22,6 @@ internal static class PodLinks
 
     public static bool IsName(string name) => name.Length == NameLength
         && name.StartsWith(Prefix, StringComparison.Ordinal) && name[Prefix.Length..].All(char.IsAsciiHexDigitLower);
-
-    /// <summary>The network of a default route.</summary>
-    public static IPNetwork Everywhere(IPAddress like) =>
-        new(like.Family == IPFamily.IPv4 ? IPAddress.Any : IPAddress.IPv6Any, 0);
 
     public static Link SetUpNodeEnd(KernelNetwork node, string name, IReadOnlyList<PodAddress> addresses)
     {
@@ -57,7 +51,7 @@ internal static class PodLinks
         {
             pod.Addresses.Add(LinkAddress.Alone(link.Index, address));
             pod.Routes.Add(new Route(PodRanges.Only(gateway), link.Index));
-            pod.Routes.Add(new Route(Everywhere(address), link.Index, gateway));
+            pod.Routes.Add(new Route(address.Family.Everywhere, link.Index, gateway));
         }
 
         return link;

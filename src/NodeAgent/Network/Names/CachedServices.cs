@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Network.Names;
 using Keelson.Objects.DiscoveryV1;
@@ -8,11 +9,11 @@ namespace Keelson.NodeAgent.Network.Names;
 /// <summary>Finds services in the informers, which keep the indexes up to date object by object.</summary>
 internal sealed class CachedServices : IServiceSource
 {
-    private const string ByService = "names-service";
     private const string ByAddress = "names-address";
 
     private readonly SharedInformer<Service> _services;
     private readonly SharedInformer<EndpointSlice> _slices;
+    private readonly ServiceSlices _byService;
 
     public CachedServices(SharedInformer<Service> services, SharedInformer<EndpointSlice> slices)
     {
@@ -20,8 +21,7 @@ internal sealed class CachedServices : IServiceSource
         _slices = slices;
         services.AddIndex(ByAddress, static service => TextsOf(ServiceKeys.AddressesOf(service)));
         slices.AddIndex(ByAddress, static slice => TextsOf(ServiceKeys.AddressesOf(slice)));
-        slices.AddIndex(ByService, static slice =>
-            ServiceKeys.ServiceOf(slice) is { } name ? [$"{slice.Metadata.Namespace}/{name}"] : []);
+        _byService = new ServiceSlices(slices);
     }
 
     public bool IsComplete => _services.HasSynced && _slices.HasSynced;
@@ -30,8 +30,7 @@ internal sealed class CachedServices : IServiceSource
 
     public bool HasServices(string space) => _services.Lister.List(space).Count > 0;
 
-    public IReadOnlyList<EndpointSlice> SlicesOf(Service service) =>
-        _slices.Lister.ByIndex(ByService, $"{service.Metadata.Namespace}/{service.Metadata.Name}");
+    public IReadOnlyList<EndpointSlice> SlicesOf(Service service) => _byService.Of(ObjectKey.Of(service));
 
     public IEnumerable<Service> ServicesAt(IPAddress address) => _slices.Lister.ByIndex(ByAddress, address.ToString())
         .Select(slice => Find(slice.Metadata.Namespace, ServiceKeys.ServiceOf(slice) ?? "")).OfType<Service>()

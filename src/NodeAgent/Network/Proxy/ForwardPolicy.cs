@@ -23,7 +23,7 @@ internal sealed class ForwardPolicy(IPFamily family, TimeProvider time)
         string[] rules = (await _iptables.RunAsync(["--wait", "-S", "FORWARD"], cancellation)).Split('\n');
         foreach (string side in (string[])["-i", "-o"])
         {
-            string rule = $"FORWARD {side} keel+ -j ACCEPT";
+            string rule = $"FORWARD {side} {PodAddresses.LinkPrefix}+ -j ACCEPT";
             bool isThere = rules.Contains($"-A {rule}");
             if (isOpen ? !isThere && rules.Contains("-P FORWARD DROP") : isThere)
             {

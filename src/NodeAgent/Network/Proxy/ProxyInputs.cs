@@ -12,11 +12,9 @@ namespace Keelson.NodeAgent.Network.Proxy;
 /// <summary>Follows the objects that a node's rules depend on, and hands those that changed to the plans.</summary>
 internal sealed class ProxyInputs
 {
-    /// <summary>The index of slices by <see cref="KeyOf"/>.</summary>
-    public const string ByService = "proxy-service";
-
     private readonly NodeNetworkOptions _options;
     private readonly SharedInformer<EndpointSlice>? _slices;
+    private readonly ServiceSlices? _byService;
     private readonly SharedInformer<Node> _nodes;
     private readonly SharedInformer<NetworkPolicy>? _policies;
     private readonly Lock _lock = new();
@@ -36,8 +34,9 @@ internal sealed class ProxyInputs
         if (options.HasServices)
         {
             _slices = options.Informers.For<EndpointSlice>();
-            _slices.AddIndex(ByService, ServiceOf);
-            _slices.AddHandler(new ChangeHandler<EndpointSlice>(slice => Mark(all => all.Services.Add(KeyOf(slice)))));
+            _byService = new ServiceSlices(_slices);
+            _slices.AddHandler(
+                new ChangeHandler<EndpointSlice>(slice => Mark(all => all.Services.Add(ServiceSlices.KeyOf(slice)))));
             options.Services.AddHandler(
                 new ChangeHandler<Service>(one => Mark(all => all.Services.Add(ObjectKey.Of(one)))));
         }
@@ -59,8 +58,6 @@ internal sealed class ProxyInputs
         {
             await (one?.WaitForSyncAsync(cancellation) ?? Task.CompletedTask);
         }
-
-        await FollowPeersAsync(cancellation);
     }
 
     /// <summary>Returns when something has changed since the last <see cref="Plan"/>, or after the time.</summary>
@@ -122,12 +119,6 @@ internal sealed class ProxyInputs
         await ((IInformer)_namespaces).WaitForSyncAsync(cancellation);
     }
 
-    /// <summary>That of the slice's service.</summary>
-    public static ObjectKey KeyOf(EndpointSlice slice) => new(
-        slice.Metadata.Namespace, slice.Metadata.Labels?.GetValueOrDefault(ServicePlan.ServiceLabel) ?? "");
-
-    private static IEnumerable<string> ServiceOf(EndpointSlice slice) => [KeyOf(slice).ToString()];
-
     private static bool HasHostPorts(Pod pod) => PodAddresses.PortsOf(pod).Any(static one => one.HostPort > 0);
 
     private static IEnumerable<IPNetwork> RangesOf(Node? node) => Addresses.ParseNetworks(node?.Spec.PodCIDRs);
@@ -150,7 +141,7 @@ internal sealed class ProxyInputs
         foreach (ObjectKey key in changes.Services)
         {
             Service? service = _options.Services.Lister.Find(key.Namespace, key.Name);
-            rules.SetService(key.Namespace, key.Name, service, _slices!.Lister.ByIndex(ByService, key.ToString()));
+            rules.SetService(key.Namespace, key.Name, service, _byService!.Of(key));
         }
 
         // Other plugins open host ports themselves.

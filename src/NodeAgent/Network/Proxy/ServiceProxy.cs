@@ -32,7 +32,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private (string Zone, bool HasPodNetwork)? _planned;
 
     private long? _checkedAt;
-    private string? _failure;
+    private bool _isFailing;
 
     /// <param name="options">What to do.</param>
     /// <param name="inputs">The objects.</param>
@@ -90,7 +90,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     /// <exception cref="IOException">They stay.</exception>
     public async Task RemoveAsync()
     {
-        foreach (KernelTable table in _lock.IsHeld ? _tables.Where(static one => one.IsWritten) : [])
+        foreach (KernelTable table in _tables.Where(static one => one.IsWritten))
         {
             await table.RemoveAsync(CancellationToken.None);
             await LetPodsPassAsync(table, isOpen: false, CancellationToken.None);
@@ -114,8 +114,9 @@ internal sealed class ServiceProxy : IAsyncDisposable
         try
         {
             await SyncAsync(cancellation);
-            if (Interlocked.Exchange(ref _failure, null) is not null)
+            if (_isFailing)
             {
+                _isFailing = false;
                 _options.Logger.RulesWritten();
             }
 
@@ -123,8 +124,9 @@ internal sealed class ServiceProxy : IAsyncDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            if (Interlocked.Exchange(ref _failure, exception.Message) is null)
+            if (!_isFailing)
             {
+                _isFailing = true;
                 _options.Logger.RulesNotWritten(exception.Message);
             }
         }
