@@ -29,7 +29,7 @@ public sealed record ControllerHostOptions
     public EvictionLimits Evictions { get; init; } = new();
 
     /// <summary>From where services of the type LoadBalancer get addresses; null leaves them alone.</summary>
-    public AddressPool? BalancerPool { get; init; }
+    public BalancerAddresses? BalancerPool { get; init; }
 
     /// <summary>The addresses of all pods, of which each node gets a range; null if none does.</summary>
     public IPNetwork? ClusterCidr { get; init; }

@@ -26,7 +26,7 @@ internal static class ControllersCommand
         Option<IReadOnlyList<IPNetwork>?> range = ClusterCidrFlag.Create(
             "The addresses of all pods, such as 10.244.0.0/16; for dual stack one network of each family, with a comma "
             + "between. With it, each node gets a podCIDR.");
-        Option<AddressPool?> pool = BalancerRangeFlag.Create("Without it, they are left to another balancer.");
+        Option<BalancerAddresses?> pool = BalancerRangeFlag.Create("Without it, they are left to another balancer.");
         var command = new Command("controllers", "The controllers alone; several may run, and one of them works.")
         {
             roots,
@@ -67,5 +67,5 @@ internal static class ControllersCommand
     }
 
     private sealed record Settings(
-        string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges, AddressPool? Pool);
+        string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges, BalancerAddresses? Pool);
 }

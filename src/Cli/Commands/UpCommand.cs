@@ -22,7 +22,7 @@ internal static class UpCommand
     /// <summary>What the manifests of most network plugins expect.</summary>
     private static readonly IPNetwork PodAddresses = IPNetwork.Parse("10.244.0.0/16");
 
-    private static readonly Option<AddressPool?> Balancers = BalancerRangeFlag.Create(
+    private static readonly Option<BalancerAddresses?> Balancers = BalancerRangeFlag.Create(
         $"With a real node it is otherwise {BalancerRangeFlag.ForOneMachine}, which only nodes and pods reach.");
 
     public static Command Create()
@@ -92,8 +92,8 @@ internal static class UpCommand
     }
 
     /// <summary>Simulated nodes would carry nothing to an address.</summary>
-    private static AddressPool? DefaultPool(string runtime) =>
-        runtime.Length > 0 ? AddressPool.Parse(BalancerRangeFlag.ForOneMachine) : null;
+    private static BalancerAddresses? DefaultPool(string runtime) =>
+        runtime.Length > 0 ? BalancerAddresses.Parse(BalancerRangeFlag.ForOneMachine) : null;
 
     private static string? FindOverlap(Settings settings) =>
         ServiceRangeFlags.FindOverlap(settings.Flags, settings.ControlPlane.PodRanges)

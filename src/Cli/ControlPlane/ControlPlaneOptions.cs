@@ -26,7 +26,7 @@ internal sealed record ControlPlaneOptions
     public IReadOnlyList<IPNetwork> PodRanges { get; init; } = [];
 
     /// <summary>The addresses of load balancers; null leaves them to others.</summary>
-    public AddressPool? BalancerPool { get; init; }
+    public BalancerAddresses? BalancerPool { get; init; }
 
     /// <summary>What this machine provides if it is a node.</summary>
     public NetworkChoices Network { get; init; } = new();

@@ -15,7 +15,7 @@ internal static class BalancerRangeFlag
 
     /// <summary>Its value is null if it is not given.</summary>
     /// <param name="otherwise">A sentence on what happens then.</param>
-    public static Option<AddressPool?> Create(string otherwise) => new(Name)
+    public static Option<BalancerAddresses?> Create(string otherwise) => new(Name)
     {
         Description = "The addresses for services of the type LoadBalancer: networks or ranges with commas between, "
             + $"such as 192.168.1.240-192.168.1.249, or none. {otherwise}",
@@ -24,16 +24,17 @@ internal static class BalancerRangeFlag
     };
 
     /// <summary>Null unless the pool has an address that a pod or a cluster IP could have.</summary>
-    public static string? FindOverlap(AddressPool? pool, IEnumerable<IPNetwork> others) =>
+    public static string? FindOverlap(BalancerAddresses? pool, IEnumerable<IPNetwork> others) =>
         others.Where(one => pool?.Overlaps(one) == true).Select(one =>
             $"{Name} {pool} overlaps {one}, which is for pods or cluster IPs: name addresses that are apart")
         .FirstOrDefault();
 
-    private static AddressPool? Read(ArgumentResult given)
+    private static BalancerAddresses? Read(ArgumentResult given)
     {
         try
         {
-            return given.Tokens[0].Value == "none" ? AddressPool.Empty : AddressPool.Parse(given.Tokens[0].Value);
+            return given.Tokens[0].Value == "none" ? BalancerAddresses.Empty : BalancerAddresses.Parse(
+                given.Tokens[0].Value);
         }
         catch (FormatException exception)
         {

@@ -6,7 +6,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Balancers;
 
 /// <summary>Gives load balancers their addresses by <see cref="BalancerPlan"/>. Without a pool it rests.</summary>
-internal sealed class BalancerController(Watches watches, AddressPool? pool) : IController
+internal sealed class BalancerController(Watches watches, BalancerAddresses? pool) : IController
 {
     /// <summary>The only key: two plans at a time could give one address away twice.</summary>
     private static readonly ObjectKey All = new("", "services");

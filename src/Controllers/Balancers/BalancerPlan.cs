@@ -11,7 +11,7 @@ namespace Keelson.Controllers.Balancers;
 /// </summary>
 internal sealed class BalancerPlan
 {
-    private readonly AddressPool _pool;
+    private readonly BalancerAddresses _pool;
     private readonly List<Report> _reports = [];
 
     /// <summary>
@@ -25,7 +25,7 @@ internal sealed class BalancerPlan
     /// <summary>By family: as many free addresses as can be needed, without those that a service asks for.</summary>
     private readonly Dictionary<AddressFamily, Queue<IPAddress>> _free = [];
 
-    private BalancerPlan(AddressPool pool, Service[] services)
+    private BalancerPlan(BalancerAddresses pool, Service[] services)
     {
         _pool = pool;
         _taken = [.. services.SelectMany(BalancerStatus.AddressesOf)];
@@ -58,7 +58,7 @@ internal sealed class BalancerPlan
     /// <param name="pool">The addresses.</param>
     /// <param name="services">All. The oldest are served first.</param>
     /// <param name="now">The current time.</param>
-    public static Plan Of(AddressPool pool, IEnumerable<Service> services, Moment now)
+    public static Plan Of(BalancerAddresses pool, IEnumerable<Service> services, Moment now)
     {
         Service[] concerned =
         [
@@ -77,7 +77,7 @@ internal sealed class BalancerPlan
 
     /// <summary>One with a class, or with an address from elsewhere, has another balancer.</summary>
     private bool IsServed(Service service) =>
-        service.Spec is { Type: "LoadBalancer", LoadBalancerClass: null } && _pool != AddressPool.Empty
+        service.Spec is { Type: "LoadBalancer", LoadBalancerClass: null } && _pool != BalancerAddresses.Empty
         && (service.Status.LoadBalancer.Ingress ?? []).TrueForAll(entry => IPAddress.TryParse(entry.Ip, out var address)
             && (_pool.Contains(address) || BalancerStatus.GivenTo(service).Contains(address)));
 

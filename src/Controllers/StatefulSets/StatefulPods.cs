@@ -37,7 +37,7 @@ internal static class StatefulPods
     {
         bool hasVolumes = (set.Spec.VolumeClaimTemplates ?? []).TrueForAll(template =>
             pod.Spec.Volumes?.Find(volume => volume.Name == template.Metadata.Name)?.PersistentVolumeClaim?.ClaimName
-            == PodClaims.NameOf(template, pod));
+            == StatefulClaims.NameOf(template, pod));
         if (hasVolumes && pod.Metadata.Labels?.GetValueOrDefault(NameLabel) == pod.Metadata.Name)
         {
             return [];
@@ -80,7 +80,7 @@ internal static class StatefulPods
             IEnumerable<Volume> claimed = templates.Select(template => new Volume
             {
                 Name = template.Metadata.Name,
-                PersistentVolumeClaim = new() { ClaimName = PodClaims.NameOf(template, pod) },
+                PersistentVolumeClaim = new() { ClaimName = StatefulClaims.NameOf(template, pod) },
             });
             pod.Spec.Volumes = [.. claimed.UnionBy(pod.Spec.Volumes ?? [], static volume => volume.Name)];
         }

@@ -44,7 +44,7 @@ internal static class StatefulSetPlan
             ? 0
             : set.Spec.UpdateStrategy.RollingUpdate?.Partition ?? status.CurrentReplicas);
         Plan work = new StatefulWork(
-            set, own.Kept.ToDictionary(pod => Ordinals.In(set, pod)), new PodClaims(set, findClaim), now).ToPlan(
+            set, own.Kept.ToDictionary(pod => Ordinals.In(set, pod)), new StatefulClaims(set, findClaim), now).ToPlan(
             history.Latest.Metadata.Name,
             ordinal => ordinal < firstUpdated && RevisionData.TemplateOf(current) is { } template
                 ? StatefulPods.Of(set, ordinal, current.Metadata.Name, template)

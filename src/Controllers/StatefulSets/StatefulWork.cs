@@ -14,7 +14,7 @@ namespace Keelson.Controllers.StatefulSets;
 /// <param name="pods">Its pods by their ordinals.</param>
 /// <param name="claims">Their volume claims.</param>
 /// <param name="now">The current time.</param>
-internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, PodClaims claims, Moment now)
+internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, StatefulClaims claims, Moment now)
 {
     private const int CreationsMax = 250;
 

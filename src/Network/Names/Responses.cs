@@ -13,7 +13,7 @@ internal static class Responses
     /// only the header.
     /// </returns>
     public static DnsMessage? ReadQuery(ReadOnlySpan<byte> bytes) =>
-        (MessageReader.Read(bytes) ?? MessageReader.ReadHeader(bytes)) is { } query && !query.Has(HeaderBits.Response)
+        (DnsReader.Read(bytes) ?? DnsReader.ReadHeader(bytes)) is { } query && !query.Has(HeaderBits.Response)
             ? query
             : null;
 
@@ -30,7 +30,7 @@ internal static class Responses
 
     /// <summary>The longest response that the sender of a query takes over UDP.</summary>
     public static int RoomOf(DnsMessage query) =>
-        Math.Clamp((int)(query.Edns?.DatagramBytesMax ?? 0), MessageWriter.RoomMin, DatagramBytesMax);
+        Math.Clamp((int)(query.Edns?.DatagramBytesMax ?? 0), DnsWriter.RoomMin, DatagramBytesMax);
 
     /// <summary>Puts the cluster's aliases, if any led outside, before what the resolvers said.</summary>
     public static DnsMessage Join(DnsMessage known, DnsMessage outside) => known.Answers.Count == 0

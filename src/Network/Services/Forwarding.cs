@@ -7,13 +7,13 @@ namespace Keelson.Network.Services;
 internal sealed record Forwarding(Destination Destination, DestinationKind Kind, string Owner)
 {
     /// <summary>One of them is chosen by chance.</summary>
-    public required IReadOnlyList<Backend> Backends { get; init; }
+    public required IReadOnlyList<ServiceBackend> Backends { get; init; }
 
     /// <summary>
     /// Those for clients that are neither this node nor its pods, whose address they see. Null if such clients get
     /// <see cref="Backends"/> too, under the node's address.
     /// </summary>
-    public IReadOnlyList<Backend>? ForOutside { get; init; }
+    public IReadOnlyList<ServiceBackend>? ForOutside { get; init; }
 
     /// <summary>
     /// Other nodes could serve. A client without a backend here is then ignored and not refused, so that it tries again

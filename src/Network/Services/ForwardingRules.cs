@@ -40,7 +40,7 @@ internal static class ForwardingRules
 
     private static void AddBackends(List<TableItem> items, Forwarding forwarding, Lookup lookup, IPFamily family)
     {
-        IReadOnlyList<Backend> backends = lookup.IsForOutside ? forwarding.ForOutside! : forwarding.Backends;
+        IReadOnlyList<ServiceBackend> backends = lookup.IsForOutside ? forwarding.ForOutside! : forwarding.Backends;
         string key = forwarding.Destination.ToString();
         if (backends.Count == 0)
         {
@@ -91,7 +91,7 @@ internal static class ForwardingRules
     }
 
     /// <summary>The same set whichever of the service's addresses and ports leads to the backend.</summary>
-    private static NamedSet ClientsOf(Forwarding forwarding, Backend backend, IPFamily family)
+    private static NamedSet ClientsOf(Forwarding forwarding, ServiceBackend backend, IPFamily family)
     {
         string text =
             $"{forwarding.Owner} {forwarding.Destination.Protocol} {backend.Address} {forwarding.AffinitySeconds}";
@@ -103,7 +103,7 @@ internal static class ForwardingRules
 
     /// <summary>A known client gets its backend, a new one any. No rule holds if the sets are full.</summary>
     private static IEnumerable<string> Stick(
-        string protocol, IReadOnlyList<Backend> backends, NamedSet[] clients, IPFamily family)
+        string protocol, IReadOnlyList<ServiceBackend> backends, NamedSet[] clients, IPFamily family)
     {
         string client = $"{family.Keyword} saddr";
         string Send(int index) => $"update @{clients[index].Name} {{ {client} }} "

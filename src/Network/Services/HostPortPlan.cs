@@ -31,7 +31,7 @@ internal static class HostPortPlan
 
     private static Forwarding Forward(Pod pod, Destination destination, IPEndPoint target)
     {
-        Backend[] only = [new Backend(target, MayBeLocal: true)];
+        ServiceBackend[] only = [new ServiceBackend(target, MayBeLocal: true)];
         return new Forwarding(destination, DestinationKind.HostPort, $"{pod.Metadata.Namespace}/{pod.Metadata.Name}")
         {
             Backends = only,

@@ -34,13 +34,14 @@ internal sealed class PortEndpoints
     public IEnumerable<IPAddress> ReadyOnNode => _ready.Where(IsLocal).Select(static one => one.Address.Address);
 
     /// <summary>For the traffic policy Cluster.</summary>
-    public IReadOnlyList<Backend> InCluster() => ToBackends(
+    public IReadOnlyList<ServiceBackend> InCluster() => ToBackends(
         Hinted(static hints => hints.ForNodes?.Select(static one => one.Name), _node.Name)
         ?? Hinted(static hints => hints.ForZones?.Select(static one => one.Name), _node.Zone)
         ?? (_ready.Count > 0 ? _ready : _ending));
 
     /// <summary>For the traffic policy Local.</summary>
-    public IReadOnlyList<Backend> OnNode() => ToBackends((_ready.Exists(IsLocal) ? _ready : _ending).Where(IsLocal));
+    public IReadOnlyList<ServiceBackend> OnNode() =>
+        ToBackends((_ready.Exists(IsLocal) ? _ready : _ending).Where(IsLocal));
 
     private bool IsLocal(Candidate one) => one.Endpoint.NodeName == _node.Name;
 
@@ -53,8 +54,8 @@ internal sealed class PortEndpoints
             && _ready.FindAll(one => PlacesOf(one).Contains(place)) is { Count: > 0 } hinted ? hinted : null;
     }
 
-    private Backend[] ToBackends(IEnumerable<Candidate> chosen) =>
-        [.. chosen.Select(one => new Backend(one.Address, IsLocal(one) || one.Endpoint.NodeName is null))];
+    private ServiceBackend[] ToBackends(IEnumerable<Candidate> chosen) =>
+        [.. chosen.Select(one => new ServiceBackend(one.Address, IsLocal(one) || one.Endpoint.NodeName is null))];
 
     private sealed record Candidate(IPEndPoint Address, Endpoint Endpoint)
     {

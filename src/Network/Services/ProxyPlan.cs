@@ -5,5 +5,5 @@ internal sealed record ProxyPlan(IReadOnlyList<Forwarding> Forwardings, IReadOnl
 {
     public static ProxyPlan Nothing { get; } = new([], []);
 
-    public HealthCheck? HealthCheck { get; init; }
+    public HealthCheckPort? HealthCheckPort { get; init; }
 }

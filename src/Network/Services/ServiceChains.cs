@@ -25,7 +25,7 @@ internal static class ServiceChains
             Hook = "type filter hook prerouting priority -300",
         };
 
-    public static IEnumerable<TableItem> Of(IPFamily family, PodRanges pods)
+    public static IEnumerable<TableItem> Of(IPFamily family, PodNetworks pods)
     {
         string address = family.AddressType;
         return

@@ -58,7 +58,7 @@ internal sealed class ServicePlan
 
         return new ProxyPlan([.. plan._forwardings], [.. plan._relays])
         {
-            HealthCheck = !NftWords.IsPort(service.Spec.HealthCheckNodePort) ? null : new HealthCheck(
+            HealthCheckPort = !NftWords.IsPort(service.Spec.HealthCheckNodePort) ? null : new HealthCheckPort(
                 service.Spec.HealthCheckNodePort,
                 service.Metadata.Namespace,
                 service.Metadata.Name,
@@ -101,7 +101,7 @@ internal sealed class ServicePlan
     private void AddPort(ServicePort port, string protocol, PortEndpoints endpoints)
     {
         _readyOnNode.UnionWith(endpoints.ReadyOnNode);
-        IReadOnlyList<Backend> inCluster = endpoints.InCluster();
+        IReadOnlyList<ServiceBackend> inCluster = endpoints.InCluster();
         var inner = new Forwarding(new Destination(_address, protocol, port.Port), DestinationKind.ClusterIP, _name)
         {
             Backends = Spec.InternalTrafficPolicy == Local ? endpoints.OnNode() : inCluster,

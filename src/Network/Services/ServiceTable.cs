@@ -19,8 +19,8 @@ internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
 
     public IEnumerable<Relay> Relays => _plans.Values.SelectMany(static one => one.Relays);
 
-    public IEnumerable<HealthCheck> HealthChecks =>
-        _plans.Values.Select(static one => one.HealthCheck).OfType<HealthCheck>();
+    public IEnumerable<HealthCheckPort> HealthChecks =>
+        _plans.Values.Select(static one => one.HealthCheckPort).OfType<HealthCheckPort>();
 
     /// <param name="key">Names the service or the pod among all of both.</param>
     /// <param name="plan">Takes the place of its last one.</param>

@@ -14,12 +14,12 @@ public sealed class BalancerPlanTests
     [TestCase("10.0.0.4/31, 10.0.0.9,10.0.0.8/32", "10.0.0.4-10.0.0.5,10.0.0.9,10.0.0.8")]
     [TestCase("fd00::/64,fd01::1-fd01::2", "fd00::1-fd00::ffff:ffff:ffff:ffff,fd01::1-fd01::2")]
     public void Pool_IsRead(string text, string expected) =>
-        Assert.That(AddressPool.Parse(text).ToString(), Is.EqualTo(expected));
+        Assert.That(BalancerAddresses.Parse(text).ToString(), Is.EqualTo(expected));
 
     [Test]
     public void WrongPool_IsRefused(
         [Values("", "lan", "10.0.0.9-10.0.0.1", "10.0.0.1-9", "10.0.0.1-fd00::1", "10.0.0.5/24", "127.0.0.1", "::/0")]
-        string text) => Assert.That(() => AddressPool.Parse(text), Throws.TypeOf<FormatException>());
+        string text) => Assert.That(() => BalancerAddresses.Parse(text), Throws.TypeOf<FormatException>());
 
     [Test]
     public void Services_GetAnAddressOfEachFamily_UntilThePoolIsFull()
@@ -106,7 +106,7 @@ public sealed class BalancerPlanTests
     };
 
     private static Plan PlanOf(Service[] services, string pool = Pool) => BalancerPlan.Of(
-        pool.Length > 0 ? AddressPool.Parse(pool) : AddressPool.Empty, services, DateTimeOffset.UnixEpoch);
+        pool.Length > 0 ? BalancerAddresses.Parse(pool) : BalancerAddresses.Empty, services, DateTimeOffset.UnixEpoch);
 
     /// <summary>Only the first write of each plan succeeds, and still no address is given twice.</summary>
     private static string[] Settle(Service[] services, string pool = Pool)

@@ -35,7 +35,7 @@ internal sealed class TestCluster : IAsyncDisposable
             Informers = _informers,
             RootCertificates = RootCertificates,
             ClusterCidr = IPNetwork.Parse("10.244.0.0/16"),
-            BalancerPool = AddressPool.Parse(BalancerAddress),
+            BalancerPool = BalancerAddresses.Parse(BalancerAddress),
             Time = time,
         });
         _running = _manager.RunAsync(_stop.Token);

@@ -19,7 +19,7 @@ internal sealed class DnsTarget : FuzzTarget
 
     public override Func<bool> Prepare(FuzzInput input) => () =>
     {
-        if (MessageReader.Read(input.Parts[0]) is not { } message)
+        if (DnsReader.Read(input.Parts[0]) is not { } message)
         {
             return false;
         }
@@ -28,15 +28,15 @@ internal sealed class DnsTarget : FuzzTarget
         _ = DomainName.ParseReverse(name);
         _ = DomainName.ParseDashed(name.Split('.')[0]);
         DnsMessage kept = new AnswerCache(1 << 20).Add(default(OutsideQuestion) with { Name = name }, message, default);
-        Span<byte> cut = _first.AsSpan(0, MessageWriter.RoomMin);
-        cut = cut[..MessageWriter.Write(Responses.To(message, kept, message.Id), cut)];
+        Span<byte> cut = _first.AsSpan(0, DnsWriter.RoomMin);
+        cut = cut[..DnsWriter.Write(Responses.To(message, kept, message.Id), cut)];
         FuzzViolationException.Require(
-            MessageReader.Read(cut) is { } response && response.Question == message.Question, "another question");
+            DnsReader.Read(cut) is { } response && response.Question == message.Question, "another question");
 
-        Span<byte> first = _first.AsSpan(0, MessageWriter.Write(message, _first));
-        DnsMessage? again = MessageReader.Read(first);
+        Span<byte> first = _first.AsSpan(0, DnsWriter.Write(message, _first));
+        DnsMessage? again = DnsReader.Read(first);
         FuzzViolationException.Require(
-            again is not null && first.SequenceEqual(_second.AsSpan(0, MessageWriter.Write(again, _second))),
+            again is not null && first.SequenceEqual(_second.AsSpan(0, DnsWriter.Write(again, _second))),
             "what was written is read as something else");
         return true;
     };
@@ -62,6 +62,6 @@ internal sealed class DnsTarget : FuzzTarget
             new() { Question = new Question(DomainName.Reverse(IPAddress.Loopback), RecordType.Ptr) },
             new() { Question = new Question(DomainName.Reverse(IPAddress.IPv6Loopback), RecordType.Ptr) },
         ];
-        return [.. samples.Select(sample => new FuzzInput(_first[..MessageWriter.Write(sample, _first)]))];
+        return [.. samples.Select(sample => new FuzzInput(_first[..DnsWriter.Write(sample, _first)]))];
     }
 }

@@ -17,7 +17,7 @@ public sealed class MessageTests
             + "c021 ff00 0001 0000003c 0002 c00c"
             + "00 0029 04d0 00008000 0000");
 
-        DnsMessage message = MessageReader.Read(bytes)!;
+        DnsMessage message = DnsReader.Read(bytes)!;
 
         Assert.That(message.Question, Is.EqualTo(new Question("org", RecordType.A)));
         Assert.That(message.Answers[1].Targets, Is.EqualTo([$"a{DomainName.InnerDot}b.org"]));
@@ -60,7 +60,7 @@ public sealed class MessageTests
 
         byte[] bytes = Write(new DnsMessage { Question = new Question(name, RecordType.A) }, 512);
 
-        Assert.That(MessageReader.Read(bytes)?.Question!.Name, Is.EqualTo(isRead ? name : null));
+        Assert.That(DnsReader.Read(bytes)?.Question!.Name, Is.EqualTo(isRead ? name : null));
     }
 
     [TestCase(30, 0, 30, 0, false)]
@@ -77,7 +77,7 @@ public sealed class MessageTests
             Edns = new Edns(512, WantsSignatures: false),
         };
 
-        DnsMessage read = MessageReader.Read(Write(message, 512))!;
+        DnsMessage read = DnsReader.Read(Write(message, 512))!;
 
         Assert.That(
             (read.Answers.Count, read.Additional.Count, read.Has(HeaderBits.Truncated), read.Edns),
@@ -93,7 +93,7 @@ public sealed class MessageTests
             Answers = [.. names.Select(static name => ResourceRecord.Address(name, IPAddress.Loopback))],
         };
 
-        DnsMessage read = MessageReader.Read(Write(message, DnsMessage.BytesMax))!;
+        DnsMessage read = DnsReader.Read(Write(message, DnsMessage.BytesMax))!;
 
         Assert.That(read.Answers.Select(static record => record.Name), Is.EqualTo(names));
     }
@@ -130,6 +130,6 @@ public sealed class MessageTests
     private static byte[] Write(DnsMessage message, int bytesMax)
     {
         byte[] room = new byte[bytesMax];
-        return room[..MessageWriter.Write(message, room)];
+        return room[..DnsWriter.Write(message, room)];
     }
 }

@@ -18,13 +18,13 @@ internal sealed class ModelNode
     public ModelNode(IPFamily family = IPFamily.IPv4, string zone = "east")
     {
         Family = family;
-        Rules = new NodeRules(new ProxyNode(Name, family) { Zone = zone, NameServer = At("10.96.0.10") });
-        Rules.SetPodRanges(new PodRanges([Network("10.244.1.0/24")], [Network("10.244.2.0/24")]));
+        Rules = new FamilyRules(new ProxyNode(Name, family) { Zone = zone, NameServer = At("10.96.0.10") });
+        Rules.SetPodRanges(new PodNetworks([Network("10.244.1.0/24")], [Network("10.244.2.0/24")]));
     }
 
     public IPFamily Family { get; }
 
-    public NodeRules Rules { get; }
+    public FamilyRules Rules { get; }
 
     public ModelTable Table { get; } = new();
 

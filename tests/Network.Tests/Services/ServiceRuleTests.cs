@@ -141,7 +141,7 @@ internal sealed class ServiceRuleTests
         slice.Endpoints![0].Conditions = new() { Ready = false, Serving = true, Terminating = true };
         _node.Set(service, slice);
 
-        Assert.That(_node.Rules.Services.HealthChecks, Is.EqualTo([new HealthCheck(31000, "default", "web", 2)]));
+        Assert.That(_node.Rules.Services.HealthChecks, Is.EqualTo([new HealthCheckPort(31000, "default", "web", 2)]));
     }
 
     [Test]
@@ -184,7 +184,7 @@ internal sealed class ServiceRuleTests
     [Test]
     public void WithAnotherPluginsNetwork_NothingOfPodsIsMasqueraded()
     {
-        _node.Rules.SetPodRanges(new PodRanges([_node.Network("10.244.1.0/24")], null));
+        _node.Rules.SetPodRanges(new PodNetworks([_node.Network("10.244.1.0/24")], null));
         _node.Set(Make.Service("web", "10.96.1.1"), Make.Slice("172.16.0.2"));
 
         Assert.That(_node.Send("172.16.0.1", "10.96.1.1", 80), Is.EqualTo(["172.16.0.2:8080"]));

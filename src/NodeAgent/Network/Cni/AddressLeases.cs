@@ -40,7 +40,7 @@ internal sealed class AddressLeases : IDisposable
         }
     }
 
-    public IReadOnlyList<string> Links => [.. _lines.Keys.Where(PodLinks.IsName)];
+    public IReadOnlyList<string> Links => [.. _lines.Keys.Where(PodInterfaces.IsName)];
 
     public IReadOnlyList<IPAddress>? Find(string link) => _lines.GetValueOrDefault(link);
 

@@ -19,7 +19,7 @@ internal sealed class CniCall(Func<string, string?> environment, JsonObject conf
         : throw Invalid($"CNI_IFNAME: expected the name of an interface, of at most 15 bytes, found {name}");
 
     /// <summary>The name of its other end.</summary>
-    public string NodeLink => PodLinks.NameOf(Require("CNI_CONTAINERID"), PodLink);
+    public string NodeLink => PodInterfaces.NameOf(Require("CNI_CONTAINERID"), PodLink);
 
     public string Sandbox => Require("CNI_NETNS");
 

@@ -21,7 +21,7 @@ internal static class LoopbackCommands
         using OpenFile sandbox = call.OpenSandbox();
         if (command == "CHECK")
         {
-            sandbox.Inside(static pod => PodLinks.Check(pod, Name, [], []));
+            sandbox.Inside(static pod => PodInterfaces.Check(pod, Name, [], []));
             return null;
         }
 

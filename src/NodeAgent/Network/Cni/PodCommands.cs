@@ -71,8 +71,9 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
     private JsonObject Connect(OpenFile sandbox, PodAddress[] addresses)
     {
         var result = new CniResult(call);
-        result.AddInterface(PodLinks.SetUpNodeEnd(node, call.NodeLink, addresses), isInPod: false);
-        sandbox.Inside(pod => result.AddInterface(PodLinks.SetUpPodEnd(pod, call.PodLink, addresses), isInPod: true));
+        result.AddInterface(PodInterfaces.SetUpNodeEnd(node, call.NodeLink, addresses), isInPod: false);
+        sandbox.Inside(
+            pod => result.AddInterface(PodInterfaces.SetUpPodEnd(pod, call.PodLink, addresses), isInPod: true));
         // Reading a link lets the kernel notice at once that its other end is up.
         _ = node.Links.Read(call.NodeLink);
         Array.ForEach(addresses, one => result.AddAddress(LinkAddress.Alone(0, one.Address), one.Gateway));
@@ -100,10 +101,10 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
                 ?? throw new CniException(CniErrorCode.UnknownContainer, "the container has no address");
         }
 
-        PodLinks.Check(node, call.NodeLink, [], addresses.Select(PodRanges.Only));
+        PodInterfaces.Check(node, call.NodeLink, [], addresses.Select(PodRanges.Only));
         using OpenFile sandbox = call.OpenSandbox();
         IEnumerable<IPNetwork> defaults = addresses.Select(static one => one.Family.Everywhere);
-        sandbox.Inside(pod => PodLinks.Check(pod, call.PodLink, addresses, defaults));
+        sandbox.Inside(pod => PodInterfaces.Check(pod, call.PodLink, addresses, defaults));
     }
 
     private void Collect()
@@ -119,9 +120,9 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
         HashSet<string> valid =
         [
             .. (given?.AsArray() ?? [])
-                .Select(static one => PodLinks.NameOf($"{one!["containerID"]}", $"{one["ifname"]}")),
+                .Select(static one => PodInterfaces.NameOf($"{one!["containerID"]}", $"{one["ifname"]}")),
         ];
-        PodLinks.RemoveAll(node, CniSettings.DataDirectoryOf(call.Configuration), link => !valid.Contains(link));
+        PodInterfaces.RemoveAll(node, CniSettings.DataDirectoryOf(call.Configuration), link => !valid.Contains(link));
     }
 
     private void CheckRoom()

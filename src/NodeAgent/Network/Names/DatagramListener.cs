@@ -47,7 +47,7 @@ internal sealed class DatagramListener(Socket socket, Responder responder, NameC
         Span<byte> room = stackalloc byte[bytesMax];
         try
         {
-            socket.SendTo(room[..MessageWriter.Write(response, room)], SocketFlags.None, client);
+            socket.SendTo(room[..DnsWriter.Write(response, room)], SocketFlags.None, client);
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {

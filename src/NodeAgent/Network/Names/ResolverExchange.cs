@@ -42,11 +42,11 @@ internal static class ResolverExchange
         using var socket = new Socket(resolver.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         await socket.ConnectAsync(resolver, cancellation);
         byte[] buffer = new byte[Responses.DatagramBytesMax];
-        await socket.SendAsync(buffer.AsMemory(0, MessageWriter.Write(query, buffer)), cancellation);
+        await socket.SendAsync(buffer.AsMemory(0, DnsWriter.Write(query, buffer)), cancellation);
         while (true)
         {
             int length = await socket.ReceiveAsync(buffer, cancellation);
-            if (MessageReader.Read(buffer.AsSpan(0, length)) is { } response
+            if (DnsReader.Read(buffer.AsSpan(0, length)) is { } response
                 && OutsideQuestion.IsResponse(response, query))
             {
                 return response;
@@ -62,7 +62,7 @@ internal static class ResolverExchange
         await using var stream = new NetworkStream(socket);
         await stream.WriteAsync(StreamFrames.Of(query), cancellation);
         byte[]? bytes = await StreamFrames.ReadAsync(stream, DnsMessage.BytesMax, cancellation);
-        return MessageReader.Read(bytes) is { } response && OutsideQuestion.IsResponse(response, query)
+        return DnsReader.Read(bytes) is { } response && OutsideQuestion.IsResponse(response, query)
             ? response
             : null;
     }

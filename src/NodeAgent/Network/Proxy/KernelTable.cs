@@ -16,14 +16,14 @@ internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger log
     /// <summary>When everything was written; null if it is not known what the kernel has.</summary>
     private long? _writtenAt;
 
-    public NodeRules Rules { get; private set; } = new(node);
+    public FamilyRules Rules { get; private set; } = new(node);
 
     public bool IsWritten => _writtenAt is not null;
 
     private IPFamily Family => Rules.Node.Family;
 
     /// <summary>Forgets all rules, for a node that has changed; the kernel keeps them until the next write.</summary>
-    public void StartOver(ProxyNode changed) => (Rules, _writtenAt) = (new NodeRules(changed), null);
+    public void StartOver(ProxyNode changed) => (Rules, _writtenAt) = (new FamilyRules(changed), null);
 
     /// <exception cref="IOException">The kernel has what it had before.</exception>
     public async Task WriteAsync(CancellationToken cancellation)

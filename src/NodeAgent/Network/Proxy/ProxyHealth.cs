@@ -29,7 +29,7 @@ internal sealed class ProxyHealth(TimeProvider time)
     public void BeginWriting() => _state = _state with { LagsSince = _state.LagsSince ?? time.GetTimestamp() };
 
     /// <param name="checks">Of all families: a pod has an address in each, and counts once.</param>
-    public void EndWriting(IEnumerable<HealthCheck> checks) => _state = new State(
+    public void EndWriting(IEnumerable<HealthCheckPort> checks) => _state = new State(
         time.GetUtcNow(),
         null,
         checks.GroupBy(static one => one.Port)
@@ -44,7 +44,7 @@ internal sealed class ProxyHealth(TimeProvider time)
 
     public Task AnswerServiceAsync(HttpContext context, int port)
     {
-        HealthCheck check = _state.Checks.GetValueOrDefault(port) ?? new HealthCheck(port, "", "", 0);
+        HealthCheckPort check = _state.Checks.GetValueOrDefault(port) ?? new HealthCheckPort(port, "", "", 0);
         bool isWell = IsWell;
         context.Response.Headers["X-Load-Balancing-Endpoint-Weight"] = $"{check.LocalEndpoints}";
         // Names of objects have nothing in them that would need an escape.
@@ -75,5 +75,5 @@ internal sealed class ProxyHealth(TimeProvider time)
         }
         """);
 
-    private sealed record State(DateTimeOffset? Written, long? LagsSince, Dictionary<int, HealthCheck> Checks);
+    private sealed record State(DateTimeOffset? Written, long? LagsSince, Dictionary<int, HealthCheckPort> Checks);
 }

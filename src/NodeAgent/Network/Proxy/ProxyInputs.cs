@@ -71,7 +71,7 @@ internal sealed class ProxyInputs
     /// <param name="tables">Of each family.</param>
     /// <param name="hasPodNetwork">Our plugin gives pods their interfaces.</param>
     /// <param name="plansAll">Not only what has changed.</param>
-    public void Plan(IReadOnlyList<NodeRules> tables, bool hasPodNetwork, bool plansAll)
+    public void Plan(IReadOnlyList<FamilyRules> tables, bool hasPodNetwork, bool plansAll)
     {
         Changes changes;
         lock (_lock)
@@ -85,9 +85,9 @@ internal sealed class ProxyInputs
             changes.Pods.UnionWith(_options.OwnPods?.Lister.List().Where(HasHostPorts).Select(ObjectKey.Of) ?? []);
         }
 
-        PodRanges? ranges = plansAll || changes.HasNodes ? ReadRanges(hasPodNetwork) : null;
+        PodNetworks? ranges = plansAll || changes.HasNodes ? ReadRanges(hasPodNetwork) : null;
         PolicyInputs? policies = plansAll || changes.HasPolicies ? ReadPolicies() : null;
-        foreach (NodeRules rules in tables)
+        foreach (FamilyRules rules in tables)
         {
             PlanPorts(rules, changes, hasPodNetwork);
             if (ranges is not null)
@@ -136,7 +136,7 @@ internal sealed class ProxyInputs
         .. pod.Status.PodIPs?.Select(static one => one.Ip) ?? [], .. pod.Metadata.Labels ?? [],
     ];
 
-    private void PlanPorts(NodeRules rules, Changes changes, bool hasPodNetwork)
+    private void PlanPorts(FamilyRules rules, Changes changes, bool hasPodNetwork)
     {
         foreach (ObjectKey key in changes.Services)
         {
@@ -151,7 +151,7 @@ internal sealed class ProxyInputs
         }
     }
 
-    private PodRanges ReadRanges(bool hasPodNetwork) =>
+    private PodNetworks ReadRanges(bool hasPodNetwork) =>
         new([.. RangesOf(OwnNode)], hasPodNetwork ? [.. _nodes.Lister.List().SelectMany(RangesOf)] : null);
 
     private PolicyInputs? ReadPolicies()

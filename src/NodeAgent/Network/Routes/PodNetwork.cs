@@ -101,7 +101,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             _options.OnNode(() =>
             {
                 using var kernel = new KernelNetwork();
-                PodLinks.RemoveAll(kernel, _dataDirectory, static _ => true);
+                PodInterfaces.RemoveAll(kernel, _dataDirectory, static _ => true);
                 Withdraw(kernel);
             });
             _files.RemovePrograms(_options.Program);

@@ -50,11 +50,11 @@ internal sealed class FakeResolver : IAsyncDisposable
         while (true)
         {
             SocketReceiveFromResult from = await _sockets.Udp.ReceiveFromAsync(buffer, Endpoint, _stop.Token);
-            DnsMessage query = MessageReader.Read(buffer.AsSpan(0, from.ReceivedBytes))!;
+            DnsMessage query = DnsReader.Read(buffer.AsSpan(0, from.ReceivedBytes))!;
             Asked.Enqueue((query.Id, ((IPEndPoint)from.RemoteEndPoint).Port));
             foreach (DnsMessage response in _respond(query))
             {
-                int length = MessageWriter.Write(response, buffer.AsSpan(0, Responses.RoomOf(query)));
+                int length = DnsWriter.Write(response, buffer.AsSpan(0, Responses.RoomOf(query)));
                 await _sockets.Udp.SendToAsync(buffer.AsMemory(0, length), from.RemoteEndPoint, _stop.Token);
             }
         }
@@ -67,7 +67,7 @@ internal sealed class FakeResolver : IAsyncDisposable
             using Socket socket = await _sockets.Tcp.AcceptAsync(_stop.Token);
             await using var stream = new NetworkStream(socket);
             byte[]? query = await StreamFrames.ReadAsync(stream, DnsMessage.BytesMax, _stop.Token);
-            await stream.WriteAsync(StreamFrames.Of(_respond(MessageReader.Read(query)!)[0]), _stop.Token);
+            await stream.WriteAsync(StreamFrames.Of(_respond(DnsReader.Read(query)!)[0]), _stop.Token);
         }
     }
 }

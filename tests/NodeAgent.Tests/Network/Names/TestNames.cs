@@ -66,7 +66,7 @@ internal sealed class TestNames : IAsyncDisposable
         await client.SendAsync(StreamFrames.Of(query).AsMemory(sizeof(ushort)), Endpoint, _timeout.Token);
 
     public async Task<DnsMessage> ReceiveAsync(UdpClient client) =>
-        MessageReader.Read((await client.ReceiveAsync(_timeout.Token)).Buffer)!;
+        DnsReader.Read((await client.ReceiveAsync(_timeout.Token)).Buffer)!;
 
     public async Task<NetworkStream> ConnectAsync()
     {
@@ -80,7 +80,7 @@ internal sealed class TestNames : IAsyncDisposable
     {
         try
         {
-            return MessageReader.Read(await StreamFrames.ReadAsync(stream, DnsMessage.BytesMax, _timeout.Token));
+            return DnsReader.Read(await StreamFrames.ReadAsync(stream, DnsMessage.BytesMax, _timeout.Token));
         }
         catch (IOException)
         {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.NodeAgent.Network.Proxy;
 
 /// <summary>The log messages of the service proxy; templates contain no values.</summary>
-internal static partial class ProxyLogMessages
+internal static partial class ServiceLogMessages
 {
     [LoggerMessage(4301, LogLevel.Warning, "the rules for services, host ports and network policies cannot be written: "
         + "that needs the program nft (package nftables) and root. Pods run all the same; trying again")]

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Keelson.Network.Names;
 
 /// <summary>Reads a message from anybody. Bad bytes cause no exception, and work is bounded by their number.</summary>
-internal ref struct MessageReader
+internal ref struct DnsReader
 {
     private const int PointerBits = 0xc0;
     private const int CodeBits = 0x000f;
@@ -17,7 +17,7 @@ internal ref struct MessageReader
     private Edns? _edns;
     private int _upperCode;
 
-    private MessageReader(ReadOnlySpan<byte> bytes)
+    private DnsReader(ReadOnlySpan<byte> bytes)
     {
         _bytes = bytes;
     }
@@ -34,7 +34,7 @@ internal ref struct MessageReader
 
     /// <returns>Null if the bytes are no message with at most one question.</returns>
     public static DnsMessage? Read(ReadOnlySpan<byte> bytes) =>
-        ReadHeader(bytes) is { } header && WordAt(bytes, 2) <= 1 ? new MessageReader(bytes).ReadBody(header) : null;
+        ReadHeader(bytes) is { } header && WordAt(bytes, 2) <= 1 ? new DnsReader(bytes).ReadBody(header) : null;
 
     private static ushort WordAt(ReadOnlySpan<byte> bytes, int index) =>
         BinaryPrimitives.ReadUInt16BigEndian(bytes[(index * sizeof(ushort))..]);

@@ -11,7 +11,7 @@ namespace Keelson.NodeAgent.Network.Cni;
 /// The pair of links between a pod and its node. The pod's addresses have no network around them: all that it sends,
 /// also to its neighbours, is routed by the node.
 /// </summary>
-internal static class PodLinks
+internal static class PodInterfaces
 {
     private const string Prefix = PodAddresses.LinkPrefix;
     private const int NameLength = 15;

@@ -12,7 +12,7 @@ namespace Keelson.Controllers.StatefulSets;
 /// </summary>
 /// <param name="set">With the templates and the policy.</param>
 /// <param name="find">Any claim in its namespace, by name.</param>
-internal sealed class PodClaims(StatefulSet set, Func<string, PersistentVolumeClaim?> find)
+internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVolumeClaim?> find)
 {
     private IEnumerable<PersistentVolumeClaim> Templates =>
         (set.Spec.VolumeClaimTemplates ?? []).DistinctBy(static template => template.Metadata.Name);

@@ -5,21 +5,21 @@ using System.Net.Sockets;
 namespace Keelson.Controllers.Balancers;
 
 /// <summary>The addresses that services of the type LoadBalancer can get.</summary>
-public sealed class AddressPool
+public sealed class BalancerAddresses
 {
     private readonly Stretch[] _parts;
 
-    private AddressPool(Stretch[] parts) => _parts = parts;
+    private BalancerAddresses(Stretch[] parts) => _parts = parts;
 
     /// <summary>Gives no address, and takes back those that were given.</summary>
-    public static AddressPool Empty { get; } = new([]);
+    public static BalancerAddresses Empty { get; } = new([]);
 
     /// <summary>
     /// Reads networks (<c>192.168.1.240/28</c>), ranges (<c>192.168.1.240-192.168.1.249</c>) and single addresses, with
     /// commas between. A network's own address is left out, and so is its broadcast address.
     /// </summary>
     /// <exception cref="FormatException">A part is none of these.</exception>
-    public static AddressPool Parse(string text) =>
+    public static BalancerAddresses Parse(string text) =>
         new([.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParsePart)]);
 
     public bool Contains(IPAddress address) =>

@@ -6,4 +6,4 @@ namespace Keelson.Network.Services;
 /// Those of all nodes. Null where another plugin makes the pod network: it then masquerades what leaves the cluster,
 /// and any address may be a pod's.
 /// </param>
-internal sealed record PodRanges(IReadOnlyList<IPNetwork> OfNode, IReadOnlyList<IPNetwork>? OfCluster);
+internal sealed record PodNetworks(IReadOnlyList<IPNetwork> OfNode, IReadOnlyList<IPNetwork>? OfCluster);

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Keelson.Network.Names;
 
 /// <summary>Writes a message, with compressed names, as far as there is room.</summary>
-internal ref struct MessageWriter
+internal ref struct DnsWriter
 {
     /// <summary>What every client takes. A header, a question and the record of EDNS always fit.</summary>
     public const int RoomMin = 512;
@@ -20,7 +20,7 @@ internal ref struct MessageWriter
     private int _at = DnsMessage.HeaderBytes;
     private bool _isFull;
 
-    private MessageWriter(Span<byte> room)
+    private DnsWriter(Span<byte> room)
     {
         _room = room;
     }
@@ -33,7 +33,7 @@ internal ref struct MessageWriter
     public static int Write(DnsMessage message, Span<byte> room)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(room.Length, RoomMin);
-        return new MessageWriter(room[..^(message.Edns is null ? 0 : EdnsBytes)]).WriteAll(message, room);
+        return new DnsWriter(room[..^(message.Edns is null ? 0 : EdnsBytes)]).WriteAll(message, room);
     }
 
     private int WriteAll(DnsMessage message, Span<byte> whole)

@@ -7,18 +7,18 @@ using Keelson.Objects.DiscoveryV1;
 namespace Keelson.Network;
 
 /// <summary>Everything in a node's table of one family: services, host ports, masquerading and policies.</summary>
-internal sealed class NodeRules
+internal sealed class FamilyRules
 {
     private TableItem[] _chains = [];
     private List<TableItem> _policies = [];
     private bool _masqueradesPods;
 
-    public NodeRules(ProxyNode node)
+    public FamilyRules(ProxyNode node)
     {
         Node = node;
         Table = new RuleTable(node.Family);
         Services = new ServiceTable(Table, node);
-        SetPodRanges(new PodRanges([], null));
+        SetPodRanges(new PodNetworks([], null));
     }
 
     public ProxyNode Node { get; }
@@ -30,7 +30,7 @@ internal sealed class NodeRules
     /// <summary>False for a family that the cluster does not use, and which the kernel may lack.</summary>
     public bool IsNeeded => _masqueradesPods || !Services.IsEmpty || _policies.Count > 0;
 
-    public void SetPodRanges(PodRanges pods)
+    public void SetPodRanges(PodNetworks pods)
     {
         _masqueradesPods = pods.OfCluster is not null && pods.OfNode.Any(one => one.BaseAddress.Family == Node.Family);
         Table.Replace(_chains, _chains = [.. ServiceChains.Of(Node.Family, pods)]);
