@@ -1,20 +1,13 @@
 using System.Net.Security;
 using System.Text;
+using Keelson.Client.Connections;
 
 namespace Keelson.ApiServer.Streams;
 
-/// <summary>
-/// Sends requests to nodes and pods. One that does not answer at all cannot be reached either, which .NET reports as a
-/// cancellation.
-/// </summary>
-internal sealed class Dialer : DelegatingHandler
+/// <summary>Makes the clients that send requests to nodes and pods.</summary>
+internal static class Dialer
 {
     private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(10);
-
-    private Dialer(HttpMessageHandler next)
-        : base(next)
-    {
-    }
 
     /// <param name="tls">How to recognise servers, and to be recognised.</param>
     /// <param name="connectMax">How long a server may take to accept a connection; null for the usual time.</param>
@@ -23,7 +16,7 @@ internal sealed class Dialer : DelegatingHandler
         SslClientAuthenticationOptions tls,
         TimeSpan? connectMax = null,
         Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect = null) =>
-        new(new Dialer(new SocketsHttpHandler
+        new(new DialingHandler(new SocketsHttpHandler
         {
             SslOptions = tls,
             UseProxy = false,
@@ -37,17 +30,4 @@ internal sealed class Dialer : DelegatingHandler
             // A character for each byte, whatever the server meant.
             ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
         }));
-
-    protected override async Task<HttpResponseMessage> SendAsync(
-        HttpRequestMessage request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await base.SendAsync(request, cancellationToken);
-        }
-        catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new HttpRequestException((exception.InnerException ?? exception).Message, exception);
-        }
-    }
 }
