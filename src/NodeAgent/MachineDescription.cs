@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Isolation;
-using Keelson.NodeAgent.Stats;
+using Keelson.NodeAgent.Resources;
 
 namespace Keelson.NodeAgent;
 

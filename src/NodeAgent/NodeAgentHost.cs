@@ -1,14 +1,17 @@
 using Keelson.Client.Events;
+using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Images;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Nodes;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Serving;
 using Keelson.NodeAgent.Static;
-using Keelson.NodeAgent.Volumes;
 using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent;
@@ -107,9 +110,13 @@ public sealed class NodeAgentHost : IAsyncDisposable
     public void ReleasePods()
     {
         NodeSettings settings = _options.Settings;
-        PodFolder[] folders = settings.KeepsFiles ? [.. PodFolder.All(settings.DataDirectory)] : [];
-        Array.ForEach(folders, static one => one.Unmount());
-        foreach (string uid in folders.Select(static one => one.Uid))
+        if (!settings.KeepsFiles)
+        {
+            return;
+        }
+
+        MountPoints.UnmountBelow(settings.DataDirectory);
+        foreach (string uid in PodFolder.All(settings.DataDirectory).Select(static one => one.Uid))
         {
             new LogFiles(settings).Remove(uid);
             _agent.Cgroups.Remove(uid);
@@ -160,7 +167,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             UntilStoppedAsync(reports.RunAsync),
             UntilStoppedAsync(FollowRuntimeAsync),
             UntilStoppedAsync(pods.RunAsync),
-            UntilStoppedAsync(new LogRotation(_agent, _workers).RunAsync));
+            UntilStoppedAsync(new LogRotation(_agent, _workers.Find).RunAsync));
     }
 
     private void PrepareFiles()

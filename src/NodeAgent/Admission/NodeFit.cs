@@ -1,4 +1,4 @@
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Situation;
 using Keelson.Objects.Selection;
 
 namespace Keelson.NodeAgent.Admission;

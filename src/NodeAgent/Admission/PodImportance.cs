@@ -1,4 +1,4 @@
-using Keelson.NodeAgent.Static;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Admission;
 

@@ -1,5 +1,5 @@
 using Keelson.NodeAgent.Configs;
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Admission;
 

@@ -1,5 +1,5 @@
-using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Configs;
 

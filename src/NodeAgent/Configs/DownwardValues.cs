@@ -1,5 +1,4 @@
-using Keelson.NodeAgent.Planning;
-using Keelson.NodeAgent.Static;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Configs;
 

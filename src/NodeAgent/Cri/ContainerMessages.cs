@@ -30,6 +30,12 @@ internal static class ContainerMessages
         message.Envs.Add(config.Environment.Select(static one =>
             new KeyValue { Key = one.Key, Value = ByteString.CopyFromUtf8(one.Value) }));
         message.Mounts.Add(config.Mounts.Select(one => Of(one, config.Security.Namespaces)));
+        message.Devices.Add(config.Devices.Select(static one => new Device
+        {
+            HostPath = one.HostPath,
+            ContainerPath = one.ContainerPath,
+            Permissions = one.IsReadOnly ? "r" : "mrw",
+        }));
         message.Labels.Add(config.Labels.ToDictionary());
         message.Annotations.Add(config.Annotations.ToDictionary());
         return message;

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Admission;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Eviction;

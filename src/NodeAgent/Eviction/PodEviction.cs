@@ -1,8 +1,10 @@
 using Keelson.NodeAgent.Admission;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Images;
 using Keelson.NodeAgent.Logging;
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent.Eviction;

@@ -1,7 +1,7 @@
-using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent.Images;
 

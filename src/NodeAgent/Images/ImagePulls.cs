@@ -1,8 +1,8 @@
 using Keelson.Client;
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Workers;
-using Backoff = Keelson.NodeAgent.Planning.Backoff;
+using Keelson.NodeAgent.Situation;
+using Backoff = Keelson.NodeAgent.Situation.Backoff;
 
 namespace Keelson.NodeAgent.Images;
 

@@ -1,5 +1,5 @@
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.NodeAgent.Isolation;
 

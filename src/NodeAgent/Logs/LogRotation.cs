@@ -1,11 +1,13 @@
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent.Logs;
 
 /// <summary>Keeps logs of running containers small (kubernetes, pkg/kubelet/logs/container_log_manager.go).</summary>
-internal sealed class LogRotation(AgentContext agent, PodWorkers workers)
+/// <param name="agent">What the node's workers share.</param>
+/// <param name="find">The node's pod with a uid; null for none.</param>
+internal sealed class LogRotation(AgentContext agent, Func<string, Pod?> find)
 {
     private readonly LogFiles _files = new(agent.Settings);
 
@@ -29,7 +31,7 @@ internal sealed class LogRotation(AgentContext agent, PodWorkers workers)
     {
         foreach (RuntimeContainer one in await agent.Runtime.ListContainersAsync("", cancellation))
         {
-            if (one.IsRunning && workers.Find(one.PodUid) is { } pod)
+            if (one.IsRunning && find(one.PodUid) is { } pod)
             {
                 string path = _files.PathOf(pod, one);
                 if (!File.Exists(path) && await agent.Runtime.ContainerStatusAsync(one, cancellation) is { } status)

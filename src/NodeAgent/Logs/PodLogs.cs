@@ -1,18 +1,20 @@
 using System.IO.Pipelines;
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Workers;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Logs;
 
 /// <summary>Finds the logs of containers (kubernetes, pkg/kubelet/kubelet_pods.go: GetKubeletContainerLogs).</summary>
-internal sealed class PodLogs(AgentContext agent, PodWorkers workers)
+/// <param name="agent">What the node's workers share.</param>
+/// <param name="find">The node's pod with a namespace and a name; null for none.</param>
+internal sealed class PodLogs(AgentContext agent, Func<string, string, Pod?> find)
 {
     /// <exception cref="LogException">There is no such log, or not yet.</exception>
     public async Task CopyAsync(
         PodIdentity asked, string container, LogOptions options, PipeWriter output, CancellationToken cancellation)
     {
-        Pod pod = workers.Find(asked.Namespace, asked.Name)
+        Pod pod = find(asked.Namespace, asked.Name)
             ?? throw new LogException($"pod \"{asked.Name}\" does not exist") { IsNotFound = true };
         if (!ContainerRules.AllOf(pod.Spec).Any(one => one.Name == container)
             && pod.Spec.EphemeralContainers?.Exists(one => one.Name == container) != true)

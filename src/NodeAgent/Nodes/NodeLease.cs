@@ -1,4 +1,4 @@
-using Keelson.NodeAgent.Workers;
+using Keelson.NodeAgent.Context;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.MetaV1;
 

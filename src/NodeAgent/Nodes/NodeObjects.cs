@@ -1,4 +1,4 @@
-using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Status;
 using Keelson.Rpc.Server;

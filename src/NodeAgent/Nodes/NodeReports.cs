@@ -1,8 +1,8 @@
 using Keelson.Base.Codec;
 using Keelson.Client;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent.Nodes;
 

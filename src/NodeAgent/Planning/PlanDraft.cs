@@ -1,5 +1,6 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Planning;
 

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Status;
 
 namespace Keelson.NodeAgent.Planning;
@@ -15,7 +16,7 @@ internal static class PodPlanner
     public static PodPlan Plan(PodSituation situation)
     {
         var draft = new PlanDraft(situation);
-        if (IsEnding(situation))
+        if (situation.IsEnding)
         {
             return End(draft);
         }
@@ -50,14 +51,12 @@ internal static class PodPlanner
         };
     }
 
-    public static bool IsEnding(PodSituation now) =>
-        now.IsDeleted || now.Pod.Metadata.DeletionTimestamp is not null || now.HasFinished || now.Ending is not null;
-
     private static PodPlan End(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
         bool hasEnded = EndPlan.Add(draft, now.Grace);
-        if (hasEnded && (now.IsDeleted || (now.HasFinished && now.Memory.FreesDisk)))
+        bool isReleased = hasEnded && VolumePlan.AddRelease(draft);
+        if (isReleased && (now.IsDeleted || (now.HasFinished && now.Memory.FreesDisk)))
         {
             Remove(draft);
         }
@@ -66,8 +65,9 @@ internal static class PodPlanner
         {
             Steps = draft.Steps,
             Status = PodStatuses.Of(now, draft.Waiting, hasEnded),
+            LookAgainAt = draft.LookAgainAt,
             // A grace period of zero says that the deletion was confirmed; finalizers keep the object.
-            MayDelete = hasEnded && !now.IsDeleted && now.Pod.Metadata is
+            MayDelete = isReleased && !now.IsDeleted && now.Pod.Metadata is
             { DeletionTimestamp: not null, DeletionGracePeriodSeconds: not 0 },
             IsOver = now.IsDeleted && now.Runtime.IsEmpty
                 && (!now.KeepsFiles || now.Memory.Volumes?.AreRemoved == true),

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Planning;
 
@@ -11,6 +12,9 @@ internal abstract record PodStep
 
     /// <summary>Makes the pod's volumes, or brings them up to date.</summary>
     public sealed record PrepareVolumes : PodStep;
+
+    /// <summary>Takes the volumes that outlive the pod out of its folder.</summary>
+    public sealed record ReleaseVolumes : PodStep;
 
     /// <summary>Removes the pod's files.</summary>
     public sealed record RemoveVolumes : PodStep;

@@ -1,3 +1,5 @@
+using Keelson.NodeAgent.Situation;
+
 namespace Keelson.NodeAgent.Planning;
 
 /// <summary>
@@ -6,15 +8,11 @@ namespace Keelson.NodeAgent.Planning;
 /// </summary>
 internal static class ResizePlan
 {
-    /// <summary>The containers that run with other resources than they were granted.</summary>
-    public static IEnumerable<Container> Outdated(PodSituation now) =>
-        ContainerRules.LastingOf(now.Spec).Where(one => ChangesOf(now, one).Any());
-
     /// <summary>True if there is something to do now.</summary>
     public static bool Add(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
-        Container[] outdated = [.. Outdated(now)];
+        Container[] outdated = [.. Allocation.Outdated(now)];
         if (outdated.Length == 0)
         {
             return false;
@@ -37,9 +35,7 @@ internal static class ResizePlan
         return true;
     }
 
-    private static IEnumerable<string> ChangesOf(PodSituation now, Container container) =>
-        now.AppliedTo(container.Name) is { } applied ? Allocation.Changed(applied.Resources, container.Resources) : [];
-
     private static bool NeedsRestart(PodSituation now, Container container) => container.ResizePolicy?.Exists(one =>
-        one.RestartPolicy == "RestartContainer" && ChangesOf(now, container).Contains(one.ResourceName)) == true;
+        one.RestartPolicy == "RestartContainer"
+        && Allocation.ChangesOf(now, container).Contains(one.ResourceName)) == true;
 }

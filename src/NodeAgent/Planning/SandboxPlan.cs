@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Planning;
 

@@ -1,3 +1,5 @@
+using Keelson.NodeAgent.Situation;
+
 namespace Keelson.NodeAgent.Planning;
 
 /// <summary>Makes a pod's volumes before anything else, and keeps them up to date.</summary>
@@ -26,11 +28,41 @@ internal static class VolumePlan
     }
 
     /// <summary>
+    /// For a pod whose containers have ended. False while it holds volumes that outlive it: the API server must not
+    /// forget the pod before, or its claims could be deleted and its volumes detached while they are mounted.
+    /// </summary>
+    public static bool AddRelease(PlanDraft draft)
+    {
+        PodSituation now = draft.Situation;
+        VolumeMemory? volumes = now.Memory.Volumes;
+        if (!now.KeepsFiles || volumes?.AreReleased == true || now.Spec.Volumes?.Exists(IsLasting) != true)
+        {
+            return true;
+        }
+
+        if (volumes?.IsReleasing == true && volumes.LookAgainAt > now.Now)
+        {
+            draft.LookAgain(volumes.LookAgainAt);
+        }
+        else
+        {
+            draft.Add(new PodStep.ReleaseVolumes());
+        }
+
+        return false;
+    }
+
+    /// <summary>It is mounted from elsewhere, once, and given back when the pod has ended.</summary>
+    public static bool IsLasting(Volume volume) => volume
+        is { PersistentVolumeClaim: not null } or { Ephemeral: not null } or { Csi: not null } or { Nfs: not null };
+
+    /// <summary>
     /// The volumes whose objects must exist even on a node that makes no files. The one that the API server adds to
     /// every pod is left out: thousands of simulated pods would each ask for the same ConfigMap.
     /// </summary>
     public static IEnumerable<Volume> Awaited(PodSpec spec) => (spec.Volumes ?? []).Where(static one =>
         one is { ConfigMap: not null } or { Secret: not null } or { PersistentVolumeClaim: not null }
+            or { Ephemeral: not null }
         || (one.Projected is not null && !one.Name.StartsWith("kube-api-access-", StringComparison.Ordinal)));
 
     /// <summary>Something has changed that a pod can learn of itself.</summary>

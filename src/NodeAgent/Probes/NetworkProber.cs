@@ -1,6 +1,6 @@
 using System.Net.Sockets;
+using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent.Probes;
 

@@ -23,6 +23,8 @@ public sealed record ContainerConfig
 
     public IReadOnlyList<ContainerMount> Mounts { get; init; } = [];
 
+    public IReadOnlyList<ContainerDevice> Devices { get; init; } = [];
+
     /// <summary>Where its output goes, below the sandbox's log directory.</summary>
     public string LogPath { get; init; } = "";
 

@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Client;
-using Keelson.NodeAgent.Workers;
+using Keelson.NodeAgent.Context;
 using Keelson.Objects.AuthenticationV1;
 using Keelson.Objects.AuthorizationV1;
 using Microsoft.AspNetCore.Http;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net;
 using Keelson.Base.Codec;
 using Keelson.Client;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Stats;
@@ -32,7 +33,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     public NodeServer(AgentContext agent, PodWorkers workers, NodeServerOptions options)
     {
         _streams = new PodStreams(agent, workers);
-        _logs = new PodLogs(agent, workers);
+        _logs = new PodLogs(agent, workers.Find);
         _workers = workers;
         _usage = new UsageMeter(agent, workers);
         _time = agent.Time;

@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Workers;

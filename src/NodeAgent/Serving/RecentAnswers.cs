@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Keelson.NodeAgent.Workers;
+using Keelson.NodeAgent.Clocks;
 
 namespace Keelson.NodeAgent.Serving;
 

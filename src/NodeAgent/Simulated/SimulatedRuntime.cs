@@ -1,7 +1,7 @@
 using System.Net;
+using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent.Simulated;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Static;
 

@@ -1,4 +1,5 @@
 using Keelson.Client;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Workers;
 

@@ -1,6 +1,6 @@
-using Keelson.NodeAgent.Eviction;
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Stats;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Stats;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Stats;

@@ -1,6 +1,7 @@
-using Keelson.NodeAgent.Eviction;
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent.Stats;

@@ -1,6 +1,6 @@
 using System.Text;
-using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Status;
 

@@ -1,4 +1,4 @@
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Status;
 
@@ -57,12 +57,12 @@ internal static class PodConditions
     private static IEnumerable<(string Type, Verdict Verdict)> OfResize(PodSituation now)
     {
         ResizeMemory resize = now.Memory.Resize;
-        if (resize.Delay is { } delay && !PodPlanner.IsEnding(now))
+        if (resize.Delay is { } delay && !now.IsEnding)
         {
             yield return (ResizePending, new Verdict(true, delay.Reason, delay.Message));
         }
 
-        if (ResizePlan.Outdated(now).Any())
+        if (Allocation.Outdated(now).Any())
         {
             yield return (ResizeInProgress, new Verdict(true, resize.Fault?.Reason ?? "", resize.Fault?.Message ?? ""));
         }

@@ -1,4 +1,4 @@
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Status;
 

@@ -1,14 +1,16 @@
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>What a container sees of its pod's files (kubernetes, pkg/kubelet/kubelet_pods.go: makeMounts).</summary>
-/// <param name="pod">The pod, whose volumes are there.</param>
+/// <param name="now">The pod, whose volumes are there.</param>
 /// <param name="container">One of its containers.</param>
 /// <param name="config">What is known of it already.</param>
 /// <param name="folder">The pod's files.</param>
-internal sealed class ContainerMounts(Pod pod, Container container, ContainerConfig config, PodFolder folder)
+internal sealed class ContainerMounts(PodSituation now, Container container, ContainerConfig config, PodFolder folder)
 {
     private const string HostsPath = "/etc/hosts";
 
@@ -16,11 +18,6 @@ internal sealed class ContainerMounts(Pod pod, Container container, ContainerCon
     /// <exception cref="ConfigException">A volume cannot be shown as the container asks.</exception>
     public IReadOnlyList<ContainerMount> Make(PodInputs inputs)
     {
-        if (container.VolumeDevices is [var device, ..])
-        {
-            throw new ConfigException($"cannot find volume \"{device.Name}\" to pass into container \"{config.Name}\"");
-        }
-
         List<ContainerMount> mounts =
             [.. (container.VolumeMounts ?? []).Select((one, index) => Of(one, index, inputs))];
         bool isLabelled = inputs.Machine.HasSELinux;
@@ -38,6 +35,10 @@ internal sealed class ContainerMounts(Pod pod, Container container, ContainerCon
         return mounts;
     }
 
+    /// <summary>The volumes in block mode.</summary>
+    /// <exception cref="ConfigException">One of them is no device.</exception>
+    public IReadOnlyList<ContainerDevice> ListDevices() => [.. (container.VolumeDevices ?? []).Select(Of)];
+
     private static bool IsRecursivelyReadOnly(VolumeMount mount, HandlerSupport handler) =>
         mount.RecursiveReadOnly switch
         {
@@ -48,17 +49,25 @@ internal sealed class ContainerMounts(Pod pod, Container container, ContainerCon
             _ => false,
         };
 
+    private ContainerDevice Of(VolumeDevice device) =>
+        now.Memory.Volumes?.Roots.GetValueOrDefault(device.Name) is { } root
+            && NativeFiles.TypeOf(root.Path) == FileType.BlockDevice
+            ? new ContainerDevice(root.Path, device.DevicePath, root.IsReadOnly)
+            : throw new ConfigException(
+                $"cannot find volume \"{device.Name}\" to pass into container \"{config.Name}\"");
+
     private ContainerMount Of(VolumeMount mount, int index, PodInputs inputs)
     {
-        Volume volume = pod.Spec.Volumes?.Find(one => one.Name == mount.Name)
+        Volume volume = now.Spec.Volumes?.Find(one => one.Name == mount.Name)
             ?? throw new ConfigException($"volume \"{mount.Name}\" not found");
-        string root = volume.HostPath is { } host ? host.Path : folder.VolumeOf(volume.Name);
+        VolumeRoot root = now.Memory.Volumes!.Roots[volume.Name];
         string part = mount.SubPathExpr.Length > 0 ? Expand(mount.SubPathExpr) : mount.SubPath;
-        return new ContainerMount(part.Length == 0 ? root : PartOf(volume, root, part, index), mount.MountPath)
+        string path = part.Length == 0 ? root.Path : PartOf(volume, root.Path, part, index);
+        return new ContainerMount(path, mount.MountPath)
         {
-            IsReadOnly = mount.ReadOnly || VolumeFiles.IsWrittenByAgent(volume),
+            IsReadOnly = mount.ReadOnly || root.IsReadOnly,
             IsRecursivelyReadOnly = IsRecursivelyReadOnly(mount, inputs.Handler),
-            IsRelabelled = inputs.Machine.HasSELinux && volume.HostPath is null,
+            IsRelabelled = inputs.Machine.HasSELinux && root.MayBeRelabelled,
             Propagation = mount.MountPropagation ?? "None",
         };
     }

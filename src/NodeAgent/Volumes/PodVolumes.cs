@@ -1,114 +1,182 @@
+using System.Collections.Immutable;
 using Keelson.Client;
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Inputs;
 using Keelson.NodeAgent.Planning;
-using Keelson.NodeAgent.Workers;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Volumes;
 
-/// <summary>Makes the volumes of a pod and keeps those up to date that show objects of the API.</summary>
+/// <summary>
+/// Makes the volumes of a pod, each by its type, keeps those up to date that show objects of the API, and gives them
+/// back (kubernetes, pkg/kubelet/volumemanager).
+/// </summary>
 internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+    private const string Failed = "FailedMount";
 
-    private readonly AccountTokens _tokens = new(agent);
+    private static readonly TimeSpan RetryDelayFirst = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(5);
+
+    private readonly IVolumeType[] _types = agent.Settings.KeepsFiles ? VolumeTypes.For(agent) : [];
 
     /// <summary>False if a volume cannot be made yet.</summary>
     public async Task<bool> PrepareAsync(PodSituation now, CancellationToken cancellation)
     {
-        Volume[] volumes = [.. now.KeepsFiles ? now.Spec.Volumes ?? [] : VolumePlan.Awaited(now.Spec)];
+        ImmutableDictionary<string, VolumeRoot> roots =
+            now.Memory.Volumes?.Roots ?? ImmutableDictionary<string, VolumeRoot>.Empty;
+        Volume[] volumes =
+        [
+            .. (now.KeepsFiles ? now.Spec.Volumes ?? [] : VolumePlan.Awaited(now.Spec))
+                .Where(one => !VolumePlan.IsLasting(one) || !roots.ContainsKey(one.Name)),
+        ];
         PodInputs inputs = await InputsReader.ReadAsync(
             agent, now, VolumeFiles.ConfigMapsOf(volumes), VolumeFiles.SecretsOf(volumes), cancellation);
         bool hasFailed = false;
-        foreach (Volume volume in volumes)
+        foreach (Volume source in volumes)
         {
-            hasFailed |= !await TryPrepareAsync(now, volume, inputs, cancellation);
+            var volume = new PodVolume(now.Pod, source, FolderOf(now.Pod), inputs)
+            {
+                IsInUse = now.Runtime.Containers.Any(static one => one.IsRunning),
+            };
+            VolumeRoot? root = await TryResolveAsync(volume, cancellation) is { } resolved
+                ? await TryPrepareAsync(resolved, cancellation) : null;
+            roots = root is null ? roots : roots.SetItem(source.Name, root);
+            hasFailed |= root is null;
         }
 
         bool areReady = !hasFailed || now.Memory.Volumes?.AreReady == true;
         bool showObjects = now.KeepsFiles && volumes.Any(VolumeFiles.IsWrittenByAgent);
-        DateTimeOffset? next = hasFailed ? agent.Clock.Now + RetryDelay
+        int failures = hasFailed ? (now.Memory.Volumes?.Failures ?? 0) + 1 : 0;
+        DateTimeOffset? next = hasFailed ? RetryTimeAfter(failures)
             : showObjects ? agent.Clock.Now + agent.Settings.VolumeRefreshPeriod
             : null;
-        var made = new VolumeMemory(areReady, next) { Shown = showObjects ? now.Pod : null };
+        var made = new VolumeMemory(areReady, next)
+        {
+            Roots = roots,
+            Failures = failures,
+            Shown = showObjects ? now.Pod : null,
+        };
         remember(memory => memory with { Volumes = made });
         return areReady;
     }
 
-    public void Remove(Pod pod)
+    /// <summary>Gives back the volumes that outlive the pod, or remembers when to try again.</summary>
+    public async Task ReleaseAsync(PodSituation now, CancellationToken cancellation)
     {
-        new PodFolder(agent.Settings.DataDirectory, pod.Metadata.Uid).Remove();
-        remember(static memory => memory with { Volumes = new VolumeMemory(false, null) { AreRemoved = true } });
+        var released = new VolumeMemory(false, null) { IsReleasing = true, AreReleased = true };
+        try
+        {
+            await ReleaseAsync(FolderOf(now.Pod), cancellation);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            int failures = now.Memory.Volumes is { IsReleasing: true } before ? before.Failures + 1 : 1;
+            agent.Events.Warning(now.Pod, "", "FailedUnmount", $"UnmountVolume.TearDown failed: {exception.Message}");
+            released = new VolumeMemory(false, RetryTimeAfter(failures)) { IsReleasing = true, Failures = failures };
+        }
+
+        remember(memory => memory with { Volumes = released });
     }
 
-    private async Task<bool> TryPrepareAsync(
-        PodSituation now, Volume volume, PodInputs inputs, CancellationToken cancellation)
+    /// <summary>A pod that the API server has forgotten has no spec, and may still have volumes.</summary>
+    public async Task RemoveAsync(Pod pod, CancellationToken cancellation)
+    {
+        await ReleaseAsync(FolderOf(pod), cancellation);
+        FolderOf(pod).Remove();
+        remember(static memory =>
+            memory with { Volumes = new VolumeMemory(false, null) { AreReleased = true, AreRemoved = true } });
+    }
+
+    /// <summary>Both of two pods that ask at once may be refused, and ask again.</summary>
+    private static void Mark(PodVolume volume, PersistentVolume persistent)
+    {
+        string mark = volume.Folder.MarkOf(volume.Name);
+        if (File.Exists(mark))
+        {
+            return;
+        }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(mark)!);
+        File.WriteAllBytes(mark, []);
+        if (persistent.Spec.AccessModes?.Contains("ReadWriteOncePod") == true && volume.Folder.Shares(volume.Name))
+        {
+            File.Delete(mark);
+            throw new ConfigException(
+                "volume uses the ReadWriteOncePod access mode and is already in use by another pod");
+        }
+    }
+
+    private PodFolder FolderOf(Pod pod) => new(agent.Settings.DataDirectory, pod.Metadata.Uid);
+
+    private DateTimeOffset RetryTimeAfter(int failures) => agent.Clock.Now
+        + (failures > 4 ? RetryDelayMax : RetryDelayFirst * (1 << (failures - 1)));
+
+    private async Task ReleaseAsync(PodFolder folder, CancellationToken cancellation)
+    {
+        folder.RemoveParts();
+        foreach (IVolumeType type in _types)
+        {
+            await type.RemoveAsync(folder, cancellation);
+        }
+
+        folder.RemoveMarks();
+    }
+
+    private async Task<PodVolume?> TryResolveAsync(PodVolume volume, CancellationToken cancellation)
     {
         try
         {
-            if (now.KeepsFiles)
+            return await new ClaimReader(agent).ResolveAsync(volume, cancellation);
+        }
+        catch (ConfigException exception)
+        {
+            string name = volume.Source.Name;
+            agent.Events.Warning(volume.Pod, "", Failed, "Unable to attach or mount volumes: "
+                + $"unmounted volumes=[{name}], unattached volumes=[], failed to process volumes=[{name}]: "
+                + exception.Message);
+            return null;
+        }
+    }
+
+    private async Task<VolumeRoot?> TryPrepareAsync(PodVolume volume, CancellationToken cancellation)
+    {
+        try
+        {
+            await new ClaimReader(agent).CheckNodeAsync(volume, cancellation);
+            if (agent.Settings.KeepsFiles)
             {
-                Make(now, volume, inputs with { Tokens = await _tokens.ReadAsync(now.Pod, volume, cancellation) });
-            }
-            else
-            {
-                await CheckAsync(now.Pod, volume, inputs, cancellation);
+                return await MakeAsync(volume, cancellation);
             }
 
-            return true;
+            // A node that makes no files still waits for what they would be made of.
+            _ = VolumeFiles.Of(volume.Source, volume.Pod, volume.Inputs);
+            return new VolumeRoot("");
         }
         catch (Exception exception)
             when (exception is ConfigException or IOException or UnauthorizedAccessException or ApiException)
         {
-            string message = $"MountVolume.SetUp failed for volume \"{volume.Name}\" : {exception.Message}";
-            agent.Events.Warning(now.Pod, "", "FailedMount", message);
-            return false;
+            string step = (exception as VolumeException)?.Step ?? "SetUp";
+            string message = $"failed for volume \"{volume.Name}\" : {exception.Message}";
+            agent.Events.Warning(volume.Pod, "", volume.IsBlock ? "FailedMapVolume" : Failed,
+                $"{(volume.IsBlock ? "MapVolume" : "MountVolume")}.{step} {message}");
+            return null;
         }
     }
 
-    /// <summary>A node that makes no files still waits for what they would be made of.</summary>
-    private async Task CheckAsync(Pod pod, Volume volume, PodInputs inputs, CancellationToken cancellation)
+    private async Task<VolumeRoot> MakeAsync(PodVolume volume, CancellationToken cancellation)
     {
-        if (volume.PersistentVolumeClaim?.ClaimName is not { } name)
+        IVolumeType type = Array.Find(_types, one => one.Serves(volume))
+            ?? throw new ConfigException("no volume plugin matched");
+        volume.Folder.Create();
+        if (volume.Persistent is { } persistent)
         {
-            _ = VolumeFiles.Of(volume, pod, inputs);
-            return;
+            Mark(volume, persistent);
         }
 
-        PersistentVolumeClaim claim =
-            await agent.Client.FindAsync<PersistentVolumeClaim>(pod.Metadata.Namespace, name, cancellation)
-            ?? throw new ConfigException($"persistentvolumeclaims \"{name}\" not found");
-        if (claim.Spec.VolumeName.Length == 0)
-        {
-            throw new ConfigException($"error processing PVC {pod.Metadata.Namespace}/{name}: PVC is not bound");
-        }
-    }
-
-    private void Make(PodSituation now, Volume volume, PodInputs inputs)
-    {
-        var folder = new PodFolder(agent.Settings.DataDirectory, now.Pod.Metadata.Uid);
-        var folders = new VolumeFolders(now.Spec, agent.Allocatable.GetValueOrDefault("memory").Value);
-        string path = folder.VolumeOf(volume.Name);
-        folder.Create();
-        if (VolumeFiles.Of(volume, now.Pod, inputs) is { } files)
-        {
-            if (VolumeFiles.IsKeptInMemory(volume))
-            {
-                folders.MakeSecret(path, isInUse: now.Runtime.Containers.Any(static one => one.IsRunning));
-            }
-            else
-            {
-                folders.MakeOnDisk(path);
-            }
-
-            AtomicFolder.Write(path, files, (uint?)now.Spec.SecurityContext?.FsGroup, agent.Time.GetUtcNow());
-        }
-        else if (volume.HostPath is { } host)
-        {
-            HostPaths.Check(host);
-        }
-        else
-        {
-            folders.MakeEmpty(path, volume.EmptyDir ?? throw new ConfigException("no volume plugin matched"));
-        }
+        await type.PrepareAsync(volume, cancellation);
+        return type.RootOf(volume);
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Files;
 
 namespace Keelson.NodeAgent.Volumes;
 

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Files;
 
 namespace Keelson.NodeAgent.Volumes;
 

@@ -1,3 +1,5 @@
+using Keelson.NodeAgent.Files;
+
 namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>

@@ -1,10 +1,14 @@
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Images;
+using Keelson.NodeAgent.Inputs;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.NodeAgent.Workers;
@@ -105,7 +109,8 @@ internal sealed class ContainerStart(
         folder.Create();
         File.WriteAllText(folder.Hosts, EtcHosts.Of(now.Pod, addresses, agent.Settings.ClusterDomain, node));
         File.SetUnixFileMode(folder.Hosts, FileModes.Readable);
-        return config with { Mounts = new ContainerMounts(now.Pod, container, config, folder).Make(inputs) };
+        var mounts = new ContainerMounts(now, container, config, folder);
+        return config with { Mounts = mounts.Make(inputs), Devices = mounts.ListDevices() };
     }
 
     /// <summary>The container runs, whether collectors find its log or not.</summary>

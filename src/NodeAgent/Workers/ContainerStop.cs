@@ -1,5 +1,8 @@
+using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Probes;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Workers;
 

@@ -1,6 +1,7 @@
 using Keelson.NodeAgent.Admission;
-using Keelson.NodeAgent.Eviction;
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Resources;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Workers;
 

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
 

@@ -1,4 +1,5 @@
 using Keelson.Client;
+using Keelson.NodeAgent.Context;
 
 namespace Keelson.NodeAgent.Workers;
 

@@ -1,5 +1,7 @@
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.NodeAgent.Workers;
@@ -57,9 +59,12 @@ internal sealed class PodSteps
         {
             case PodStep.PrepareVolumes:
                 return await _volumes.PrepareAsync(now, cancellation);
+            case PodStep.ReleaseVolumes:
+                await _volumes.ReleaseAsync(now, cancellation);
+                return true;
             case PodStep.RemoveVolumes:
                 _logs.Remove(now.Pod.Metadata.Uid);
-                _volumes.Remove(now.Pod);
+                await _volumes.RemoveAsync(now.Pod, cancellation);
                 _agent.Cgroups.Remove(now.Pod.Metadata.Uid);
                 return true;
             case PodStep.RunSandbox run:

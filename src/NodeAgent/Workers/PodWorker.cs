@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using Keelson.Client;
+using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Planning;
-using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Static;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Workers;
 
@@ -221,7 +222,7 @@ internal sealed class PodWorker
         void Note(Func<PodMemory, PodMemory> change) => ImmutableInterlocked.Update(ref _memory, change);
         Pod wanted = asked.Pod;
         Note(memory => Observation.Add(memory, asked));
-        bool isAsking = !PodPlanner.IsEnding(asked)
+        bool isAsking = !asked.IsEnding
             && !ReferenceEquals(Allocation.Of(wanted, Volatile.Read(ref _memory)), wanted);
         ResizeDelay? delay = !isAsking ? null
             : _admission.Resize(this, wanted, () => Note(memory => Allocation.Grant(wanted, memory)));
@@ -229,7 +230,7 @@ internal sealed class PodWorker
 
         PodMemory known = Volatile.Read(ref _memory);
         PodSituation now = asked with { Pod = Allocation.Of(wanted, known), Memory = known };
-        if (known.Resize.IsUnderWay && !ResizePlan.Outdated(now).Any())
+        if (known.Resize.IsUnderWay && !Allocation.Outdated(now).Any())
         {
             _agent.Events.Resized(now.Pod);
             Note(static memory => memory with { Resize = memory.Resize with { IsUnderWay = false } });

@@ -1,7 +1,8 @@
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Static;
-using Keelson.NodeAgent.Volumes;
+using Keelson.NodeAgent.Situation;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.NodeAgent.Workers;

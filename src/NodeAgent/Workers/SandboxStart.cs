@@ -1,6 +1,7 @@
 using Keelson.NodeAgent.Configs;
-using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 using Keelson.Objects.NodeV1;
 
 namespace Keelson.NodeAgent.Workers;

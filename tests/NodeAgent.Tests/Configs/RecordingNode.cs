@@ -1,13 +1,14 @@
 using System.Net;
 using Keelson.Client.Events;
 using Keelson.NodeAgent.Admission;
-using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Isolation;
-using Keelson.NodeAgent.Nodes;
 using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Simulated;
-using Keelson.NodeAgent.Volumes;
+using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Workers;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,4 +1,6 @@
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Tests.Eviction;

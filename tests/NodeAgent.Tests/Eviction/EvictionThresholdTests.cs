@@ -1,4 +1,4 @@
-using Keelson.NodeAgent.Eviction;
+using Keelson.NodeAgent.Resources;
 
 namespace Keelson.NodeAgent.Tests.Eviction;
 

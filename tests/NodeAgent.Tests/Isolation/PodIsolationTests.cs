@@ -1,7 +1,7 @@
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.NodeAgent.Tests.Isolation;
 

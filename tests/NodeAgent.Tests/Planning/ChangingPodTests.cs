@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Tests.Planning;
 

@@ -1,6 +1,8 @@
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Tests.Configs;
 using Keelson.NodeAgent.Workers;
 using Keelson.Objects.NodeV1;

@@ -142,13 +142,16 @@ public sealed class SimulatedNodeTests
         await _cluster.UntilAsync("chore", static pod => pod?.Status.Phase == "Succeeded");
     }
 
-    [TestCase("secret", "'secret':{'secretName':'pearl'}", "secret \"pearl\" not found")]
-    [TestCase("claim", "'persistentVolumeClaim':{'claimName':'hold'}", "persistentvolumeclaims \"hold\" not found")]
+    [TestCase("secret", "'secret':{'secretName':'pearl'}",
+        "MountVolume.SetUp failed for volume \"v\" : secret \"pearl\" not found")]
+    [TestCase("claim", "'persistentVolumeClaim':{'claimName':'hold'}", "Unable to attach or mount volumes: ")]
+    [TestCase("generic", "'ephemeral':{'volumeClaimTemplate':{'spec':{'accessModes':['ReadWriteOnce'],"
+        + "'resources':{'requests':{'storage':'1Gi'}}}}}", "Unable to attach or mount volumes: ")]
     public async Task Pod_WhoseVolumeLacksItsObject_Waits(string name, string source, string fault)
     {
         await _cluster.RunAsync(
             Name, name, $"'containers':[{{'name':'main','image':'x'}}],'volumes':[{{'name':'v',{source}}}]");
-        await _cluster.EventAsync(name, "FailedMount", $"MountVolume.SetUp failed for volume \"v\" : {fault}");
+        await _cluster.EventAsync(name, "FailedMount", fault);
         await _cluster.WaitingAsync(name, "ContainerCreating");
     }
 

@@ -4,9 +4,9 @@ using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Network;
 using Keelson.Network.Balancers;
+using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.NodeAgent.Network.Proxy;
-using Keelson.NodeAgent.Workers;
 using Keelson.Objects.DiscoveryV1;
 
 namespace Keelson.NodeAgent.Network.Balancers;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Keelson.NodeAgent.Volumes;
+using Keelson.NodeAgent.Files;
 
 namespace Keelson.NodeAgent.Network.Cni;
 

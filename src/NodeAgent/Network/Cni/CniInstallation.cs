@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Keelson.NodeAgent.Volumes;
+using Keelson.NodeAgent.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.NodeAgent.Network.Cni;

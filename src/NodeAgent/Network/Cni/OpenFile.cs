@@ -1,8 +1,8 @@
 using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using System.Text;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Network.Netlink;
-using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.NodeAgent.Network.Cni;
 

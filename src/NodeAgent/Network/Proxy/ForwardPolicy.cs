@@ -1,4 +1,5 @@
 using Keelson.Network;
+using Keelson.NodeAgent.Files;
 
 namespace Keelson.NodeAgent.Network.Proxy;
 

@@ -1,6 +1,7 @@
 using Keelson.Network;
 using Keelson.Network.Rules;
 using Keelson.Network.Services;
+using Keelson.NodeAgent.Files;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Proxy;

@@ -2,9 +2,9 @@ using System.Net;
 using Keelson.Client.Caches;
 using Keelson.Network;
 using Keelson.Network.Routes;
+using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Netlink;
-using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent.Network.Routes;
 

@@ -1,0 +1,55 @@
+using Keelson.Client;
+using Keelson.Client.Caches;
+using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Isolation;
+using Keelson.NodeAgent.Probes;
+using Keelson.NodeAgent.Runtime;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.NodeAgent.Context;
+
+/// <summary>What all workers of a node share.</summary>
+internal sealed record AgentContext
+{
+    public required string NodeName { get; init; }
+
+    public required ApiClient Client { get; init; }
+
+    public required OwnNode Node { get; init; }
+
+    public required IContainerRuntime Runtime { get; init; }
+
+    public required IProber Prober { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    public required SteadyClock Clock { get; init; }
+
+    public required MachineSupport Machine { get; init; }
+
+    public required RuntimeSupport RuntimeSupport { get; init; }
+
+    public required PodCgroups Cgroups { get; init; }
+
+    public required UserNamespaces UserNamespaces { get; init; }
+
+    public required ILogger Logger { get; init; }
+
+    public required NodeSettings Settings { get; init; }
+
+    /// <summary>What pods can have of the node.</summary>
+    public required IReadOnlyDictionary<string, Quantity> Allocatable { get; init; }
+
+    /// <summary>The services that containers learn of; null for none.</summary>
+    public ILister<Service>? Services { get; init; }
+
+    public required PodEvents Events { get; init; }
+
+    public required NodePressure Pressure { get; init; }
+
+    /// <summary>"containerd", for example.</summary>
+    public required string RuntimeName { get; init; }
+
+    /// <summary>The node's addresses, the main one first.</summary>
+    public required IReadOnlyList<string> Addresses { get; init; }
+}

@@ -1,0 +1,19 @@
+using Keelson.Client;
+
+namespace Keelson.NodeAgent.Context;
+
+/// <summary>The object of the agent's node, as the API server had it last.</summary>
+internal sealed class OwnNode(ApiClient client, string name)
+{
+    private Node _latest = new();
+
+    /// <summary>At most as old as the last report.</summary>
+    public Node Latest
+    {
+        get => Volatile.Read(ref _latest);
+        set => Volatile.Write(ref _latest, value);
+    }
+
+    public async Task<Node> ReadAsync(CancellationToken cancellation) =>
+        Latest = await client.GetAsync<Node>("", name, cancellation);
+}

@@ -1,0 +1,222 @@
+using System.Buffers.Binary;
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace Keelson.NodeAgent.Files;
+
+/// <summary>Calls of Linux that .NET has no methods for. Paths are UTF-8 that ends with a zero byte.</summary>
+internal static class NativeFiles
+{
+    private const string Library = "libc";
+    private const int Detach = 2;
+    private const int Bind = 4096;
+    private const int Exists = 17;
+    private const int Busy = 16;
+    private const int NotEmpty = 39;
+    private const int NoFolder = 20;
+    private const int Missing = 2;
+    private const int NoFollow = 8;
+    private const uint Unchanged = uint.MaxValue;
+
+    // O_PATH | O_NOFOLLOW | O_CLOEXEC: the file itself, never what a link leads to (x86-64 and arm64 differ in
+    // O_NOFOLLOW).
+    private static readonly int PathOnly = 0x200000 | 0x80000
+        | (RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x8000 : 0x20000);
+
+    private static string Reason => new Win32Exception(Marshal.GetLastPInvokeError()).Message;
+
+    /// <summary>Replaces the target at once, also if it is a link to a folder, which File.Move refuses.</summary>
+    public static void Rename(string from, string to) =>
+        Check(Rename(ref Text(from)[0], ref Text(to)[0]), $"rename {from} to {to}");
+
+    /// <summary>What is null stays.</summary>
+    public static void SetOwner(string path, uint? user, uint? group) =>
+        Check(ChangeOwner(ref Text(path)[0], user ?? Unchanged, group ?? Unchanged), $"chown {path}");
+
+    /// <summary>Mounts a file system that lives in memory: tmpfs or hugetlbfs.</summary>
+    public static void MountMemory(string type, string path, string options) => Check(
+        Mount(ref Text(type)[0], ref Text(path)[0], ref Text(type)[0], 0, ref Text(options)[0]),
+        $"mount {type} at {path}");
+
+    /// <summary>Null if there is nothing. Links are followed.</summary>
+    public static FileType? TypeOf(string path) => StatusOf(path)?.Type;
+
+    /// <summary>Null if there is nothing. Links are followed.</summary>
+    public static uint? GroupOf(string path) => StatusOf(path)?.Group;
+
+    /// <summary>
+    /// Something is mounted at this folder. Before Linux 5.8 that is seen only if it is of another file system.
+    /// </summary>
+    public static bool IsMounted(string folder) => StatusOf(folder) is { } own
+        && (own.IsMount || own.Device != StatusOf(Path.GetDirectoryName(folder)!)?.Device);
+
+    public static bool AreSame(string one, string other) => StatusOf(one) is { } first && StatusOf(other) is { } second
+        && (first.Device, first.Inode) == (second.Device, second.Inode);
+
+    /// <summary>The path without links; null if there is nothing.</summary>
+    public static string? Resolve(string path)
+    {
+        const int PathBytesMax = 4096;
+        Span<byte> resolved = stackalloc byte[PathBytesMax];
+        return RealPath(ref Text(path)[0], ref resolved[0]) == 0 ? null
+            : Encoding.UTF8.GetString(resolved[..resolved.IndexOf((byte)0)]);
+    }
+
+    /// <summary>Lets a file or folder appear at another place too.</summary>
+    public static void MountBind(string source, string target) => Check(
+        Mount(ref Text(source)[0], ref Text(target)[0], ref Text("")[0], Bind, ref Text("")[0]), $"bind {target}");
+
+    /// <summary>False if nothing is mounted there.</summary>
+    public static bool Unmount(string path) => Unmount(ref Text(path)[0], Detach | NoFollow) == 0;
+
+    /// <summary>
+    /// Removes a file, a link or an empty folder, and takes off what is mounted there first. The kernel says that a
+    /// folder is a mount before it says that it is not empty, so that a caller never goes down into one.
+    /// </summary>
+    /// <returns>False for a folder that has entries of its own.</returns>
+    public static bool TryRemove(string path)
+    {
+        while (true)
+        {
+            int error = RemoveFolder(ref Text(path)[0]) == 0 ? 0 : Marshal.GetLastPInvokeError();
+            error = error != NoFolder ? error : Unlink(ref Text(path)[0]) == 0 ? 0 : Marshal.GetLastPInvokeError();
+            if (error is 0 or Missing or NotEmpty)
+            {
+                return error != NotEmpty;
+            }
+
+            if (error != Busy || !Unmount(path))
+            {
+                throw new IOException($"remove {path}: {new Win32Exception(error).Message}");
+            }
+        }
+    }
+
+    /// <summary>Opens a file only to name it; of a link, the link itself.</summary>
+    /// <returns>A descriptor, which the caller closes; negative if there is no such file.</returns>
+    public static int OpenName(string path) => Open(ref Text(path)[0], PathOnly, 0);
+
+    /// <summary>Gives an open file to a group; of a link, the link itself.</summary>
+    public static void SetGroup(int file, uint group)
+    {
+        const int emptyPath = 0x1000;
+        Check(ChangeOwnerAt(file, ref Text("")[0], Unchanged, group, emptyPath), "chown");
+    }
+
+    /// <summary>Opens a file below a folder without following any link, and makes folders that are missing.</summary>
+    /// <returns>A descriptor, which the caller closes.</returns>
+    public static int OpenBelow(string folder, IEnumerable<string> names)
+    {
+        UnixFileMode mode = File.GetUnixFileMode(folder);
+        int current = Check(Open(ref Text(folder)[0], PathOnly, 0), $"open {folder}");
+        foreach (string name in names)
+        {
+            bool isNew = MakeFolder(current, ref Text(name)[0], (int)mode) == 0;
+            if (!isNew && Marshal.GetLastPInvokeError() != Exists)
+            {
+                _ = Close(current);
+                throw new IOException($"mkdir {name}: {Reason}");
+            }
+
+            int next = OpenAt(current, ref Text(name)[0], PathOnly, 0);
+            string reason = Reason;
+            _ = Close(current);
+            current = next >= 0 ? next : throw new IOException($"open {name}: {reason}");
+            byte first = 0;
+            if (ReadLink(current, ref Text("")[0], ref first, 1) >= 0)
+            {
+                _ = Close(current);
+                throw new IOException($"{name} is a link");
+            }
+
+            if (isNew)
+            {
+                // The volume's permissions, from which the umask has taken some.
+                File.SetUnixFileMode(PathOf(current), mode);
+            }
+        }
+
+        return current;
+    }
+
+    /// <summary>A path that leads to an open file, whatever has happened to its name.</summary>
+    public static string PathOf(int file) => string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{file}");
+
+    [DllImport(Library, EntryPoint = "close")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    public static extern int Close(int file);
+
+    /// <summary>The offsets are those of struct statx, the same on all machines (statx(2)).</summary>
+    private static (FileType Type, ulong Device, ulong Inode, uint Group, bool IsMount)? StatusOf(string path)
+    {
+        const int relativeToHere = -100;
+        const uint typeGroupAndInode = 0x111;
+        const ulong mountRoot = 0x2000;
+        const int typeBits = 0xF000;
+        Span<byte> status = stackalloc byte[256];
+        return Status(relativeToHere, ref Text(path)[0], 0, typeGroupAndInode, ref status[0]) != 0 ? null : (
+            (FileType)(BinaryPrimitives.ReadUInt16LittleEndian(status[28..]) & typeBits),
+            BinaryPrimitives.ReadUInt64LittleEndian(status[136..]),
+            BinaryPrimitives.ReadUInt64LittleEndian(status[32..]),
+            BinaryPrimitives.ReadUInt32LittleEndian(status[24..]),
+            (BinaryPrimitives.ReadUInt64LittleEndian(status[8..]) & mountRoot) != 0);
+    }
+
+    private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text + '\0');
+
+    private static int Check(int result, string what) =>
+        result >= 0 ? result : throw new IOException($"{what}: {Reason}");
+
+    [DllImport(Library, EntryPoint = "rename", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Rename(ref byte from, ref byte to);
+
+    [DllImport(Library, EntryPoint = "realpath")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint RealPath(ref byte path, ref byte resolved);
+
+    [DllImport(Library, EntryPoint = "lchown", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int ChangeOwner(ref byte path, uint owner, uint group);
+
+    [DllImport(Library, EntryPoint = "mount", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Mount(ref byte source, ref byte target, ref byte type, nuint flags, ref byte data);
+
+    [DllImport(Library, EntryPoint = "umount2", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Unmount(ref byte target, int flags);
+
+    [DllImport(Library, EntryPoint = "open", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Open(ref byte path, int flags, int mode);
+
+    [DllImport(Library, EntryPoint = "openat", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int OpenAt(int folder, ref byte name, int flags, int mode);
+
+    [DllImport(Library, EntryPoint = "statx", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Status(int folder, ref byte path, int flags, uint mask, ref byte status);
+
+    [DllImport(Library, EntryPoint = "readlinkat", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint ReadLink(int file, ref byte name, ref byte target, nint length);
+
+    [DllImport(Library, EntryPoint = "mkdirat", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int MakeFolder(int folder, ref byte name, int mode);
+
+    [DllImport(Library, EntryPoint = "rmdir", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int RemoveFolder(ref byte path);
+
+    [DllImport(Library, EntryPoint = "unlink", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Unlink(ref byte path);
+
+    [DllImport(Library, EntryPoint = "fchownat", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int ChangeOwnerAt(int file, ref byte name, uint owner, uint group, int flags);
+}

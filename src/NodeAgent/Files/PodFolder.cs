@@ -1,0 +1,63 @@
+namespace Keelson.NodeAgent.Files;
+
+/// <summary>Where the agent keeps the files of a pod.</summary>
+/// <remarks>
+/// <code>
+/// pods/UID/volumes/NAME                 contents of a volume
+/// pods/UID/volumes/TYPE/NAME            where a volume is mounted that outlives the pod; TYPE has a tilde
+/// pods/UID/claims/NAME                  an empty file for each persistent volume that the pod has
+/// pods/UID/parts/NAME-CONTAINER-INDEX   a part of a volume, for a mount with subPath
+/// pods/UID/containers/NAME-ATTEMPT      what a container writes as its last word
+/// pods/UID/hosts                        /etc/hosts of the containers
+/// pods/UID/users                        the first of the node's users that its user namespace has
+/// </code>
+/// </remarks>
+internal sealed class PodFolder(string data, string uid)
+{
+    public string Uid => uid;
+
+    public string Root { get; } = Path.Combine(data, "pods", uid);
+
+    public string Hosts => Path.Combine(Root, "hosts");
+
+    public string Users => Path.Combine(Root, "users");
+
+    public static IEnumerable<PodFolder> All(string data) => Path.Combine(data, "pods") is var pods
+        && Directory.Exists(pods)
+            ? Directory.GetDirectories(pods).Select(one => new PodFolder(data, Path.GetFileName(one))) : [];
+
+    /// <summary>Volumes are open to all, for any user in a container, so this keeps the node's users out.</summary>
+    public void Create()
+    {
+        Directory.CreateDirectory(Root);
+        File.SetUnixFileMode(Root, FileModes.ClosedFolder);
+    }
+
+    public string VolumeOf(string name) => Path.Combine(Root, "volumes", name);
+
+    /// <summary>The volumes of a type that were mounted, or were about to be.</summary>
+    public string[] VolumesOf(string type) => EntriesOf(VolumeOf(type));
+
+    public string MarkOf(string persistentVolume) => Path.Combine(Root, "claims", persistentVolume);
+
+    /// <summary>Another pod of the node has the persistent volume, or is about to get it.</summary>
+    public bool Shares(string persistentVolume) =>
+        All(data).Any(one => one.Uid != uid && File.Exists(one.MarkOf(persistentVolume)));
+
+    public string PartOf(string volume, string container, int index) => Path.Combine(
+        Root, "parts", string.Create(CultureInfo.InvariantCulture, $"{volume}-{container}-{index}"));
+
+    public string MessageOf(string container, int attempt) => Path.Combine(
+        Root, "containers", string.Create(CultureInfo.InvariantCulture, $"{container}-{attempt}"));
+
+    /// <summary>Removes everything, but nothing that is only mounted there.</summary>
+    public void Remove() => MountPoints.RemoveTree(Root);
+
+    /// <summary>Parts keep their volumes in use.</summary>
+    public void RemoveParts() => MountPoints.RemoveTree(Path.Combine(Root, "parts"));
+
+    public void RemoveMarks() => MountPoints.RemoveTree(Path.Combine(Root, "claims"));
+
+    private static string[] EntriesOf(string folder) =>
+        Directory.Exists(folder) ? Directory.GetFileSystemEntries(folder) : [];
+}

@@ -1,0 +1,73 @@
+using Keelson.Client;
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Context;
+using Keelson.Objects.AuthenticationV1;
+
+namespace Keelson.NodeAgent.Inputs;
+
+/// <summary>
+/// Tokens of a pod's service account, renewed when four fifths of their time have passed (kubernetes,
+/// pkg/kubelet/token/token_manager.go).
+/// </summary>
+internal sealed class AccountTokens(AgentContext agent)
+{
+    private readonly Dictionary<TokenPurpose, Token> _tokens = [];
+
+    /// <returns>At least those that are wanted.</returns>
+    /// <exception cref="ConfigException">The API server gives none.</exception>
+    public async Task<Dictionary<TokenPurpose, string>> ReadAsync(
+        Pod pod, IEnumerable<TokenPurpose> wanted, CancellationToken cancellation)
+    {
+        foreach (TokenPurpose one in wanted)
+        {
+            DateTimeOffset now = agent.Time.GetUtcNow();
+            // A token ends by the wall clock, which goes on while the machine sleeps, but may also be set back.
+            if (!_tokens.TryGetValue(one, out Token? known)
+                || known.RenewAt <= now || known.SteadyRenewAt <= agent.Clock.Now)
+            {
+                TokenRequest answer = await AskAsync(pod, one, cancellation);
+                TimeSpan use = ((answer.Status.ExpirationTimestamp ?? now) - now) * 0.8;
+                _tokens[one] = new Token(answer.Status.Token, now + use, agent.Clock.Now + use);
+            }
+        }
+
+        return _tokens.ToDictionary(static one => one.Key, static one => one.Value.Text);
+    }
+
+    private async Task<TokenRequest> AskAsync(Pod pod, TokenPurpose purpose, CancellationToken cancellation)
+    {
+        var body = new TokenRequest
+        {
+            Spec = new TokenRequestSpec
+            {
+                Audiences = purpose.Audience.Length > 0 ? [purpose.Audience] : null,
+                ExpirationSeconds = purpose.Seconds,
+                BoundObjectRef = new BoundObjectReference
+                {
+                    Kind = "Pod",
+                    ApiVersion = "v1",
+                    Name = pod.Metadata.Name,
+                    Uid = pod.Metadata.Uid,
+                },
+            },
+        };
+        var request = new ApiRequest(ApiVerb.Create, ServiceAccount.Definition)
+        {
+            Namespace = pod.Metadata.Namespace,
+            Name = pod.Spec.ServiceAccountName.Length > 0 ? pod.Spec.ServiceAccountName : "default",
+            Subresource = "token",
+            Body = body,
+            Answer = TokenRequest.Definition,
+        };
+        try
+        {
+            return (TokenRequest)await agent.Client.Connection.SendAsync(request, cancellation);
+        }
+        catch (ApiException exception)
+        {
+            throw new ConfigException($"failed to fetch token: {exception.Message}");
+        }
+    }
+
+    private sealed record Token(string Text, DateTimeOffset RenewAt, DateTimeOffset SteadyRenewAt);
+}

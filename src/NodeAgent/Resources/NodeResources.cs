@@ -1,0 +1,73 @@
+using System.IO.Enumeration;
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
+
+namespace Keelson.NodeAgent.Resources;
+
+/// <summary>Measures what the node has left, and what its pods take.</summary>
+internal sealed class NodeResources(AgentContext agent)
+{
+    private static readonly EnumerationOptions AllFiles = new()
+    {
+        RecurseSubdirectories = true,
+        IgnoreInaccessible = true,
+        AttributesToSkip = FileAttributes.ReparsePoint,
+    };
+
+    public async Task<IReadOnlyList<ResourceSignal>> ReadSignalsAsync(CancellationToken cancellation)
+    {
+        string data = agent.Settings.DataDirectory;
+        List<ResourceSignal> signals = [ReadMemory(), ReadDisk(EvictionThreshold.NodeDisk, data)];
+        if (await agent.Runtime.ImageFolderAsync(cancellation) is { Length: > 0 } images && Directory.Exists(images))
+        {
+            signals.Add(ReadDisk(EvictionThreshold.ImageDisk, images));
+        }
+
+        return signals;
+    }
+
+    public async Task<IReadOnlyList<PodUsage>> ReadPodsAsync(IEnumerable<Pod> pods, CancellationToken cancellation) =>
+        [.. (await ReadContainersAsync(pods, cancellation)).Select(AddFiles)];
+
+    /// <summary>Without the files of volumes and logs.</summary>
+    public async Task<IReadOnlyList<PodUsage>> ReadContainersAsync(
+        IEnumerable<Pod> pods, CancellationToken cancellation)
+    {
+        ILookup<string, ContainerUsage> usage =
+            (await agent.Runtime.ListUsageAsync(cancellation)).ToLookup(static one => one.PodUid);
+        return [.. pods.Select(pod => new PodUsage(pod, [.. usage[pod.Metadata.Uid]]))];
+    }
+
+    public static ResourceSignal ReadDisk(string signal, string folder)
+    {
+        var disk = new DriveInfo(folder);
+        return new ResourceSignal(signal, disk.AvailableFreeSpace, disk.TotalSize);
+    }
+
+    private static ResourceSignal ReadMemory()
+    {
+        Dictionary<string, long> lines = MachineUsage.ReadMemory();
+        return new ResourceSignal(EvictionThreshold.Memory, lines["MemAvailable"], lines["MemTotal"]);
+    }
+
+    /// <summary>A file that goes while it is counted has no size.</summary>
+    private static long SizeOf(string folder) => !Directory.Exists(folder) ? 0
+        : new FileSystemEnumerable<long>(folder, static (ref entry) => entry.IsDirectory ? 0 : entry.Length, AllFiles)
+            .Sum();
+
+    private PodUsage AddFiles(PodUsage usage)
+    {
+        var folder = new PodFolder(agent.Settings.DataDirectory, usage.Pod.Metadata.Uid);
+        string logs = SandboxConfigs.LogFolderOf(usage.Pod, agent.Settings);
+        return usage with
+        {
+            Volumes = (usage.Pod.Spec.Volumes ?? []).Where(static one => one.EmptyDir is { Medium: "" })
+                .ToDictionary(static one => one.Name, one => SizeOf(folder.VolumeOf(one.Name))),
+            Logs = ContainerRules.AllOf(usage.Pod.Spec)
+                .ToDictionary(static one => one.Name, one => SizeOf(Path.Combine(logs, one.Name))),
+        };
+    }
+}

@@ -1,0 +1,19 @@
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent.Resources;
+
+/// <summary>A pod and what it takes of the node.</summary>
+/// <param name="Pod">The pod.</param>
+/// <param name="Containers">The usage of each container that runs.</param>
+internal sealed record PodUsage(Pod Pod, IReadOnlyList<ContainerUsage> Containers)
+{
+    /// <summary>Bytes in each volume on the disk that ends with the pod.</summary>
+    public IReadOnlyDictionary<string, long> Volumes { get; init; } = new Dictionary<string, long>();
+
+    /// <summary>Bytes in the logs of each container.</summary>
+    public IReadOnlyDictionary<string, long> Logs { get; init; } = new Dictionary<string, long>();
+
+    public long Of(string resource) => resource == "memory"
+        ? Containers.Sum(static one => one.Memory)
+        : Containers.Sum(static one => one.Disk) + Volumes.Values.Sum() + Logs.Values.Sum();
+}

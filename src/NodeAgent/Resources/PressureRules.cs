@@ -1,0 +1,31 @@
+using Keelson.NodeAgent.Admission;
+using Keelson.Objects.Selection;
+
+namespace Keelson.NodeAgent.Resources;
+
+/// <summary>What the lack of a resource means for a node and its new pods.</summary>
+internal static class PressureRules
+{
+    public const string Memory = "MemoryPressure";
+    public const string Disk = "DiskPressure";
+
+    private static readonly Taint MemoryTaint =
+        new() { Key = "node.kubernetes.io/memory-pressure", Effect = "NoSchedule" };
+
+    /// <summary>The node's condition.</summary>
+    public static string ConditionOf(string signal) => signal == EvictionThreshold.Memory ? Memory : Disk;
+
+    /// <summary>
+    /// Why a node under pressure refuses a pod; null if it takes it (kubernetes,
+    /// pkg/kubelet/eviction/eviction_manager.go: Admit).
+    /// </summary>
+    public static Misfit? FindMisfit(Pod pod, IReadOnlyList<string> conditions)
+    {
+        bool isWelcome = conditions.Count == 0
+            || PodImportance.IsCritical(pod)
+            || (conditions is [Memory] && (pod.Status.QosClass != "BestEffort"
+                || pod.Spec.Tolerations?.Exists(static one => Tolerations.Tolerates(one, MemoryTaint)) == true));
+        return isWelcome ? null
+            : new Misfit("Evicted", $"The node had condition: [{string.Join(' ', conditions)}]. ");
+    }
+}

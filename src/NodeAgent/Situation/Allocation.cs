@@ -1,0 +1,50 @@
+namespace Keelson.NodeAgent.Situation;
+
+/// <summary>
+/// The resources that the node has granted a pod. They differ from its spec between a resize and the node's consent
+/// (kubernetes, pkg/kubelet/allocation/allocation_manager.go).
+/// </summary>
+internal static class Allocation
+{
+    /// <summary>These can change while a container runs.</summary>
+    private static readonly string[] Resizable = ["cpu", "memory"];
+
+    /// <summary>The pod with what it was granted: the same object if that is what it asks for.</summary>
+    public static Pod Of(Pod pod, PodMemory memory)
+    {
+        if (!ContainerRules.AllOf(pod.Spec).Any(one =>
+            memory[one.Name].Allocated is { } granted && Changed(granted, one.Resources).Any()))
+        {
+            return pod;
+        }
+
+        Pod allocated = pod.Clone();
+        foreach (Container one in ContainerRules.AllOf(allocated.Spec))
+        {
+            one.Resources = memory[one.Name].Allocated ?? one.Resources;
+        }
+
+        return allocated;
+    }
+
+    /// <summary>Records that the pod gets what it asks for.</summary>
+    public static PodMemory Grant(Pod pod, PodMemory memory) => ContainerRules.AllOf(pod.Spec).Aggregate(
+        memory with { Resize = new ResizeMemory { IsUnderWay = true } },
+        static (all, container) => all.With(container.Name, one => one with { Allocated = container.Resources }));
+
+    /// <summary>The names of the resources whose request or limit differs.</summary>
+    public static IEnumerable<string> Changed(ResourceRequirements before, ResourceRequirements after) =>
+        Resizable.Where(name => AmountOf(before.Requests, name) != AmountOf(after.Requests, name)
+            || AmountOf(before.Limits, name) != AmountOf(after.Limits, name));
+
+    /// <summary>The containers that run with other resources than they were granted.</summary>
+    public static IEnumerable<Container> Outdated(PodSituation now) =>
+        ContainerRules.LastingOf(now.Spec).Where(one => ChangesOf(now, one).Any());
+
+    /// <summary>The names of those resources.</summary>
+    public static IEnumerable<string> ChangesOf(PodSituation now, Container container) =>
+        now.AppliedTo(container.Name) is { } applied ? Changed(applied.Resources, container.Resources) : [];
+
+    private static Quantity AmountOf(Dictionary<string, Quantity>? amounts, string name) =>
+        amounts?.GetValueOrDefault(name) ?? default;
+}

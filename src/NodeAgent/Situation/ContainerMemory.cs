@@ -1,0 +1,32 @@
+namespace Keelson.NodeAgent.Situation;
+
+/// <summary>What the agent knows of a container, and neither the API server nor the runtime does.</summary>
+internal sealed record ContainerMemory
+{
+    public static ContainerMemory Empty { get; } = new();
+
+    /// <summary>The pause before the container is started again after it has ended.</summary>
+    public Backoff Crash { get; init; }
+
+    /// <summary>The pause before its image is pulled again.</summary>
+    public Backoff Pull { get; init; }
+
+    /// <summary>Why the last start failed; null if it did not.</summary>
+    public StartFault? Fault { get; init; }
+
+    public ProbeVerdicts? Probes { get; init; }
+
+    /// <summary>The image that pauses and fault are about; empty before the first start.</summary>
+    public string Image { get; init; } = "";
+
+    /// <summary>Of the last attempt; null if there is none.</summary>
+    public AppliedSpec? Applied { get; init; }
+
+    /// <summary>What the node has granted the container, whatever the spec asks for since.</summary>
+    public ResourceRequirements? Allocated { get; init; }
+
+    /// <summary>Another image gets a fresh start.</summary>
+    public ContainerMemory For(string image) => Image.Length == 0 || Image == image
+        ? this
+        : this with { Image = image, Crash = default, Pull = default, Fault = null };
+}

@@ -1,0 +1,69 @@
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent.Situation;
+
+/// <summary>What a pod's spec says of its containers.</summary>
+internal static class ContainerRules
+{
+    private const string Always = "Always";
+    private const string Never = "Never";
+
+    /// <summary>An init container that runs beside the main containers.</summary>
+    public static bool IsSidecar(Container container) => container.RestartPolicy == Always;
+
+    /// <summary>Init containers, then main ones.</summary>
+    public static IEnumerable<Container> AllOf(PodSpec spec) =>
+        (spec.InitContainers ?? []).Concat(spec.Containers ?? []);
+
+    /// <summary>Sidecars, then main containers: those that run side by side.</summary>
+    public static IEnumerable<Container> LastingOf(PodSpec spec) =>
+        (spec.InitContainers ?? []).Where(IsSidecar).Concat(spec.Containers ?? []);
+
+    /// <summary>What the status says of a container of any sort; null if nothing.</summary>
+    public static ContainerStatus? StatusOf(PodStatus status, string name) =>
+        StatusesIn(status).FirstOrDefault(one => one.Name == name);
+
+    public static IEnumerable<ContainerStatus> StatusesIn(PodStatus status) => (status.InitContainerStatuses ?? [])
+        .Concat(status.ContainerStatuses ?? []).Concat(status.EphemeralContainerStatuses ?? []);
+
+    /// <summary>
+    /// A container that does not run is to be started (kubernetes, pkg/kubelet/container/helpers.go:
+    /// ShouldContainerBeRestarted).
+    /// </summary>
+    public static bool ShouldStart(PodSpec spec, RuntimeContainer? last) => last switch
+    {
+        null => true,
+        { IsRunning: true } => false,
+        { State: ContainerRunState.Exited } => RestartsAfter(spec, last.ExitCode),
+        _ => true,
+    };
+
+    /// <summary>A main container that ended is started again.</summary>
+    public static bool RestartsAfter(PodSpec spec, int exitCode) =>
+        spec.RestartPolicy != Never && (spec.RestartPolicy == Always || exitCode != 0);
+
+    /// <summary>
+    /// Init containers are repeated until they succeed, whether main containers restart always or not.
+    /// </summary>
+    public static bool RepeatsInit(PodSpec spec) => spec.RestartPolicy != Never;
+
+    /// <summary>The startup probe has passed, or there is none.</summary>
+    public static bool HasStarted(Container container, RuntimeContainer last, ProbeVerdicts? probes) =>
+        last.IsRunning && (container.StartupProbe is null || Of(last, probes)?.Startup == true);
+
+    /// <summary>The verdicts, if they are about this attempt.</summary>
+    public static ProbeVerdicts? Of(RuntimeContainer last, ProbeVerdicts? probes) =>
+        probes?.ContainerId == last.Id ? probes : null;
+
+    /// <summary>Null for a container that may run on; else which probe it failed.</summary>
+    public static string? FailedProbe(RuntimeContainer last, ProbeVerdicts? probes) => Of(last, probes) switch
+    {
+        { Liveness: false } => "liveness",
+        { Startup: false } => "startup",
+        _ => null,
+    };
+
+    /// <summary>How long a container of a pod may take to end.</summary>
+    public static TimeSpan GraceOf(Pod pod) => Seconds.ToTimeSpan(
+        pod.Metadata.DeletionGracePeriodSeconds ?? pod.Spec.TerminationGracePeriodSeconds ?? 30);
+}

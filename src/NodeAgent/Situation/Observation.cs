@@ -1,0 +1,33 @@
+using System.Collections.Immutable;
+
+namespace Keelson.NodeAgent.Situation;
+
+/// <summary>Adds to the memory what has to be known as it was when it was first seen.</summary>
+internal static class Observation
+{
+    public static PodMemory Add(PodMemory memory, PodSituation now)
+    {
+        foreach (Container container in ContainerRules.AllOf(now.Spec))
+        {
+            ContainerMemory known = memory[container.Name];
+            ContainerMemory next = Add(known, container, now);
+            memory = next == known ? memory : memory.With(container.Name, _ => next);
+        }
+
+        IEnumerable<DateTimeOffset> times = now.Runtime.Containers.Select(static one => one.FinishedAt)
+            .Append(now.Pod.Status.StartTime).OfType<DateTimeOffset>().Distinct();
+        return memory with { SteadyTimes = times.ToImmutableDictionary(static time => time, now.SteadyTimeOf) };
+    }
+
+    /// <summary>After a restart of the agent, the status tells what containers have.</summary>
+    private static ContainerMemory Add(ContainerMemory known, Container container, PodSituation now)
+    {
+        ResourceRequirements allocated = known.Allocated
+            ?? ContainerRules.StatusOf(now.Pod.Status, container.Name)?.Resources
+            ?? container.Resources;
+        AppliedSpec? applied = now.Runtime.Latest(container.Name) is { } last && last.Id != known.Applied?.ContainerId
+            ? new AppliedSpec(last.Id, last.SpecImage.Length > 0 ? last.SpecImage : container.Image, allocated)
+            : known.Applied;
+        return known with { Allocated = allocated, Applied = applied };
+    }
+}

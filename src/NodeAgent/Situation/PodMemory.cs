@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+
+namespace Keelson.NodeAgent.Situation;
+
+/// <summary>
+/// What the agent knows of a pod, and neither the API server nor the runtime does. Lost with the agent.
+/// </summary>
+internal sealed record PodMemory
+{
+    public static PodMemory Empty { get; } = new();
+
+    public ImmutableDictionary<string, ContainerMemory> Containers { get; init; } =
+        ImmutableDictionary<string, ContainerMemory>.Empty;
+
+    /// <summary>Null until the pod's volumes were made for the first time, or failed to be.</summary>
+    public VolumeMemory? Volumes { get; init; }
+
+    /// <summary>Why the last sandbox could not be made; null if it could.</summary>
+    public StartFault? SandboxFault { get; init; }
+
+    /// <summary>Why the node ends the pod; null if it does not.</summary>
+    public PodEnding? Ending { get; init; }
+
+    /// <summary>What the pod leaves on the disk goes when it has ended, not when it is deleted.</summary>
+    public bool FreesDisk { get; init; }
+
+    /// <summary>What runs the pod's containers can make mounts below a volume read-only too.</summary>
+    public bool HasRecursiveReadOnlyMounts { get; init; }
+
+    public ResizeMemory Resize { get; init; } = new();
+
+    /// <summary>The steady clock's times for those of the wall clock from which durations count.</summary>
+    public ImmutableDictionary<DateTimeOffset, DateTimeOffset> SteadyTimes { get; init; } =
+        ImmutableDictionary<DateTimeOffset, DateTimeOffset>.Empty;
+
+    /// <summary>Never null.</summary>
+    public ContainerMemory this[string container] => Containers.GetValueOrDefault(container, ContainerMemory.Empty);
+
+    public PodMemory With(string container, Func<ContainerMemory, ContainerMemory> change) =>
+        this with { Containers = Containers.SetItem(container, change(this[container])) };
+}

@@ -1,0 +1,73 @@
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent.Situation;
+
+/// <summary>All that a plan for a pod depends on.</summary>
+internal sealed record PodSituation
+{
+    /// <summary>
+    /// As the API server has it, with the status that was last reported and the resources that the node has granted.
+    /// Not to be changed.
+    /// </summary>
+    public required Pod Pod { get; init; }
+
+    /// <summary>The API server has no such pod any more.</summary>
+    public bool IsDeleted { get; init; }
+
+    public required RuntimePod Runtime { get; init; }
+
+    public PodMemory Memory { get; init; } = PodMemory.Empty;
+
+    /// <summary>The node keeps files of its pods.</summary>
+    public bool KeepsFiles { get; init; }
+
+    /// <summary>"containerd": the scheme of container ids.</summary>
+    public string RuntimeName { get; init; } = "";
+
+    /// <summary>The node's addresses, the main one first.</summary>
+    public IReadOnlyList<string> HostAddresses { get; init; } = [];
+
+    /// <summary>By the steady clock, as all times of plans and of the memory are.</summary>
+    public required DateTimeOffset Now { get; init; }
+
+    /// <summary>By the wall clock, as all times of the status and of the runtime are.</summary>
+    public required DateTimeOffset WallTime { get; init; }
+
+    /// <summary>When the node first saw the pod, by the wall clock.</summary>
+    public DateTimeOffset SeenAt { get; init; }
+
+    public PodSpec Spec => Pod.Spec;
+
+    /// <summary>Where the containers can be reached; empty if nowhere.</summary>
+    public string PodAddress =>
+        (Spec.HostNetwork ? HostAddresses : Runtime.ReadySandbox?.Addresses) is [var main, ..] ? main : "";
+
+    /// <summary>When the pod has run for as long as it may.</summary>
+    public DateTimeOffset? ActiveUntil => Spec.ActiveDeadlineSeconds is { } seconds && Pod.Status.StartTime is { } start
+        ? SteadyTimeOf(start).AddSeconds(seconds) : null;
+
+    /// <summary>Why the node ends the pod; null if it does not.</summary>
+    public PodEnding? Ending => Memory.Ending ?? (ActiveUntil <= Now ? PodEnding.Expired : null);
+
+    /// <summary>How long the containers may take when the whole pod ends.</summary>
+    public TimeSpan Grace => Memory.Ending?.Grace ?? ContainerRules.GraceOf(Pod);
+
+    public bool HasFinished => Pod.Status.Phase is PodPhases.Succeeded or PodPhases.Failed;
+
+    public bool IsEnding =>
+        IsDeleted || Pod.Metadata.DeletionTimestamp is not null || HasFinished || Ending is not null;
+
+    /// <summary>
+    /// When something happened that the wall clock has dated. It is converted when it is first seen and then kept,
+    /// so that setting the clock changes no duration.
+    /// </summary>
+    public DateTimeOffset SteadyTimeOf(DateTimeOffset past) =>
+        Memory.SteadyTimes.TryGetValue(past, out DateTimeOffset known) ? known
+        : past < WallTime ? Now - (WallTime - past)
+        : Now;
+
+    /// <summary>What a running container has of its spec; null for one that does not run.</summary>
+    public AppliedSpec? AppliedTo(string container) =>
+        Runtime.Latest(container) is { IsRunning: true } last && Memory[container].Applied is { } applied
+            && applied.ContainerId == last.Id ? applied : null;
+}

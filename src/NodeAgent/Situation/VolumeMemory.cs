@@ -1,0 +1,27 @@
+using System.Collections.Immutable;
+
+namespace Keelson.NodeAgent.Situation;
+
+/// <summary>What the agent knows of a pod's volumes.</summary>
+/// <param name="AreReady">Containers can be started.</param>
+/// <param name="LookAgainAt">When to try again, or to bring them up to date; null for never.</param>
+internal sealed record VolumeMemory(bool AreReady, DateTimeOffset? LookAgainAt)
+{
+    /// <summary>Of the volumes that are ready, by their names in the pod.</summary>
+    public ImmutableDictionary<string, VolumeRoot> Roots { get; init; } = ImmutableDictionary<string, VolumeRoot>.Empty;
+
+    /// <summary>How often in a row the volumes could not be made, or not be released.</summary>
+    public int Failures { get; init; }
+
+    /// <summary>The pod has ended, and <see cref="LookAgainAt"/> is about giving its volumes back.</summary>
+    public bool IsReleasing { get; init; }
+
+    /// <summary>The volumes that outlive the pod are free for others.</summary>
+    public bool AreReleased { get; init; }
+
+    /// <summary>The pod's files are gone, as the pod is.</summary>
+    public bool AreRemoved { get; init; }
+
+    /// <summary>The pod as its volumes show it; null if they do not.</summary>
+    public Pod? Shown { get; init; }
+}

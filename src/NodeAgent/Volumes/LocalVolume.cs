@@ -1,0 +1,78 @@
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Situation;
+
+namespace Keelson.NodeAgent.Volumes;
+
+/// <summary>A folder or a disk of one node (kubernetes, pkg/volume/local/local.go).</summary>
+internal sealed class LocalVolume(AgentContext agent) : IVolumeType
+{
+    private const string Type = "kubernetes.io~local-volume";
+
+    public bool Serves(PodVolume volume) => volume.Persistent?.Spec.Local is not null;
+
+    public async Task PrepareAsync(PodVolume volume, CancellationToken cancellation)
+    {
+        LocalVolumeSource source = volume.Persistent!.Spec.Local!;
+        FileType found = NativeFiles.TypeOf(source.Path)
+            ?? throw new ConfigException($"path \"{source.Path}\" does not exist");
+        if (found != FileType.BlockDevice && (volume.IsBlock || found != FileType.Folder))
+        {
+            string wanted = volume.IsBlock ? "a block device" : "a directory or a block device";
+            throw new ConfigException($"path \"{source.Path}\" is not {wanted}");
+        }
+
+        if (volume.IsBlock)
+        {
+            return;
+        }
+
+        string place = volume.PlaceIn(Type);
+        if (!NativeFiles.IsMounted(place) && !NativeFiles.AreSame(source.Path, place))
+        {
+            Directory.CreateDirectory(place);
+            var mounter = new Mounter(agent.Time);
+            await (found == FileType.Folder
+                ? mounter.BindAsync(source.Path, place, volume.MountOptions, cancellation)
+                : mounter.MountDiskAsync(source, place, volume, cancellation));
+        }
+
+        GiveToGroup(volume, place, cancellation);
+    }
+
+    public VolumeRoot RootOf(PodVolume volume) =>
+        new(volume.IsBlock ? volume.Persistent!.Spec.Local!.Path : volume.PlaceIn(Type))
+        {
+            IsReadOnly = volume.IsReadOnly,
+            MayBeRelabelled = true,
+        };
+
+    public Task RemoveAsync(PodFolder folder, CancellationToken cancellation)
+    {
+        Array.ForEach(folder.VolumesOf(Type), MountPoints.RemovePlace);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Files that containers have in use keep their group.</summary>
+    private void GiveToGroup(PodVolume volume, string place, CancellationToken cancellation)
+    {
+        PodSecurityContext? security = volume.Pod.Spec.SecurityContext;
+        if (security?.FsGroup is not { } group || volume.IsInUse || volume.IsReadOnly
+            || volume.MountOptions.Contains("ro"))
+        {
+            return;
+        }
+
+        // Of pods that begin together each would leave it to the others, but for the look at the folder's mode.
+        if (!volume.Folder.Shares(volume.Name) || !File.GetUnixFileMode(place).HasFlag(UnixFileMode.SetGroup))
+        {
+            GroupOwnership.Apply(place, security, cancellation);
+        }
+        else if (NativeFiles.GroupOf(place) is { } found && found != group)
+        {
+            agent.Events.Warning(volume.Pod, "", "AlreadyMountedVolume", $"The requested fsGroup is {group}, but the "
+                + $"volume {volume.Name} has GID {found}. The volume may not be shareable.");
+        }
+    }
+}

@@ -1,0 +1,35 @@
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Files;
+
+namespace Keelson.NodeAgent.Volumes;
+
+/// <summary>A volume of a pod, with the objects that it is made of.</summary>
+/// <param name="Pod">The pod.</param>
+/// <param name="Source">As the pod's spec has it.</param>
+/// <param name="Folder">The pod's files.</param>
+/// <param name="Inputs">What the pod's volumes show of the API.</param>
+internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodInputs Inputs)
+{
+    /// <summary>Null for a volume that the pod's spec describes itself.</summary>
+    public PersistentVolumeClaim? Claim { get; init; }
+
+    /// <summary>What the claim is bound to.</summary>
+    public PersistentVolume? Persistent { get; init; }
+
+    /// <summary>Containers of the pod run.</summary>
+    public bool IsInUse { get; init; }
+
+    /// <summary>That of the persistent volume, which a pod may name twice; else that in the pod.</summary>
+    public string Name => Persistent?.Metadata.Name ?? Source.Name;
+
+    public bool IsReadOnly => Source.PersistentVolumeClaim?.ReadOnly == true;
+
+    /// <summary>Containers get a device, not files.</summary>
+    public bool IsBlock => Persistent?.Spec.VolumeMode == "Block";
+
+    public IReadOnlyList<string> MountOptions => Persistent?.Spec.MountOptions ?? [];
+
+    /// <summary>Where a type mounts it.</summary>
+    /// <param name="type">The name of the type's folder, which has a tilde as no name of a volume does.</param>
+    public string PlaceIn(string type) => Path.Combine(Folder.VolumeOf(type), Name);
+}

@@ -1,0 +1,116 @@
+using Keelson.Client;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Situation;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.NodeAgent.Workers;
+
+/// <summary>
+/// Shows a static pod at the API server by a mirror: a pod that can be seen there, but not changed (kubernetes,
+/// pkg/kubelet/pod/mirror_client.go).
+/// </summary>
+/// <param name="agent">What the node's workers share.</param>
+/// <param name="manifest">The pod's file; empty if it is gone.</param>
+internal sealed class MirrorReporter(AgentContext agent, string manifest = "") : IPodReporter
+{
+    private const int Forbidden = 403;
+
+    /// <summary>The static pod runs on whatever happens to its mirror.</summary>
+    public async Task<Pod?> ReportAsync(Pod pod, PodStatus status, CancellationToken cancellation)
+    {
+        agent.Events.Changes(pod, status);
+        Pod? mirror = await FindAsync(pod, cancellation);
+        if (mirror is not null && !IsGood(mirror, pod))
+        {
+            await DeleteAsync(agent.Client, mirror, cancellation);
+            mirror = null;
+        }
+
+        mirror ??= await CreateAsync(pod, cancellation);
+        // What the API server alone knows of the mirror stays.
+        PodStatus next = status.Clone();
+        next.QosClass = mirror.Status.QosClass;
+        if (!mirror.Status.DeepEquals(next))
+        {
+            await agent.Client.UpdateStatusAsync(
+                new Pod { Metadata = mirror.Metadata, Spec = mirror.Spec, Status = next }, cancellation);
+        }
+
+        return new Pod { Metadata = pod.Metadata, Spec = pod.Spec, Status = status };
+    }
+
+    /// <inheritdoc/>
+    public async Task EndAsync(Pod pod, CancellationToken cancellation)
+    {
+        Pod? mirror = await FindAsync(pod, cancellation);
+        if (mirror is not null && StaticPodAnnotations.MirrorOf(mirror) == pod.Metadata.Uid)
+        {
+            await DeleteAsync(agent.Client, mirror, cancellation);
+        }
+    }
+
+    public static async Task DeleteAsync(ApiClient client, Pod mirror, CancellationToken cancellation)
+    {
+        var options = new DeleteOptions
+        {
+            GracePeriodSeconds = 0,
+            Preconditions = new Preconditions { Uid = mirror.Metadata.Uid },
+        };
+        try
+        {
+            await client.DeleteAsync(mirror, options, cancellation);
+        }
+        catch (ApiException exception) when (exception.IsConflict || exception.IsNotFound)
+        {
+            // It has gone already.
+        }
+    }
+
+    /// <summary>A node may not read pods that are not on it, and those that do not exist are not.</summary>
+    private async Task<Pod?> FindAsync(Pod pod, CancellationToken cancellation)
+    {
+        try
+        {
+            return await agent.Client.FindAsync<Pod>(pod.Metadata.Namespace, pod.Metadata.Name, cancellation);
+        }
+        catch (ApiException exception) when (exception.Code == Forbidden)
+        {
+            return null;
+        }
+    }
+
+    private static bool IsGood(Pod mirror, Pod pod) =>
+        mirror.Metadata.DeletionTimestamp is null && StaticPodAnnotations.MirrorOf(mirror) == pod.Metadata.Uid;
+
+    private async Task<Pod> CreateAsync(Pod pod, CancellationToken cancellation)
+    {
+        try
+        {
+            return await agent.Client.CreateAsync(await NewAsync(pod, cancellation), cancellation);
+        }
+        catch (ApiException exception)
+        {
+            throw new IOException($"the API server refuses the pod of {manifest}: {exception.Message}", exception);
+        }
+    }
+
+    private async Task<Pod> NewAsync(Pod pod, CancellationToken cancellation)
+    {
+        Node owner = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
+        Pod mirror = pod.Clone();
+        mirror.Metadata.Uid = "";
+        mirror.Metadata.Annotations![StaticPodAnnotations.Mirror] = pod.Metadata.Uid;
+        mirror.Metadata.OwnerReferences =
+        [
+            new OwnerReference
+            {
+                ApiVersion = "v1",
+                Kind = "Node",
+                Name = owner.Metadata.Name,
+                Uid = owner.Metadata.Uid,
+                Controller = true,
+            },
+        ];
+        return mirror;
+    }
+}

@@ -1,0 +1,65 @@
+using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Probes;
+
+namespace Keelson.NodeAgent.Workers;
+
+/// <summary>Probes one attempt of a container again and again.</summary>
+internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget target, Probe probe)
+{
+    /// <summary>Hears of every answer, also of those that do not count yet.</summary>
+    public required Action<ProbeAnswer> Answered { get; init; }
+
+    /// <summary>Ends when nothing that it can find matters any more.</summary>
+    /// <param name="kind">What the probe is for.</param>
+    /// <param name="start">When the container started.</param>
+    /// <param name="decide">Receives each new verdict.</param>
+    /// <param name="cancellation">The container has ended.</param>
+    public async Task RunAsync(
+        ProbeKind kind, DateTimeOffset start, Action<bool> decide, CancellationToken cancellation)
+    {
+        // A start in the future means that the clock was set back.
+        TimeSpan age = time.GetUtcNow() - start;
+        TimeSpan delay = TimeSpan.FromSeconds(probe.InitialDelaySeconds) - (age > TimeSpan.Zero ? age : TimeSpan.Zero);
+        if (delay > TimeSpan.Zero)
+        {
+            await LongTimes.DelayAsync(delay, time, cancellation);
+        }
+
+        ProbeCount count = default;
+        while (true)
+        {
+            ProbeAnswer answer = await AskAsync(cancellation);
+            Answered(answer);
+            bool? before = count.Verdict;
+            count = answer.IsUnknown ? count : count.Next(probe, answer.IsSuccess);
+            if (count.Verdict is { } verdict && verdict != before)
+            {
+                decide(verdict);
+            }
+
+            // The container has started, or will be replaced.
+            if (kind == ProbeKind.Startup ? count.Verdict is not null
+                : kind == ProbeKind.Liveness && count.Verdict == false)
+            {
+                return;
+            }
+
+            await LongTimes.DelayAsync(Seconds.ToTimeSpan(Math.Max(1, probe.PeriodSeconds)), time, cancellation);
+        }
+    }
+
+    private async Task<ProbeAnswer> AskAsync(CancellationToken cancellation)
+    {
+        TimeSpan patience = LongTimes.Limit(TimeSpan.FromSeconds(Math.Max(1, probe.TimeoutSeconds)));
+        using var timeout = new CancellationTokenSource(patience, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
+        {
+            return await prober.ProbeAsync(target, probe, either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return new ProbeAnswer(false, ProbeFaults.OfTimeout(target, probe));
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Probes;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
+
+namespace Keelson.NodeAgent.Workers;
+
+/// <summary>The probes of a pod that run now.</summary>
+internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember) : IAsyncDisposable
+{
+    private readonly Dictionary<(string ContainerId, ProbeKind Kind), Running> _running = [];
+
+    /// <summary>Starts and ends probes as the pod's state asks for.</summary>
+    public async Task FollowAsync(PodSituation now, CancellationToken cancellation)
+    {
+        Dictionary<(string, ProbeKind), (Container Container, RuntimeContainer Last, Probe Probe)> wanted = [];
+        foreach (Container container in ContainerRules.AllOf(now.Spec))
+        {
+            if (now.Runtime.Latest(container.Name) is { IsRunning: true } last)
+            {
+                foreach ((ProbeKind kind, Probe probe) in Wanted(now, container, last))
+                {
+                    wanted[(last.Id, kind)] = (container, last, probe);
+                }
+            }
+        }
+
+        foreach ((string, ProbeKind) old in _running.Keys.Where(key => !wanted.ContainsKey(key)).ToArray())
+        {
+            _running.Remove(old, out Running? ended);
+            await ended!.StopAsync();
+        }
+
+        foreach (((string, ProbeKind Kind) key, (Container container, RuntimeContainer last, Probe probe)) in wanted)
+        {
+            if (!_running.ContainsKey(key))
+            {
+                var target = new ProbeTarget(container, last.Id, now.PodAddress);
+                var loop = new ProbeLoop(agent.Prober, agent.Time, target, probe)
+                {
+                    Answered = answer => Tell(now.Pod, container.Name, key.Kind, answer),
+                };
+                _running[key] = Start(loop, key.Kind, last, cancellation);
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (Running one in _running.Values)
+        {
+            await one.StopAsync();
+        }
+
+        _running.Clear();
+    }
+
+    private static List<(ProbeKind Kind, Probe Probe)> Wanted(
+        PodSituation now, Container container, RuntimeContainer last)
+    {
+        bool isEnding = now.IsDeleted || now.Pod.Metadata.DeletionTimestamp is not null;
+        if (!ContainerRules.HasStarted(container, last, now.Memory[container.Name].Probes))
+        {
+            return isEnding || container.StartupProbe is not { } startup ? [] : [(ProbeKind.Startup, startup)];
+        }
+
+        List<(ProbeKind, Probe)> probes = [];
+        if (container.LivenessProbe is { } liveness && !isEnding)
+        {
+            probes.Add((ProbeKind.Liveness, liveness));
+        }
+
+        if (container.ReadinessProbe is { } readiness)
+        {
+            probes.Add((ProbeKind.Readiness, readiness));
+        }
+
+        return probes;
+    }
+
+    private void Tell(Pod pod, string container, ProbeKind kind, ProbeAnswer answer)
+    {
+        if (!answer.IsSuccess)
+        {
+            string outcome = answer.IsUnknown ? "errored and resulted in unknown state" : "failed";
+            agent.Events.Warning(pod, container, "Unhealthy", $"{kind} probe {outcome}: {answer.Output}");
+        }
+        else if (answer.Output is { Length: > 0 })
+        {
+            agent.Events.Warning(pod, container, "ProbeWarning", $"{kind} probe warning: {answer.Output}");
+        }
+    }
+
+    private Running Start(ProbeLoop loop, ProbeKind kind, RuntimeContainer last, CancellationToken cancellation)
+    {
+        var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task task = loop.RunAsync(
+            kind, last.StartedAt ?? last.CreatedAt, verdict => Decide(last, kind, verdict), stop.Token);
+        return new Running(task, stop);
+    }
+
+    private void Decide(RuntimeContainer last, ProbeKind kind, bool verdict) =>
+        remember(memory => memory.With(last.Name, one =>
+        {
+            ProbeVerdicts known = ContainerRules.Of(last, one.Probes) ?? new ProbeVerdicts(last.Id, null, null, null);
+            return one with
+            {
+                Probes = kind switch
+                {
+                    ProbeKind.Startup => known with { Startup = verdict },
+                    ProbeKind.Liveness => known with { Liveness = verdict },
+                    _ => known with { Readiness = verdict },
+                },
+            };
+        }));
+
+    private sealed record Running(Task Task, CancellationTokenSource Stop)
+    {
+        public async Task StopAsync()
+        {
+            await Stop.CancelAsync();
+            try
+            {
+                await Task;
+            }
+            catch (OperationCanceledException)
+            {
+                // As asked.
+            }
+
+            Stop.Dispose();
+        }
+    }
+}
