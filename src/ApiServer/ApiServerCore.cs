@@ -157,6 +157,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         new LeaseTerms(storage), new NamespaceLifecycle(storage),
         new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, time),
         new PodTolerations(), new PodRuntimeClass(storage),
+        new DefaultStorageClass(storage), new StorageInUse(), new ClaimResize(storage),
         new CreateOnUpdate(policy), new RoleAdmission(policy), new DeviceAdminAccess(storage),
         .. _addresses.Plugins,
     ]);

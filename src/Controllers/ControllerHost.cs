@@ -4,6 +4,7 @@ using Keelson.Controllers.DaemonSets;
 using Keelson.Controllers.Deployments;
 using Keelson.Controllers.EndpointObjects;
 using Keelson.Controllers.EndpointSlices;
+using Keelson.Controllers.EphemeralVolumes;
 using Keelson.Controllers.FinishedJobs;
 using Keelson.Controllers.GarbageCollection;
 using Keelson.Controllers.Jobs;
@@ -19,6 +20,8 @@ using Keelson.Controllers.ServiceAccounts;
 using Keelson.Controllers.ServiceRanges;
 using Keelson.Controllers.StatefulSets;
 using Keelson.Controllers.TaintEviction;
+using Keelson.Controllers.VolumeBinding;
+using Keelson.Controllers.VolumeProtection;
 
 namespace Keelson.Controllers;
 
@@ -52,6 +55,19 @@ public sealed class ControllerHost : IAsyncDisposable
         ["job-controller"] = new("job-controller", static (watches, _) => new JobController(watches)),
         ["ttl-after-finished-controller"] = new(
             "ttl-after-finished-controller", static (watches, _) => new FinishedJobController(watches)),
+        ["persistentvolume-binder-controller"] = new(
+            "persistent-volume-binder", static (watches, _) => new BinderController(watches)),
+        ["persistentvolume-expander-controller"] = new(
+            "expand-controller", static (watches, _) => new ExpandController(watches)),
+        ["persistentvolumeclaim-protection-controller"] = new(
+            "pvc-protection-controller", static (watches, _) => new ClaimProtectionController(watches)),
+        ["persistentvolume-protection-controller"] = new(
+            "pv-protection-controller", static (watches, _) => new VolumeProtectionController(watches)),
+        ["volumeattributesclass-protection-controller"] = new(
+            "volumeattributesclass-protection-controller",
+            static (watches, _) => new AttributesProtectionController(watches)),
+        ["ephemeral-volume-controller"] = new(
+            "ephemeral-volume-controller", static (watches, _) => new EphemeralVolumeController(watches)),
         ["endpointslice-controller"] = new(
             "endpointslice-controller", static (watches, _) => new EndpointSliceController(watches)),
         ["endpointslice-mirroring-controller"] = new(

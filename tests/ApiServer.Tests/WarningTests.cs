@@ -26,7 +26,6 @@ public sealed class WarningTests
     /// <summary>Nothing happens to such objects, and kubectl says only that they were created.</summary>
     [TestCase("autoscaling", "horizontalpodautoscalers", "scales by them")]
     [TestCase("policy", "poddisruptionbudgets", "kubectl drain")]
-    [TestCase("", "persistentvolumeclaims", "binds them to volumes")]
     public async Task Write_OfAKindWithoutController_WarnsWhoChangesTheSpec(string group, string plural, string warning)
     {
         string spec = plural switch
@@ -34,8 +33,6 @@ public sealed class WarningTests
             "horizontalpodautoscalers" => """
                 "maxReplicas":3,"scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"a"}
                 """,
-            "persistentvolumeclaims" =>
-                """ "accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}} """,
             _ => "",
         };
         string path = $"{(group.Length == 0 ? "/api" : $"/apis/{group}")}/v1/namespaces/default/{plural}";

@@ -7,11 +7,7 @@ namespace Keelson.ApiServer.Registry;
 internal sealed class PersistentVolumeClaimStrategy : StatusStrategy<PersistentVolumeClaim>
 {
     public PersistentVolumeClaimStrategy()
-        : base(static (to, from) => to.Status = from.Status)
-    {
-        ReturnsDeleted = true;
-        Missing = "claims are stored, but Keelson has no controller yet that binds them to volumes";
-    }
+        : base(static (to, from) => to.Status = from.Status) => ReturnsDeleted = true;
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)
     {

@@ -13,6 +13,8 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     /// <summary>Of one plan, so that no object makes all others wait.</summary>
     private const int WritesMax = 500;
 
+    private const int PageMax = 500;
+
     /// <param name="plan">
     /// What to do. If the server refuses some of it, the plan's own answer to that is done instead.
     /// </param>
@@ -104,6 +106,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
                 Write.Delete delete => await DeleteAsync(delete, cancellation),
                 Write.DeleteCollection => await DeleteAllAsync(write.Target, cancellation),
                 Write.ConfirmKinds known => await ConfirmKindsAsync(known, cancellation),
+                Write.ConfirmNone { Where: { } counts } => await SearchAsync(write.Target, counts, cancellation),
                 Write.ConfirmNone => await ConfirmNoneAsync(write.Target, cancellation),
                 _ => await ConfirmAsync(write, cancellation),
             };
@@ -162,6 +165,28 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         ObjectList<KubernetesObject> found =
             await ListOneAsync(target.Kind, target.Metadata.Namespace, cancellation);
         return new Answer(found.Items.Count == 0 ? Outcome.Done : Outcome.Outdated, null, null);
+    }
+
+    private async Task<Answer> SearchAsync(
+        KubernetesObject target, Func<KubernetesObject, bool> counts, CancellationToken cancellation)
+    {
+        string next = "";
+        do
+        {
+            var options = new ListOptions { Limit = PageMax, Continue = next };
+            ObjectList<KubernetesObject> page = await client.Connection.ListAsync(
+                new ListRequest(target.Kind) { Namespace = target.Metadata.Namespace, Options = options },
+                cancellation);
+            if (page.Items.Any(counts))
+            {
+                return new Answer(Outcome.Outdated, null, null);
+            }
+
+            next = page.Metadata.Continue;
+        }
+        while (next.Length > 0);
+
+        return Answer.Of(null);
     }
 
     private async Task<Answer> ConfirmKindsAsync(Write.ConfirmKinds write, CancellationToken cancellation)

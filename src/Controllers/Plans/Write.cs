@@ -61,7 +61,11 @@ internal abstract record Write(KubernetesObject Target)
     /// <summary>
     /// Asks the server whether there are objects of the target's kind in its namespace, and ends the plan if so.
     /// </summary>
-    public sealed record ConfirmNone(KubernetesObject Target) : Write(Target);
+    public sealed record ConfirmNone(KubernetesObject Target) : Write(Target)
+    {
+        /// <summary>Only such objects count, and all are read to find them; null if any does.</summary>
+        public Func<KubernetesObject, bool>? Where { get; init; }
+    }
 
     /// <summary>
     /// Asks the server for all its kinds, and ends the plan if it has one that the plan does not know: kinds may have

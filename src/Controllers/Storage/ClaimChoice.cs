@@ -1,0 +1,18 @@
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Storage;
+
+/// <summary>Chooses among things that are equally good for a claim.</summary>
+internal static class ClaimChoice
+{
+    /// <summary>
+    /// The same for a claim each time, and another for other claims: those that come together do not all try for one.
+    /// </summary>
+    public static T? Among<T>(IEnumerable<T> equals, PersistentVolumeClaim claim)
+        where T : KubernetesObject
+    {
+        T[] all = [.. equals.OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal)];
+        uint number = claim.Metadata.Uid.Aggregate(0u, static (sum, letter) => unchecked((31 * sum) + letter));
+        return all.Length == 0 ? null : all[number % all.Length];
+    }
+}

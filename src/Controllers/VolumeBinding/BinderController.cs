@@ -1,0 +1,89 @@
+using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Controllers.Storage;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.Controllers.VolumeBinding;
+
+/// <summary>
+/// Looks after claims by <see cref="ClaimPlan"/>, and after volumes, whose keys have no namespace, by
+/// <see cref="VolumePhasePlan"/>.
+/// </summary>
+internal sealed class BinderController : IController
+{
+    /// <summary>Objects by what they name of the other kind; those that name nothing by their class.</summary>
+    private const string Index = "counterpart";
+
+    private readonly ILister<PersistentVolumeClaim> _claims;
+    private readonly ILister<PersistentVolume> _volumes;
+    private readonly ILister<StorageClass> _classes;
+    private readonly Func<PersistentVolumeClaim, IReadOnlyList<Pod>> _podsOf;
+
+    public BinderController(Watches watches)
+    {
+        _claims = watches.ReadBy<PersistentVolumeClaim>(Index, CounterpartOf);
+        _volumes = watches.ReadBy<PersistentVolume>(Index, CounterpartOf);
+        _classes = watches.Read<StorageClass>().Lister;
+        _podsOf = PodsByClaim.Read(watches);
+        watches.Follow<PersistentVolumeClaim>(claim =>
+            _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()).Select(ObjectKey.Of).Append(ObjectKey.Of(claim)));
+        watches.Follow<PersistentVolume>(volume => ClaimsAround(volume).Append(ObjectKey.Of(volume)));
+        watches.Follow<StorageClass>(one => Seekers(one.Metadata.Name).Concat(Seekers("")).Select(ObjectKey.Of));
+        // Only for the event that names the pods which a claim waits for.
+        watches.Follow<Pod>(static pod =>
+            pod is { Spec.NodeName: "", Status.Conditions.Count: > 0 } ? PodsByClaim.ClaimsOf(pod) : []);
+    }
+
+    public string EventSource => "persistentvolume-controller";
+
+    public Plan PlanFor(ObjectKey key, Moment now)
+    {
+        if (key.Namespace.Length == 0)
+        {
+            return _volumes.Find("", key.Name) is not { } volume ? Plan.Nothing : VolumePhasePlan.Of(
+                volume, volume.Spec.ClaimRef is { } named ? _claims.Find(named.Namespace, named.Name) : null);
+        }
+
+        return _claims.Find(key.Namespace, key.Name) is { } claim
+            ? ClaimPlan.Of(claim, new ClaimSurroundings(VolumesAround(claim), _classes.List(), _podsOf(claim)), now)
+            : Plan.Nothing;
+    }
+
+    /// <summary>No name has a space.</summary>
+    private static string OfClass(string? name) => $"class {name}";
+
+    private static IEnumerable<string> CounterpartOf(PersistentVolumeClaim claim) =>
+        [claim.Spec.VolumeName.Length > 0 ? claim.Spec.VolumeName : OfClass(VolumeMatching.ClassOf(claim))];
+
+    private static IEnumerable<string> CounterpartOf(PersistentVolume volume) =>
+    [
+        volume.Spec.ClaimRef is { } named
+            ? new ObjectKey(named.Namespace, named.Name).ToString()
+            : OfClass(VolumeMatching.ClassOf(volume)),
+    ];
+
+    private IReadOnlyList<PersistentVolumeClaim> Seekers(string storageClass) =>
+        _claims.ByIndex(Index, OfClass(storageClass));
+
+    private IReadOnlyList<PersistentVolume> VolumesAround(PersistentVolumeClaim claim) =>
+        claim.Spec.VolumeName.Length > 0
+            ? _volumes.Find("", claim.Spec.VolumeName) is { } named ? [named] : []
+            :
+            [
+                // In this order, a volume that is reserved between the two looks is not missed.
+                .. _volumes.ByIndex(Index, OfClass(VolumeMatching.ClassOf(claim))),
+                .. _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()),
+            ];
+
+    private IEnumerable<ObjectKey> ClaimsAround(PersistentVolume volume)
+    {
+        IEnumerable<ObjectKey> naming = _claims.ByIndex(Index, volume.Metadata.Name).Select(ObjectKey.Of);
+        string storageClass = VolumeMatching.ClassOf(volume);
+        return volume.Spec.ClaimRef is { } named ? naming.Append(new ObjectKey(named.Namespace, named.Name))
+            : _classes.Find("", storageClass)?.VolumeBindingMode == "WaitForFirstConsumer" ? naming
+            : naming.Concat(Seekers(storageClass).Where(one => VolumeMatching.Suits(volume, one)).Select(ObjectKey.Of));
+    }
+}
