@@ -1,9 +1,7 @@
 using Keelson.Client.Caches;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.PolicyV1;
-using Keelson.Objects.StorageV1;
 using Keelson.Scheduler.Decisions;
-using Keelson.Scheduler.Pods;
 using Keelson.Scheduler.Writes;
 
 namespace Keelson.Scheduler;
@@ -28,10 +26,9 @@ public sealed class PodScheduler
         _began = options.Time.GetTimestamp();
         SharedInformers informers = options.Informers;
         ILister<PodDisruptionBudget> budgets = informers.For<PodDisruptionBudget>().Lister;
-        _core = new SchedulerCore(options.Name, options.Random)
+        _core = new SchedulerCore(options.Name, options.Random, StorageCaches.Follow(informers, _changes))
         {
             Budgets = () => budgets.List(),
-            Storage = FollowStorage(informers),
             SiblingsOf = new Siblings(
                 informers.For<Service>().Lister,
                 informers.For<ReplicaSet>().Lister,
@@ -75,22 +72,6 @@ public sealed class PodScheduler
         }
     }
 
-    private StorageLookup FollowStorage(SharedInformers informers)
-    {
-        ILister<T> Follow<T>()
-            where T : KubernetesObject, IDescribedKind
-        {
-            void Wake(SchedulerCore scheduler, T changed) => scheduler.StorageChanged(Now);
-            informers.For<T>().AddHandler(_changes.HandlerOf<T>(static _ => "storage", Wake, Wake));
-            return informers.For<T>().Lister;
-        }
-
-        ILister<PersistentVolume> volumes = Follow<PersistentVolume>();
-        ILister<StorageClass> classes = Follow<StorageClass>();
-        return new StorageLookup(
-            Follow<PersistentVolumeClaim>().Find, name => volumes.Find("", name), name => classes.Find("", name));
-    }
-
     /// <summary>A failure with one object must not leave all other pods without a node.</summary>
     private async Task StepAsync(DecisionWriter writer, CancellationToken cancellation)
     {
@@ -120,6 +101,11 @@ public sealed class PodScheduler
         {
             _changes.Put(
                 $"failed/{decision.Pod.Metadata.Uid}", scheduler => scheduler.BindFailed(decision.Pod, Now));
+        }
+        else if (decision is Decision.Reserve { Reservation: var reservation })
+        {
+            _changes.Put(
+                $"unreserved/{decision.Pod.Metadata.Uid}", scheduler => scheduler.ReserveFailed(reservation, Now));
         }
     }
 }

@@ -1,11 +1,12 @@
 using Keelson.Base.Seams;
+using Keelson.Client;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.PolicyV1;
 using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Decisions;
 using Keelson.Scheduler.Filters;
-using Keelson.Scheduler.Pods;
 using Keelson.Scheduler.Queue;
+using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler;
 
@@ -13,7 +14,7 @@ namespace Keelson.Scheduler;
 /// The scheduler without network and clock: it is told what changes in the cluster, and says pod by pod what to do. A
 /// pod counts on its node from the decision on, so that the next one is placed beside it. Used by one thread.
 /// </summary>
-internal sealed class SchedulerCore(string name, IRandom random)
+internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? storage = null)
 {
     /// <summary>How long pods that were set aside wait at most for a look at what has changed.</summary>
     private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1);
@@ -30,6 +31,12 @@ internal sealed class SchedulerCore(string name, IRandom random)
     /// <summary>Nodes that may take more than before.</summary>
     private readonly HashSet<int> _relieved = [];
 
+    private readonly Reservations _reservations = new(storage ?? new StorageLookup());
+
+    /// <summary>Claims that may be usable now.</summary>
+    private readonly HashSet<ObjectKey> _claims = [];
+
+    private bool _hasStorageGrown;
     private bool _havePodsChanged;
     private TimeSpan _wokenAt;
 
@@ -38,18 +45,37 @@ internal sealed class SchedulerCore(string name, IRandom random)
     /// <summary>Selects the pods that belong together with a pod; null if there are none.</summary>
     public Func<Pod, LabelSelector?> SiblingsOf { get; init; } = static _ => null;
 
-    public StorageLookup Storage { get; init; } = StorageLookup.Empty;
-
     public int Waiting => _queue.Count;
 
     public void PutNode(Node node) => _relieved.Add(_cluster.Nodes.Put(node));
 
-    public void RemoveNode(string node) => _cluster.Nodes.Remove(node);
+    public void RemoveNode(string node)
+    {
+        _cluster.Nodes.Remove(node);
+        _reservations.TouchNode(node);
+    }
 
     public void PutNamespace(string space, IReadOnlyDictionary<string, string>? labels) =>
         _cluster.Counts.PutSpace(space, labels);
 
-    public void StorageChanged(TimeSpan now) => _queue.WakeClaimants(now);
+    public void ClaimChanged(ObjectKey claim)
+    {
+        _claims.Add(claim);
+        _reservations.Touch(claim);
+    }
+
+    public void VolumeChanged(PersistentVolume volume)
+    {
+        _reservations.Touch(ObjectKey.Of(volume));
+        _hasStorageGrown |= volume.Spec.ClaimRef is null;
+        if (volume.Spec.ClaimRef is { } claim)
+        {
+            ClaimChanged(new ObjectKey(claim.Namespace, claim.Name));
+        }
+    }
+
+    /// <summary>Something that may help any pod with a claim.</summary>
+    public void StorageChanged() => _hasStorageGrown = true;
 
     public void PutPod(Pod pod, TimeSpan now)
     {
@@ -68,7 +94,12 @@ internal sealed class SchedulerCore(string name, IRandom random)
         {
             RemovePod(uid);
         }
-        else if (!_assumed.Contains(uid))
+        else if (_assumed.Contains(uid))
+        {
+            // If it comes back into the queue, then as it is now.
+            _queue.Find(uid)!.Pod = pod;
+        }
+        else
         {
             PodProfile profile = _cluster.ProfileOf(pod, SiblingsOf(pod));
             _queue.Put(pod, profile, now);
@@ -92,16 +123,32 @@ internal sealed class SchedulerCore(string name, IRandom random)
         }
     }
 
+    /// <summary>The writes for a pod's volumes have failed. Later attempts are not concerned.</summary>
+    public void ReserveFailed(Reservation reservation, TimeSpan now)
+    {
+        string uid = reservation.Pod.Metadata.Uid;
+        if (_reservations.Find(uid) == reservation && _reservations.Remove(uid))
+        {
+            _hasStorageGrown = true;
+            BindFailed(reservation.Pod, now);
+        }
+    }
+
     /// <summary>Decides about the next pod; null if none is ready. After a failure the pod is tried again.</summary>
     public Decision? Next(TimeSpan now)
     {
+        if (_reservations.Deadline is not null && EndReservation(now) is { } ended)
+        {
+            return ended;
+        }
+
         if (now - _wokenAt >= WakeInterval)
         {
             Wake(now);
         }
 
         QueuedPod? queued = _queue.Take(now);
-        if (queued is null && _relieved.Count > 0)
+        if (queued is null && (_relieved.Count > 0 || _claims.Count > 0 || _hasStorageGrown))
         {
             Wake(now);
             queued = _queue.Take(now);
@@ -114,6 +161,11 @@ internal sealed class SchedulerCore(string name, IRandom random)
     public TimeSpan? NextIn(TimeSpan now)
     {
         TimeSpan? ready = _queue.NextIn(now);
+        if (_reservations.Deadline - now is { } left && !(ready < left))
+        {
+            ready = left > TimeSpan.Zero ? left : TimeSpan.Zero;
+        }
+
         if (!_havePodsChanged || _queue.Count == 0)
         {
             return ready;
@@ -122,6 +174,24 @@ internal sealed class SchedulerCore(string name, IRandom random)
         // The next look at what has changed may find one.
         TimeSpan wake = _wokenAt + WakeInterval - now;
         return ready < wake ? ready : wake > TimeSpan.Zero ? wake : TimeSpan.Zero;
+    }
+
+    private Decision? EndReservation(TimeSpan now)
+    {
+        if (_reservations.TakeEnded(_cluster.Nodes.Find, now, out string? fault) is not { } ended)
+        {
+            return null;
+        }
+
+        Pod pod = _queue.Find(ended.Pod.Metadata.Uid)!.Pod;
+        if (fault is null)
+        {
+            return new Decision.Bind(pod, ended.Node);
+        }
+
+        _hasStorageGrown = true;
+        BindFailed(pod, now);
+        return new Decision.GiveUp(pod, $"running PreBind plugin \"VolumeBinding\": binding volumes: {fault}");
     }
 
     private Decision Decide(QueuedPod queued, TimeSpan now)
@@ -154,39 +224,49 @@ internal sealed class SchedulerCore(string name, IRandom random)
 
     private Decision Place(QueuedPod queued, TimeSpan now)
     {
-        PodClaims? claims = PodClaims.HasAny(queued.Pod) ? new PodClaims(queued.Pod, Storage) : null;
+        PodClaims? claims = PodClaims.HasAny(queued.Pod) ? new PodClaims(queued.Pod, _reservations.Assumed) : null;
         if ((queued.Profile.Needs.Nodes.Names is { Count: 0 } ? "pod affinity terms conflict" : claims?.Obstacle)
             is { } obstacle)
         {
-            queued.SetAside(now);
+            _queue.SetAside(queued, now);
             _nominated.Remove(queued.Uid);
             return new Decision.Wait(queued.Pod, FitReport.Write(_cluster.Nodes.Count, obstacle));
         }
 
-        VolumeFilter? volumes = claims is null ? null : new VolumeFilter(queued.Pod, claims, _cluster);
+        NodeFilter[] volumes = NodeFilters.ForVolumes(queued.Pod, claims, _cluster, _reservations.Assumed);
         int node = new Placement(_cluster, random).Find(queued.Profile, volumes, out NodeFilter[] filters);
         if (node < 0)
         {
-            return Refuse(queued, filters, now);
+            return Refuse(queued, filters, volumes, now);
         }
 
-        return _nominated.Remove(queued.Uid, out PodRow? own)
-            && Array.TrueForAll(filters, filter => filter.Admits(own.Node))
-            ? Bind(queued, own.Node)
-            : Bind(queued, node);
+        if (_nominated.Remove(queued.Uid, out PodRow? own)
+            && Array.TrueForAll(filters, filter => filter.Admits(own.Node)))
+        {
+            node = own.Node;
+        }
+
+        VolumeBindingFilter? binding = claims is null ? null : volumes.OfType<VolumeBindingFilter>().Single();
+        return Assume(queued, node, binding?.Reserve(queued.Pod, node), now);
     }
 
-    private Decision.Bind Bind(QueuedPod queued, int node)
+    private Decision Assume(QueuedPod queued, int node, Reservation? reservation, TimeSpan now)
     {
         string name = _cluster.Nodes.Names[node];
         _cluster.Put(queued.Pod, queued.Profile, name);
         _assumed.Add(queued.Uid);
-        return new Decision.Bind(queued.Pod, name);
+        if (reservation is null)
+        {
+            return new Decision.Bind(queued.Pod, name);
+        }
+
+        _reservations.Add(reservation, now);
+        return new Decision.Reserve(reservation);
     }
 
-    private Decision Refuse(QueuedPod queued, NodeFilter[] filters, TimeSpan now)
+    private Decision Refuse(QueuedPod queued, NodeFilter[] filters, NodeFilter[] volumes, TimeSpan now)
     {
-        queued.SetAside(now);
+        _queue.SetAside(queued, now);
         NodeTable nodes = _cluster.Nodes;
         string reason = FitReport.Write(nodes, filters);
         if (nodes.Count == 0)
@@ -206,7 +286,7 @@ internal sealed class SchedulerCore(string name, IRandom random)
             };
         }
 
-        var preemption = new Preemption(_cluster, Budgets(), filters.OfType<VolumeFilter>().FirstOrDefault());
+        var preemption = new Preemption(_cluster, Budgets(), volumes);
         int first = (int)(random.Next() % (ulong)nodes.Length);
         if (preemption.Find(queued.Profile, filters, first) is not { } plan)
         {
@@ -240,6 +320,7 @@ internal sealed class SchedulerCore(string name, IRandom random)
     {
         _queue.Remove(uid);
         _assumed.Remove(uid);
+        _hasStorageGrown |= _reservations.Remove(uid);
         if (_nominated.Remove(uid))
         {
             FreePlace(uid);
@@ -252,6 +333,7 @@ internal sealed class SchedulerCore(string name, IRandom random)
         if (_cluster.RemovePod(uid) is { } row)
         {
             _relieved.Add(row.Node);
+            _claims.UnionWith(PodClaims.KeysOf(row.Pod));
             _havePodsChanged = true;
         }
     }
@@ -260,6 +342,13 @@ internal sealed class SchedulerCore(string name, IRandom random)
     private void Wake(TimeSpan now)
     {
         _wokenAt = now;
+        if (_claims.Count > 0 || _hasStorageGrown)
+        {
+            _queue.WakeClaimants(claim => _hasStorageGrown || _claims.Contains(claim), now);
+            _claims.Clear();
+            _hasStorageGrown = false;
+        }
+
         if (_relieved.Count > 0 || _havePodsChanged)
         {
             _queue.Wake(MayFit, now);

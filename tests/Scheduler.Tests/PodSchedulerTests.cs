@@ -90,10 +90,11 @@ public sealed class PodSchedulerTests
         Pod waiting = await WaitForReasonAsync(pod, "persistentvolumeclaim \"hold\" not found");
         Assert.That(ConditionOf(waiting)!.ObservedGeneration, Is.EqualTo(1));
         await _client.CreateAsync(Samples.Read<PersistentVolumeClaim>("""
-            {'metadata':{'name':'hold','namespace':'default'},'spec':{'accessModes':['ReadWriteOncePod'],
+            {'metadata':{'name':'hold','namespace':'default','annotations':{'pv.kubernetes.io/bind-completed':'yes'}},
+            'spec':{'accessModes':['ReadWriteOncePod'],
             'volumeName':'disk','resources':{'requests':{'storage':'1Gi'}}}}
             """));
-        await WaitForReasonAsync(pod, "pod has unbound immediate PersistentVolumeClaims");
+        await WaitForReasonAsync(pod, "persistentvolume \"disk\" not found");
         await _client.CreateAsync(Samples.Read<PersistentVolume>("""
             {'metadata':{'name':'disk'},'spec':{'accessModes':['ReadWriteOncePod'],'capacity':{'storage':'1Gi'},
             'local':{'path':'/disk'},'claimRef':{'namespace':'default','name':'hold'},

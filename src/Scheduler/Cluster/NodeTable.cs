@@ -69,6 +69,8 @@ internal sealed class NodeTable
         return place;
     }
 
+    public Node? Find(string name) => _places.TryGetValue(name, out int place) ? Objects[place] : null;
+
     /// <summary>Adds or replaces a node.</summary>
     /// <returns>Its place.</returns>
     public int Put(Node node)

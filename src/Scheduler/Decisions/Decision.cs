@@ -1,4 +1,5 @@
 using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Decisions;
 
@@ -7,6 +8,12 @@ internal abstract record Decision(Pod Pod)
 {
     /// <summary>It runs on the node.</summary>
     public sealed record Bind(Pod Pod, string Node) : Decision(Pod);
+
+    /// <summary>Its claims are told the node, and it follows when they have their volumes.</summary>
+    public sealed record Reserve(Reservation Reservation) : Decision(Reservation.Pod);
+
+    /// <summary>Its claims did not get their volumes, and it is tried again.</summary>
+    public sealed record GiveUp(Pod Pod, string Reason) : Decision(Pod);
 
     /// <summary>It waits until the victims have left the node.</summary>
     /// <param name="Pod">The pod.</param>

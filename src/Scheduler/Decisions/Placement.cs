@@ -15,7 +15,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
     private long[] _scores = [];
 
     /// <returns>The node's place; -1 if no node can run the pod.</returns>
-    public int Find(PodProfile pod, VolumeFilter? volumes, out NodeFilter[] filters)
+    public int Find(PodProfile pod, NodeFilter[] volumes, out NodeFilter[] filters)
     {
         filters = NodeFilters.For(pod, cluster, volumes);
         int count = Filter(filters);

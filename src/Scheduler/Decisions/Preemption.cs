@@ -10,7 +10,7 @@ namespace Keelson.Scheduler.Decisions;
 /// framework/preemption and plugins/defaultpreemption).
 /// </summary>
 internal sealed class Preemption(
-    ClusterState cluster, IReadOnlyList<PodDisruptionBudget> budgets, VolumeFilter? volumes)
+    ClusterState cluster, IReadOnlyList<PodDisruptionBudget> budgets, NodeFilter[] volumes)
 {
     /// <summary>So many nodes are tried at least, and a tenth of all.</summary>
     private const int CandidatesMin = 100;
@@ -37,7 +37,8 @@ internal sealed class Preemption(
                 continue;
             }
 
-            if (Array.Exists(filters, filter => !filter.Admits(node) && !filter.IsCurable(node)))
+            // As in the message, the first rule that refuses the node counts.
+            if (Array.Find(filters, filter => !filter.Admits(node))?.IsCurable(node) == false)
             {
                 Note("Preemption is not helpful for scheduling");
             }

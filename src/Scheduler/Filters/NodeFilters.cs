@@ -1,12 +1,31 @@
 using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Pods;
+using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Filters;
 
 /// <summary>The rules that concern a pod, in upstream's order.</summary>
 internal static class NodeFilters
 {
-    public static NodeFilter[] For(PodProfile pod, ClusterState cluster, VolumeFilter? volumes = null)
+    /// <summary>Those about volumes, which differ between pods with the same needs.</summary>
+    /// <param name="pod">The pod.</param>
+    /// <param name="claims">Null if it has none.</param>
+    /// <param name="cluster">The nodes and their pods.</param>
+    /// <param name="storage">With what was written for other pods.</param>
+    public static NodeFilter[] ForVolumes(Pod pod, PodClaims? claims, ClusterState cluster, StorageLookup storage)
+    {
+        NodeFilter[] disks = DiskFilter.Concerns(pod) ? [new DiskFilter(pod, cluster.Nodes)] : [];
+        return claims is null ? disks :
+        [
+            .. disks,
+            new ExclusiveClaimFilter(claims, cluster),
+            new VolumeLimitFilter(claims, cluster.Nodes, storage),
+            new VolumeBindingFilter(claims, cluster.Nodes),
+            new VolumeZoneFilter(claims, cluster.Nodes),
+        ];
+    }
+
+    public static NodeFilter[] For(PodProfile pod, ClusterState cluster, params NodeFilter[] volumes)
     {
         PodNeeds needs = pod.Needs;
         pod.Answers.Refresh(cluster.Nodes);
@@ -17,11 +36,7 @@ internal static class NodeFilters
         }
 
         filters.Add(new ResourceFilter(needs, cluster.Nodes));
-        if (volumes is not null)
-        {
-            filters.Add(volumes);
-        }
-
+        filters.AddRange(volumes);
         if (needs.RequiredSpread.Length > 0)
         {
             filters.Add(new SpreadFilter(pod, cluster));

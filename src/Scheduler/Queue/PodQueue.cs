@@ -1,5 +1,6 @@
+using Keelson.Client;
 using Keelson.Scheduler.Cluster;
-using Keelson.Scheduler.Pods;
+using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Queue;
 
@@ -14,6 +15,10 @@ internal sealed class PodQueue
     // Pods that have moved on stay in their heap until they come up.
     private readonly PriorityQueue<QueuedPod, (int, TimeSpan, long)> _active = new();
     private readonly PriorityQueue<QueuedPod, TimeSpan> _backoff = new();
+
+    /// <summary>Those with claims that were set aside, so that a change of storage need not look at all.</summary>
+    private readonly HashSet<QueuedPod> _claimants = [];
+
     private long _sequence;
 
     public int Count => _pods.Count;
@@ -55,12 +60,13 @@ internal sealed class PodQueue
         if (_pods.Remove(uid, out QueuedPod? queued))
         {
             queued.Place = QueuePlace.None;
+            _claimants.Remove(queued);
         }
     }
 
     /// <summary>
     /// Takes the pod to try next; null if none is ready. It returns by <see cref="Retry"/> or waits by
-    /// <see cref="QueuedPod.SetAside"/>.
+    /// <see cref="SetAside"/>.
     /// </summary>
     public QueuedPod? Take(TimeSpan now)
     {
@@ -113,14 +119,26 @@ internal sealed class PodQueue
         }
     }
 
-    /// <summary>Claims or volumes have changed: the pods that have claims are tried again.</summary>
-    public void WakeClaimants(TimeSpan now)
+    /// <summary>No node can run the pod: it waits for a change that may help.</summary>
+    public void SetAside(QueuedPod queued, TimeSpan now)
     {
-        foreach (QueuedPod queued in _pods.Values.Where(
-            static one => one.Place == QueuePlace.Unschedulable && PodClaims.HasAny(one.Pod)))
+        queued.SetAside(now);
+        if (PodClaims.HasAny(queued.Pod))
+        {
+            _claimants.Add(queued);
+        }
+    }
+
+    /// <summary>Claims or volumes have changed: the pods that have such a claim are tried again.</summary>
+    public void WakeClaimants(Func<ObjectKey, bool> helps, TimeSpan now)
+    {
+        foreach (QueuedPod queued in _claimants.Where(
+            one => one.Place == QueuePlace.Unschedulable && PodClaims.KeysOf(one.Pod).Any(helps)))
         {
             Ready(queued, now);
         }
+
+        _claimants.RemoveWhere(static one => one.Place != QueuePlace.Unschedulable);
     }
 
     /// <summary>How long until a pod may be ready that is not ready now; null if none rests.</summary>

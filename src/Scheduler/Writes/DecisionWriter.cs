@@ -2,6 +2,7 @@ using Keelson.Client;
 using Keelson.Client.Events;
 using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Decisions;
+using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Writes;
 
@@ -26,7 +27,17 @@ internal sealed class DecisionWriter : IAsyncDisposable
     /// <param name="cancellation">Gives the wait up, but not the write.</param>
     public async Task BeginAsync(Decision decision, Action<Decision> failed, CancellationToken cancellation)
     {
-        await _places.WaitAsync(cancellation);
+        try
+        {
+            await _places.WaitAsync(cancellation);
+        }
+        catch (OperationCanceledException)
+        {
+            // The next term begins with what this one remembers.
+            failed(decision);
+            throw;
+        }
+
         _ = CarryOutAsync(decision, failed);
     }
 
@@ -56,6 +67,13 @@ internal sealed class DecisionWriter : IAsyncDisposable
                         "Scheduled",
                         $"Successfully assigned {pod.Metadata.Namespace}/{pod.Metadata.Name} to {bind.Node}");
                     break;
+                case Decision.Reserve reserve:
+                    await ReserveAsync(reserve.Reservation);
+                    break;
+                case Decision.GiveUp failure:
+                    _events.Warning(pod, "FailedScheduling", failure.Reason);
+                    await SendAsync(PodStatusPatch.Failed(pod, failure.Reason, _options.Time));
+                    break;
                 case Decision.Preempt preempt:
                     _events.Warning(pod, "FailedScheduling", preempt.Reason);
                     await SendAsync(PodStatusPatch.Waiting(pod, preempt.Reason, preempt.Node, _options.Time));
@@ -79,6 +97,23 @@ internal sealed class DecisionWriter : IAsyncDisposable
         finally
         {
             _places.Release();
+        }
+    }
+
+    private async Task ReserveAsync(Reservation reservation)
+    {
+        try
+        {
+            foreach (KubernetesObject value in reservation.Writes)
+            {
+                await _options.Client.UpdateAsync(value);
+            }
+        }
+        catch (ApiException refusal) when (!refusal.IsConflict)
+        {
+            _events.Warning(
+                reservation.Pod, "FailedScheduling", $"running PreBind plugin \"VolumeBinding\": {refusal.Message}");
+            throw;
         }
     }
 

@@ -12,25 +12,12 @@ internal static class PodStatusPatch
     /// <param name="reason">For people.</param>
     /// <param name="node">Where the pod will run when its victims have left; empty if nowhere.</param>
     /// <param name="time">The time of the change.</param>
-    public static ApiRequest? Waiting(Pod pod, string reason, string node, TimeProvider time)
-    {
-        PodCondition? before = pod.Status.Conditions?.Find(static condition => condition.Type == "PodScheduled");
-        if (before?.Status == "False" && before.Message == reason && pod.Status.NominatedNodeName == node
-            && before.ObservedGeneration == pod.Metadata.Generation)
-        {
-            return null;
-        }
+    public static ApiRequest? Waiting(Pod pod, string reason, string node, TimeProvider time) =>
+        Unscheduled(pod, "Unschedulable", reason, node, time);
 
-        var condition = new PodCondition
-        {
-            Type = "PodScheduled",
-            Status = "False",
-            Reason = "Unschedulable",
-            Message = reason,
-            LastTransitionTime = before?.Status == "False" ? before.LastTransitionTime : time.GetUtcNow(),
-        };
-        return Of(pod, condition, node);
-    }
+    /// <summary>The same for a pod that had a node, and could not go there.</summary>
+    public static ApiRequest? Failed(Pod pod, string reason, TimeProvider time) =>
+        Unscheduled(pod, "SchedulerError", reason, "", time);
 
     /// <summary>Says who made the pod leave.</summary>
     public static ApiRequest Preempted(Pod pod, string scheduler, TimeProvider time) => Of(
@@ -44,6 +31,26 @@ internal static class PodStatusPatch
             LastTransitionTime = time.GetUtcNow(),
         },
         pod.Status.NominatedNodeName);
+
+    private static ApiRequest? Unscheduled(Pod pod, string word, string reason, string node, TimeProvider time)
+    {
+        PodCondition? before = pod.Status.Conditions?.Find(static condition => condition.Type == "PodScheduled");
+        if (before?.Status == "False" && before.Message == reason && pod.Status.NominatedNodeName == node
+            && before.ObservedGeneration == pod.Metadata.Generation)
+        {
+            return null;
+        }
+
+        var condition = new PodCondition
+        {
+            Type = "PodScheduled",
+            Status = "False",
+            Reason = word,
+            Message = reason,
+            LastTransitionTime = before?.Status == "False" ? before.LastTransitionTime : time.GetUtcNow(),
+        };
+        return Of(pod, condition, node);
+    }
 
     private static ApiRequest Of(Pod pod, PodCondition condition, string node)
     {

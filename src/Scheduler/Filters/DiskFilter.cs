@@ -1,0 +1,33 @@
+using Keelson.Scheduler.Cluster;
+
+namespace Keelson.Scheduler.Filters;
+
+/// <summary>
+/// Of upstream's VolumeRestrictions: pods that name a disk themselves share it on a node only if all just read.
+/// </summary>
+internal sealed class DiskFilter(Pod pod, NodeTable nodes) : NodeFilter
+{
+    private readonly List<Volume> _disks = pod.Spec.Volumes!.FindAll(IsDisk);
+
+    public static bool Concerns(Pod pod) => pod.Spec.Volumes?.Exists(IsDisk) == true;
+
+    public override bool Admits(int node) => !nodes.Pods[node].Exists(
+        other => other.Pod.Spec.Volumes?.Exists(taken => _disks.Exists(disk => Conflict(disk, taken))) == true);
+
+    public override IEnumerable<string> Explain(int node) => ["node(s) had no available disk"];
+
+    private static bool IsDisk(Volume volume) =>
+        volume is not { GcePersistentDisk: null, AwsElasticBlockStore: null, Iscsi: null, Rbd: null };
+
+    private static bool Conflict(Volume left, Volume right) => (left, right) switch
+    {
+        ({ GcePersistentDisk: { } one }, { GcePersistentDisk: { } other }) =>
+            one.PdName == other.PdName && !(one.ReadOnly && other.ReadOnly),
+        ({ AwsElasticBlockStore: { } one }, { AwsElasticBlockStore: { } other }) => one.VolumeID == other.VolumeID,
+        ({ Iscsi: { } one }, { Iscsi: { } other }) => one.Iqn == other.Iqn && !(one.ReadOnly && other.ReadOnly),
+        ({ Rbd: { } one }, { Rbd: { } other }) =>
+            (one.Pool, one.Image) == (other.Pool, other.Image) && !(one.ReadOnly && other.ReadOnly)
+            && (one.Monitors ?? []).Intersect(other.Monitors ?? []).Any(),
+        _ => false,
+    };
+}

@@ -1,0 +1,77 @@
+using Keelson.Objects.Selection;
+using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Volumes;
+
+namespace Keelson.Scheduler.Filters;
+
+/// <summary>
+/// Upstream's VolumeBinding: the node must reach the volumes of the pod's claims, and those that have none must find
+/// one there or have one made.
+/// </summary>
+internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : NodeFilter
+{
+    private const string NoVolume = "node(s) didn't find available persistent volumes to bind";
+
+    private readonly List<VolumeReach> _bound = claims.Volumes.ConvertAll(static volume => new VolumeReach(volume));
+
+    /// <summary>The smallest chooses first.</summary>
+    private readonly UnboundClaim[] _unbound =
+        [.. claims.Unbound.OrderBy(static one => VolumeMatching.RequestOf(one.Claim))];
+
+    /// <summary>The volume that each has got on the node that was asked last.</summary>
+    private readonly PersistentVolume?[] _chosen = new PersistentVolume?[claims.Unbound.Count];
+
+    public override bool Admits(int node) =>
+        nodes.Objects[node] is { } found && Reaches(found) && Choose(found) is null;
+
+    public override bool IsCurable(int node) => false;
+
+    public override IEnumerable<string> Explain(int node) => new[]
+    {
+        Reaches(nodes.Objects[node]!) ? null : "node(s) didn't match PersistentVolume's node affinity",
+        Choose(nodes.Objects[node]!),
+    }.OfType<string>();
+
+    /// <summary>What has to happen before the pod can go to a node that admits it; null if nothing.</summary>
+    public Reservation? Reserve(Pod pod, int node)
+    {
+        Choose(nodes.Objects[node]!);
+        return _unbound.Length == 0
+            ? null
+            : new Reservation(pod, nodes.Names[node], [.. _unbound.Select(static one => one.Claim).Zip(_chosen)]);
+    }
+
+    private bool Reaches(Node node)
+    {
+        foreach (VolumeReach volume in _bound)
+        {
+            if (!volume.Has(node))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <returns>Why a claim gets no volume there; null if all do.</returns>
+    private string? Choose(Node node)
+    {
+        for (int index = 0; index < _unbound.Length; index++)
+        {
+            UnboundClaim claim = _unbound[index];
+            if (claim.SelectedNode is { } selected && selected != node.Metadata.Name)
+            {
+                return NoVolume;
+            }
+
+            _chosen[index] = claim.FindVolume(node, _chosen.AsSpan(0, index));
+            if (_chosen[index] is null && !(claim.CanBeMadeFor(node) && claim.HasRoomAt(node)))
+            {
+                return claim.CanBeMadeFor(node) ? "node(s) did not have enough free storage" : NoVolume;
+            }
+        }
+
+        return null;
+    }
+}

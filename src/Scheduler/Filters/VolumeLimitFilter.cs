@@ -1,0 +1,55 @@
+using Keelson.Client;
+using Keelson.Objects.Selection;
+using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Volumes;
+
+namespace Keelson.Scheduler.Filters;
+
+/// <summary>Upstream's NodeVolumeLimits: a node takes as many volumes of a CSI driver as that says.</summary>
+internal sealed class VolumeLimitFilter : NodeFilter
+{
+    private readonly NodeTable _nodes;
+    private readonly StorageLookup _storage;
+    private readonly (string Driver, string Handle)[] _wanted;
+
+    public VolumeLimitFilter(PodClaims claims, NodeTable nodes, StorageLookup storage)
+    {
+        (_nodes, _storage) = (nodes, storage);
+        _wanted = [.. claims.All.SelectMany(VolumeOf).Distinct()];
+    }
+
+    public override bool Admits(int node) =>
+        _wanted.Length == 0 || _storage.DriversOn(_nodes.Names[node])?.Spec.Drivers is not { } drivers
+        || drivers.TrueForAll(driver => driver.Allocatable?.Count is not { } limit || Fits(driver.Name, limit, node));
+
+    public override IEnumerable<string> Explain(int node) => ["node(s) exceed max volume count"];
+
+    private static IEnumerable<(string Driver, string Handle)> VolumeOf(PersistentVolume? volume) =>
+        volume?.Spec.Csi is { } source ? [(source.Driver, source.VolumeHandle)] : [];
+
+    /// <summary>A claim without a volume counts for one of its class's provisioner.</summary>
+    private IEnumerable<(string Driver, string Handle)> VolumeOf(PersistentVolumeClaim claim) =>
+        _storage.Volume(claim.Spec.VolumeName) is { } volume ? VolumeOf(volume)
+        : _storage.Class(VolumeMatching.ClassOf(claim) ?? "") is { } its
+            ? [(its.Provisioner, $"claim {ObjectKey.Of(claim)}")]
+        : [];
+
+    private bool Fits(string driver, int limit, int node)
+    {
+        if (!Array.Exists(_wanted, one => one.Driver == driver))
+        {
+            return true;
+        }
+
+        HashSet<(string Driver, string Handle)> used =
+        [
+            .. _nodes.Pods[node].SelectMany(static other => PodClaims.KeysOf(other.Pod)).Select(_storage.Claim)
+                .OfType<PersistentVolumeClaim>().SelectMany(VolumeOf),
+        ];
+        // The volumes of pods that are gone count until they are detached.
+        used.UnionWith(_storage.Attachments(_nodes.Names[node])
+            .SelectMany(one => VolumeOf(_storage.Volume(one.Spec.Source.PersistentVolumeName ?? ""))));
+        int added = _wanted.Count(one => one.Driver == driver && !used.Contains(one));
+        return added == 0 || added + used.Count(one => one.Driver == driver) <= limit;
+    }
+}

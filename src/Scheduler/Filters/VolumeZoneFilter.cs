@@ -1,0 +1,40 @@
+using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Volumes;
+
+namespace Keelson.Scheduler.Filters;
+
+/// <summary>Upstream's VolumeZone: a volume whose labels name zones or regions is only there.</summary>
+internal sealed class VolumeZoneFilter(PodClaims claims, NodeTable nodes) : NodeFilter
+{
+    private const string Separator = "__";
+
+    private static readonly (string Name, string Newer)[] Labels =
+    [
+        ("topology.kubernetes.io/zone", "topology.kubernetes.io/zone"),
+        ("topology.kubernetes.io/region", "topology.kubernetes.io/region"),
+        ("failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone"),
+        ("failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region"),
+    ];
+
+    private readonly (string Name, string Newer, string[] Values)[] _places =
+    [
+        .. from volume in claims.Volumes
+           from label in Labels
+           let values = (volume.Metadata.Labels?.GetValueOrDefault(label.Name) ?? "").Split(Separator)
+           where !values.Contains("")
+           select (label.Name, label.Newer, values),
+    ];
+
+    public override bool Admits(int node) => _places.Length == 0 || Has(nodes.Objects[node]?.Metadata.Labels ?? []);
+
+    public override bool IsCurable(int node) => false;
+
+    public override IEnumerable<string> Explain(int node) => ["node(s) had no available volume zone"];
+
+    /// <summary>A node that names no zone or region is in a cluster that has only one.</summary>
+    private bool Has(Dictionary<string, string> node) =>
+        !Array.Exists(Labels, label => node.ContainsKey(label.Name))
+        || Array.TrueForAll(
+            _places,
+            place => place.Values.Contains(node.GetValueOrDefault(place.Name) ?? node.GetValueOrDefault(place.Newer)));
+}

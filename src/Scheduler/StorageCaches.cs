@@ -1,0 +1,63 @@
+using Keelson.Client;
+using Keelson.Client.Caches;
+using Keelson.Objects.Selection;
+using Keelson.Objects.StorageV1;
+using Keelson.Scheduler.Volumes;
+
+namespace Keelson.Scheduler;
+
+/// <summary>Follows claims, volumes and what drivers say, and tells the scheduler whom a change may help.</summary>
+internal static class StorageCaches
+{
+    private const string Index = "scheduler";
+
+    public static StorageLookup Follow(SharedInformers informers, ClusterChanges changes)
+    {
+        ILister<T> Follow<T>(Func<T, string> keyOf, Action<SchedulerCore, T> tell)
+            where T : KubernetesObject, IDescribedKind
+        {
+            informers.For<T>().AddHandler(changes.HandlerOf(keyOf, tell, tell));
+            return informers.For<T>().Lister;
+        }
+
+        ILister<T> FollowForAll<T>()
+            where T : KubernetesObject, IDescribedKind =>
+            Follow<T>(static _ => "storage", static (scheduler, _) => scheduler.StorageChanged());
+
+        informers.For<PersistentVolume>().AddIndex(Index, SeekerOf);
+        informers.For<CSIStorageCapacity>().AddIndex(Index, ClassOf);
+        informers.For<VolumeAttachment>().AddIndex(Index, NodeOf);
+        ILister<PersistentVolumeClaim> claims = Follow<PersistentVolumeClaim>(
+            static claim => $"claim/{ObjectKey.Of(claim)}",
+            static (scheduler, claim) => scheduler.ClaimChanged(ObjectKey.Of(claim)));
+        ILister<PersistentVolume> volumes = Follow<PersistentVolume>(
+            static volume => $"volume/{volume.Metadata.Name}",
+            static (scheduler, volume) => scheduler.VolumeChanged(volume));
+        ILister<StorageClass> classes = FollowForAll<StorageClass>();
+        ILister<CSIDriver> drivers = FollowForAll<CSIDriver>();
+        ILister<CSINode> nodes = FollowForAll<CSINode>();
+        ILister<CSIStorageCapacity> capacities = FollowForAll<CSIStorageCapacity>();
+        ILister<VolumeAttachment> attachments = FollowForAll<VolumeAttachment>();
+        return new StorageLookup
+        {
+            Claim = key => claims.Find(key.Namespace, key.Name),
+            Volume = name => volumes.Find("", name),
+            // In this order, a volume that is reserved between the two looks is not missed.
+            Offers = claim => volumes.ByIndex(Index, VolumeMatching.ClassOf(claim) ?? "")
+                .Concat(volumes.ByIndex(Index, ObjectKey.Of(claim).ToString())),
+            Class = name => classes.Find("", name),
+            Driver = name => drivers.Find("", name),
+            Capacities = name => capacities.ByIndex(Index, name),
+            DriversOn = name => nodes.Find("", name),
+            Attachments = name => attachments.ByIndex(Index, name),
+        };
+    }
+
+    /// <summary>The claim that a volume names; the class of a free one.</summary>
+    private static IEnumerable<string> SeekerOf(PersistentVolume volume) =>
+        [volume.Spec.ClaimRef is { } claim ? $"{claim.Namespace}/{claim.Name}" : VolumeMatching.ClassOf(volume)];
+
+    private static IEnumerable<string> ClassOf(CSIStorageCapacity capacity) => [capacity.StorageClassName];
+
+    private static IEnumerable<string> NodeOf(VolumeAttachment attachment) => [attachment.Spec.NodeName];
+}

@@ -1,0 +1,127 @@
+using System.Runtime.InteropServices;
+using Keelson.Client;
+
+namespace Keelson.Scheduler.Volumes;
+
+/// <summary>
+/// The pods that wait for their volumes, and what was written for them: the next pod must not take the same volume,
+/// nor send a claim to another node.
+/// </summary>
+internal sealed class Reservations
+{
+    /// <summary>Upstream's bindTimeoutSeconds.</summary>
+    private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(10);
+
+    private readonly StorageLookup _stored;
+    private readonly Dictionary<string, LinkedListNode<(Reservation Value, TimeSpan Until)>> _byPod = [];
+
+    /// <summary>The oldest first.</summary>
+    private readonly LinkedList<(Reservation Value, TimeSpan Until)> _all = [];
+
+    /// <summary>By claims, and by volumes, whose keys have no namespace.</summary>
+    private readonly Dictionary<ObjectKey, List<Reservation>> _byObject = [];
+
+    private readonly Dictionary<ObjectKey, KubernetesObject> _written = [];
+    private readonly HashSet<Reservation> _changed = [];
+
+    public Reservations(StorageLookup stored)
+    {
+        _stored = stored;
+        Assumed = stored with
+        {
+            Claim = key => Assume(stored.Claim(key)),
+            Volume = name => Assume(stored.Volume(name)),
+            Offers = claim => stored.Offers(claim).Select(volume => Assume(volume)!),
+        };
+    }
+
+    /// <summary>What is stored, as it will be when all writes have arrived.</summary>
+    public StorageLookup Assumed { get; }
+
+    public Reservation? Find(string uid) => _byPod.GetValueOrDefault(uid)?.Value.Value;
+
+    public void Add(Reservation reservation, TimeSpan now)
+    {
+        _byPod[reservation.Pod.Metadata.Uid] = _all.AddLast((reservation, now + WaitMax));
+        foreach (ObjectKey key in reservation.Keys)
+        {
+            (CollectionsMarshal.GetValueRefOrAddDefault(_byObject, key, out _) ??= []).Add(reservation);
+        }
+
+        foreach (KubernetesObject value in reservation.Writes)
+        {
+            _written[ObjectKey.Of(value)] = value;
+        }
+    }
+
+    /// <returns>False if the pod has no reservation.</returns>
+    public bool Remove(string uid)
+    {
+        if (!_byPod.Remove(uid, out LinkedListNode<(Reservation Value, TimeSpan Until)>? entry))
+        {
+            return false;
+        }
+
+        Reservation reservation = entry.Value.Value;
+        _all.Remove(entry);
+        foreach (KubernetesObject value in reservation.Writes.Where(
+            one => ReferenceEquals(_written.GetValueOrDefault(ObjectKey.Of(one)), one)))
+        {
+            _written.Remove(ObjectKey.Of(value));
+        }
+
+        foreach (ObjectKey key in reservation.Keys)
+        {
+            // Other pods of the claim have counted on these writes.
+            Touch(key);
+            if (_byObject[key].Remove(reservation) && _byObject[key].Count == 0)
+            {
+                _byObject.Remove(key);
+            }
+        }
+
+        _changed.Remove(reservation);
+        return true;
+    }
+
+    /// <summary>A claim or a volume has changed.</summary>
+    public void Touch(ObjectKey key) => _changed.UnionWith(_byObject.GetValueOrDefault(key) ?? []);
+
+    public void TouchNode(string node) =>
+        _changed.UnionWith(_all.Select(static one => one.Value).Where(one => one.Node == node));
+
+    /// <summary>Takes a reservation that has ended; null if all go on.</summary>
+    /// <param name="nodeOf">Null for one that is gone.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="fault">Null if its claims are bound.</param>
+    public Reservation? TakeEnded(Func<string, Node?> nodeOf, TimeSpan now, out string? fault)
+    {
+        while (_changed.Count > 0)
+        {
+            Reservation next = _changed.First();
+            _changed.Remove(next);
+            // The caches go on meanwhile, and what is complete must be checked as it is.
+            bool isComplete = next.IsComplete(_stored);
+            fault = next.FindFault(Assumed, nodeOf(next.Node));
+            if (isComplete || fault is not null)
+            {
+                Remove(next.Pod.Metadata.Uid);
+                return next;
+            }
+        }
+
+        fault = "context deadline exceeded";
+        return _all.First?.Value is var (oldest, until) && until <= now && Remove(oldest.Pod.Metadata.Uid)
+            ? oldest
+            : null;
+    }
+
+    /// <summary>When the oldest has waited too long; null if none waits.</summary>
+    public TimeSpan? Deadline => _all.First?.Value.Until;
+
+    /// <summary>A write names the version before it, so any later one either has it or has made it fail.</summary>
+    private T? Assume<T>(T? stored)
+        where T : KubernetesObject =>
+        stored is not null && _written.GetValueOrDefault(ObjectKey.Of(stored)) is T written
+        && written.Metadata.ResourceVersion == stored.Metadata.ResourceVersion ? written : stored;
+}

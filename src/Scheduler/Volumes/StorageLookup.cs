@@ -1,0 +1,28 @@
+using Keelson.Client;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.Scheduler.Volumes;
+
+/// <summary>Finds what the claims of pods lead to; each gives null for what does not exist.</summary>
+internal sealed record StorageLookup
+{
+    public Func<ObjectKey, PersistentVolumeClaim?> Claim { get; init; } = static _ => null;
+
+    public Func<string, PersistentVolume?> Volume { get; init; } = static _ => null;
+
+    /// <summary>At least the volumes that name the claim, and the free ones of its class.</summary>
+    public Func<PersistentVolumeClaim, IEnumerable<PersistentVolume>> Offers { get; init; } = static _ => [];
+
+    public Func<string, StorageClass?> Class { get; init; } = static _ => null;
+
+    public Func<string, CSIDriver?> Driver { get; init; } = static _ => null;
+
+    /// <summary>What drivers have left, by class.</summary>
+    public Func<string, IEnumerable<CSIStorageCapacity>> Capacities { get; init; } = static _ => [];
+
+    /// <summary>The drivers of a node.</summary>
+    public Func<string, CSINode?> DriversOn { get; init; } = static _ => null;
+
+    /// <summary>By node.</summary>
+    public Func<string, IEnumerable<VolumeAttachment>> Attachments { get; init; } = static _ => [];
+}

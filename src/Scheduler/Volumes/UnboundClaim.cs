@@ -1,0 +1,81 @@
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Selection;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.Scheduler.Volumes;
+
+/// <summary>
+/// A claim that waits for its first pod, and how it can get a volume on each node (scheduler,
+/// plugins/volumebinding/binder.go). What does not depend on the node is found out once.
+/// </summary>
+internal sealed class UnboundClaim
+{
+    private readonly StorageClass _class;
+
+    /// <summary>The smallest first.</summary>
+    private readonly VolumeReach[] _volumes;
+
+    /// <summary>Where the driver has room for the claim; null if it does not say.</summary>
+    private readonly LabelSelector[]? _rooms;
+
+    public UnboundClaim(PersistentVolumeClaim claim, StorageClass storageClass, StorageLookup storage)
+    {
+        (Claim, _class) = (claim, storageClass);
+        SelectedNode = claim.Metadata.Annotations?.GetValueOrDefault(VolumeMatching.SelectedNodeAnnotation);
+        PersistentVolume[] suited = SelectedNode is not null ? [] :
+        [
+            .. storage.Offers(claim).Where(volume => VolumeMatching.Suits(volume, claim))
+                .OrderBy(VolumeMatching.CapacityOf)
+                .ThenBy(static volume => volume.Metadata.Name, StringComparer.Ordinal),
+        ];
+        _volumes = Array.Find(suited, static volume => volume.Spec.ClaimRef is not null) is { } reserved
+            ? [new VolumeReach(reserved)]
+            : Array.ConvertAll(suited, static volume => new VolumeReach(volume));
+        _rooms = storage.Driver(storageClass.Provisioner)?.Spec.StorageCapacity != true ? null :
+        [
+            .. storage.Capacities(storageClass.Metadata.Name)
+                .Where(room => (room.MaximumVolumeSize ?? room.Capacity) >= VolumeMatching.RequestOf(claim))
+                .Select(static room => room.NodeTopology).OfType<LabelSelector>(),
+        ];
+    }
+
+    public PersistentVolumeClaim Claim { get; }
+
+    /// <summary>Where its volume is being made; null if that has not begun.</summary>
+    public string? SelectedNode { get; }
+
+    /// <summary>The smallest volume that exists; null if none will do on the node.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="taken">Those that other claims of the pod get.</param>
+    public PersistentVolume? FindVolume(Node node, ReadOnlySpan<PersistentVolume?> taken)
+    {
+        foreach (VolumeReach one in _volumes)
+        {
+            if (one.Has(node) && !IsAmong(one.Volume, taken))
+            {
+                return one.Volume;
+            }
+        }
+
+        return null;
+    }
+
+    public bool CanBeMadeFor(Node node) =>
+        _class.Provisioner != "kubernetes.io/no-provisioner" && VolumeMatching.Allows(_class, node);
+
+    public bool HasRoomAt(Node node) =>
+        _rooms is null || Array.Exists(_rooms, room => LabelSelectors.Matches(room, node.Metadata.Labels));
+
+    private static bool IsAmong(PersistentVolume volume, ReadOnlySpan<PersistentVolume?> others)
+    {
+        foreach (PersistentVolume? other in others)
+        {
+            if (other?.Metadata.Name == volume.Metadata.Name)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}
