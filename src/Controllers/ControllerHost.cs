@@ -2,6 +2,7 @@ using Keelson.Controllers.Balancers;
 using Keelson.Controllers.CronJobs;
 using Keelson.Controllers.DaemonSets;
 using Keelson.Controllers.Deployments;
+using Keelson.Controllers.Directories;
 using Keelson.Controllers.EndpointObjects;
 using Keelson.Controllers.EndpointSlices;
 using Keelson.Controllers.EphemeralVolumes;
@@ -68,6 +69,9 @@ public sealed class ControllerHost : IAsyncDisposable
             static (watches, _) => new AttributesProtectionController(watches)),
         ["ephemeral-volume-controller"] = new(
             "ephemeral-volume-controller", static (watches, _) => new EphemeralVolumeController(watches)),
+        ["directory-provision-controller"] = new(Provisioner, static (watches, _) => new ProvisionController(watches)),
+        ["directory-removal-controller"] = new(Provisioner, static (watches, _) => new RemovalController(watches)),
+        ["standard-class-controller"] = new(Provisioner, static (watches, _) => new StandardClassController(watches)),
         ["endpointslice-controller"] = new(
             "endpointslice-controller", static (watches, _) => new EndpointSliceController(watches)),
         ["endpointslice-mirroring-controller"] = new(
@@ -94,6 +98,7 @@ public sealed class ControllerHost : IAsyncDisposable
     };
 
     private const string DiscoveringAccount = "generic-garbage-collector";
+    private const string Provisioner = "directory-provisioner";
 
     private readonly ControllerHostOptions _options;
     private readonly KnownKinds _kinds = new();
@@ -158,8 +163,9 @@ public sealed class ControllerHost : IAsyncDisposable
             _options.Informers, _options.ClientOf, _options.Time, _options.Logger, _kinds);
         return
         [
-            .. _options.Controllers.Select(name => new ControllerLoop(
-                All[name].Account, watches => All[name].Create(watches, _options), services)),
+            .. _options.Controllers.Select(static name => All[name])
+                .Where(role => _options.HasProvisioner || role.Account != Provisioner)
+                .Select(role => new ControllerLoop(role.Account, watches => role.Create(watches, _options), services)),
         ];
     }
 }

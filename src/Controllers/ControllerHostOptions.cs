@@ -25,6 +25,9 @@ public sealed record ControllerHostOptions
     /// <summary>In PEM form: by these, pods recognise the API server.</summary>
     public required string RootCertificates { get; init; }
 
+    /// <summary>Whether claims can get directories of the nodes, by a default class that is made for that.</summary>
+    public bool HasProvisioner { get; init; } = true;
+
     /// <summary>How fast nodes that are not ready lose their pods.</summary>
     public EvictionLimits Evictions { get; init; } = new();
 

@@ -12,6 +12,7 @@ using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Serving;
 using Keelson.NodeAgent.Static;
+using Keelson.NodeAgent.Volumes;
 using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent;
@@ -150,21 +151,26 @@ public sealed class NodeAgentHost : IAsyncDisposable
             await _server.StartAsync(cancellation);
         }
 
-        var reports = new NodeReports(_agent, _options.Node with
+        NodeDescription description = _options.Node with
         {
             System = system,
             Port = _server?.Port ?? 0,
             Fingerprint = _options.Server?.Fingerprint ?? "",
-        });
+            VolumeFolder = DirectoryVolume.FolderOf(_options.Settings),
+        };
+        var removals = new DirectoryRemovals(_agent);
+        var reports = new NodeReports(_agent, description) { Seen = removals.See };
         await reports.RegisterAsync(cancellation);
         var pods = new StaticPods(_agent, _workers, _options.ReadManifest);
         pods.Compare();
         await _workers.AdoptAsync(cancellation);
         _options.Pods.Connect(_options.NodeName, _workers);
+        removals.See(_agent.Node.Latest);
         _loops = Task.WhenAll(
             UntilStoppedAsync(images.RunAsync),
             UntilStoppedAsync(eviction.RunAsync),
             UntilStoppedAsync(reports.RunAsync),
+            UntilStoppedAsync(removals.RunAsync),
             UntilStoppedAsync(FollowRuntimeAsync),
             UntilStoppedAsync(pods.RunAsync),
             UntilStoppedAsync(new LogRotation(_agent, _workers.Find).RunAsync));

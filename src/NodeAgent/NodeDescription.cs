@@ -22,6 +22,9 @@ public sealed record NodeDescription
     /// <inheritdoc cref="NodeServerOptions.Fingerprint"/>
     public string Fingerprint { get; init; } = "";
 
+    /// <summary>Where the directories of claims are. The agent sets it.</summary>
+    internal string VolumeFolder { get; init; } = "";
+
     /// <summary>In addition to those that every node has.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 

@@ -15,6 +15,11 @@ internal static class ControllersCommand
 {
     private const string Lease = "kube-controller-manager";
 
+    public static Option<bool> WithoutProvisioner() => new("--disable-provisioner")
+    {
+        Description = "Claims get no directories of the nodes, and the storage class standard is not made.",
+    };
+
     public static Command Create()
     {
         var options = new ClusterOptions();
@@ -27,11 +32,13 @@ internal static class ControllersCommand
             "The addresses of all pods, such as 10.244.0.0/16; for dual stack one network of each family, with a comma "
             + "between. With it, each node gets a podCIDR.");
         Option<BalancerAddresses?> pool = BalancerRangeFlag.Create("Without it, they are left to another balancer.");
+        Option<bool> withoutProvisioner = WithoutProvisioner();
         var command = new Command("controllers", "The controllers alone; several may run, and one of them works.")
         {
             roots,
             range,
             pool,
+            withoutProvisioner,
         };
         options.AddTo(command);
         evictions.AddTo(command);
@@ -39,7 +46,10 @@ internal static class ControllersCommand
         {
             string certificates = flags.GetValue(roots) is { } file ? await File.ReadAllTextAsync(file, stop) : "";
             var settings =
-                new Settings(certificates, evictions.Read(flags), flags.GetValue(range), flags.GetValue(pool));
+                new Settings(certificates, evictions.Read(flags), flags.GetValue(range), flags.GetValue(pool))
+                {
+                    HasProvisioner = !flags.GetValue(withoutProvisioner),
+                };
             await session.LeadAsync(Lease, client => term => WorkAsync(session, client, settings, term), stop);
         }));
         return command;
@@ -61,11 +71,15 @@ internal static class ControllersCommand
             ClusterCidr = settings.Ranges.Primary(),
             SecondaryClusterCidr = settings.Ranges.Secondary(),
             BalancerPool = settings.Pool,
+            HasProvisioner = settings.HasProvisioner,
             Logger = session.Logger,
         });
         await controllers.RunAsync(term);
     }
 
     private sealed record Settings(
-        string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges, BalancerAddresses? Pool);
+        string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges, BalancerAddresses? Pool)
+    {
+        public required bool HasProvisioner { get; init; }
+    }
 }

@@ -25,6 +25,8 @@ internal static class UpCommand
     private static readonly Option<BalancerAddresses?> Balancers = BalancerRangeFlag.Create(
         $"With a real node it is otherwise {BalancerRangeFlag.ForOneMachine}, which only nodes and pods reach.");
 
+    private static readonly Option<bool> WithoutProvisioner = ControllersCommand.WithoutProvisioner();
+
     public static Command Create()
     {
         var directory = new Option<string>("--data-dir")
@@ -65,7 +67,7 @@ internal static class UpCommand
         {
             directory, apiPort, storePort, tokens, level, runtime, keepsPods, nodes,
             withoutControllers, withoutScheduler, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, pods,
-            ApiAddressFlags.Bound, ApiAddressFlags.Advertised, Balancers,
+            ApiAddressFlags.Bound, ApiAddressFlags.Advertised, Balancers, WithoutProvisioner,
         };
         network.AddTo(command);
         command.SetAction((result, _) => RunAsync(new Settings(
@@ -80,6 +82,7 @@ internal static class UpCommand
             {
                 HasControllers = !result.GetValue(withoutControllers),
                 HasScheduler = !result.GetValue(withoutScheduler),
+                HasProvisioner = !result.GetValue(WithoutProvisioner),
                 SimulatedNodes = result.GetValue(nodes),
                 RuntimeEndpoint = result.GetRequiredValue(runtime),
                 EndsPods = !result.GetValue(keepsPods),

@@ -11,6 +11,8 @@ internal sealed record ControlPlaneOptions
 
     public bool HasScheduler { get; init; } = true;
 
+    public bool HasProvisioner { get; init; } = true;
+
     public int SimulatedNodes { get; init; }
 
     /// <summary>The container runtime that makes this machine a node; empty for none.</summary>

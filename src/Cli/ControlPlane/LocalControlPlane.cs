@@ -92,6 +92,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             ClusterCidr = options.PodRanges.Primary(),
             SecondaryClusterCidr = options.PodRanges.Secondary(),
             BalancerPool = options.BalancerPool,
+            HasProvisioner = options.HasProvisioner,
             Logger = _logger,
         });
         _running.Add(_controllers.RunAsync(_stop.Token));

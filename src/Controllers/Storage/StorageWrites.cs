@@ -1,11 +1,18 @@
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Storage;
 
-/// <summary>Small changes of claims and volumes. Each fails if the object has changed meanwhile.</summary>
+/// <summary>Small questions about claims and volumes, and changes that fail if the object has changed.</summary>
 internal static class StorageWrites
 {
+    /// <summary>Events are kept for an hour, and what waits should always say why.</summary>
+    public static readonly TimeSpan Reminder = TimeSpan.FromMinutes(20);
+
+    public static bool WantsMore(PersistentVolumeClaim claim) => claim.Status.Phase == "Bound"
+        && VolumeMatching.RequestOf(claim) > (claim.Status.Capacity?.GetValueOrDefault("storage") ?? default);
+
     public static Write.Update Change<T>(T value, Action<T> change)
         where T : KubernetesObject => new(Copy(value, change));
 

@@ -15,9 +15,6 @@ internal static class ClaimPlan
 {
     private const string PreResizeAnnotation = "volume.alpha.kubernetes.io/pre-resize-capacity";
 
-    /// <summary>Events are kept for an hour, and a claim that waits should always say why.</summary>
-    private static readonly TimeSpan Reminder = TimeSpan.FromMinutes(20);
-
     /// <summary>What is applied together with a claim comes within this time, and needs no event.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
 
@@ -229,7 +226,7 @@ internal static class ClaimPlan
         Wait(claim, Report.Warning(claim, "ProvisioningFailed", why));
 
     private static Plan Wait(PersistentVolumeClaim claim, Report why) =>
-        new() { Writes = SetUnbound(claim, "Pending"), Reports = [why], Again = Reminder };
+        new() { Writes = SetUnbound(claim, "Pending"), Reports = [why], Again = StorageWrites.Reminder };
 
     private static Plan Lose(PersistentVolumeClaim claim, string reason, string message) => new()
     {

@@ -1,8 +1,8 @@
 using Keelson.Client.Caches;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
+using Keelson.Controllers.Storage;
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.VolumeBinding;
 
@@ -12,19 +12,16 @@ namespace Keelson.Controllers.VolumeBinding;
 /// </summary>
 internal sealed class ExpandController(Watches watches) : IController
 {
-    private readonly ILister<PersistentVolumeClaim> _claims =
-        watches.Follow<PersistentVolumeClaim>(static claim => WantsMore(claim) ? [ObjectKey.Of(claim)] : []);
+    private readonly ILister<PersistentVolumeClaim> _claims = watches.Follow<PersistentVolumeClaim>(
+        static claim => StorageWrites.WantsMore(claim) ? [ObjectKey.Of(claim)] : []);
 
     public string EventSource => "volume_expand";
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
         _claims.Find(key.Namespace, key.Name) is { } claim ? Of(claim) : Plan.Nothing;
 
-    public static Plan Of(PersistentVolumeClaim claim) => !WantsMore(claim) ? Plan.Nothing : new Plan
+    public static Plan Of(PersistentVolumeClaim claim) => !StorageWrites.WantsMore(claim) ? Plan.Nothing : new Plan
     {
         Reports = [Report.Normal(claim, "ExternalExpanding", "waiting for an external controller to expand this PVC")],
     };
-
-    private static bool WantsMore(PersistentVolumeClaim claim) => claim.Status.Phase == "Bound"
-        && VolumeMatching.RequestOf(claim) > (claim.Status.Capacity?.GetValueOrDefault("storage") ?? default);
 }

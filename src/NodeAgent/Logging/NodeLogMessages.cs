@@ -37,4 +37,7 @@ internal static partial class NodeLogMessages
 
     [LoggerMessage(4011, LogLevel.Warning, "without root, secrets and tokens of pods are kept on the disk")]
     public static partial void SecretsOnDisk(this ILogger logger, string path);
+
+    [LoggerMessage(4030, LogLevel.Warning, "the directory of a deleted volume could not be removed; trying again")]
+    public static partial void DirectoryStays(this ILogger logger, string volume, string reason);
 }

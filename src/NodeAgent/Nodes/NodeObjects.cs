@@ -36,6 +36,7 @@ internal static class NodeObjects
         Dictionary<string, string> annotations = node.Metadata.Annotations ??= [];
         // Volumes are attached by a controller, never by the node.
         isChanged |= Set(annotations, "volumes.kubernetes.io/controller-managed-attach-detach", "true");
+        isChanged |= Set(annotations, NodeDirectories.RootAnnotation, description.VolumeFolder);
         return (description.Fingerprint.Length > 0
             ? Set(annotations, ServingFingerprint.Annotation, description.Fingerprint)
             : annotations.Remove(ServingFingerprint.Annotation)) | isChanged;

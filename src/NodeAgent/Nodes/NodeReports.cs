@@ -21,6 +21,9 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private DateTimeOffset _reportedAt;
     private bool _awaitsRuntime;
 
+    /// <summary>Is shown the node as each heartbeat finds it.</summary>
+    public required Action<Node> Seen { get; init; }
+
     /// <summary>Returns when the API server has the node with its status.</summary>
     /// <exception cref="ApiException">The API server refused it.</exception>
     public async Task RegisterAsync(CancellationToken cancellation)
@@ -116,6 +119,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
 
         agent.Node.Latest = node;
+        Seen(node);
         await _lease.RenewAsync(node, cancellation);
         NodeStatus status = await StatusOfAsync(node, cancellation);
         if (NodeObjects.HasNews(node.Status, status) || agent.Clock.Now - _reportedAt >= StatusPeriod)

@@ -10,6 +10,7 @@ internal static class VolumeTypes
     [
         new ObjectVolume(agent),
         new EmptyVolume(agent),
+        new DirectoryVolume(agent.Settings),
         new HostPathVolume(),
         new LocalVolume(agent),
         new NfsVolume(agent),

@@ -22,7 +22,7 @@ internal static class FloorLaw
             ["Metrics"], ["Edge"], [Floors.Top]),
         new("Keelson.Controllers",
             ["Plans"], ["Ownership"], ["Loop", "Pods"], ["History", "Kinds", "Services", "Storage"],
-            ["EphemeralVolumes", "VolumeBinding", "VolumeProtection"],
+            ["Directories", "EphemeralVolumes", "VolumeBinding", "VolumeProtection"],
             ["Balancers", "CronJobs", "DaemonSets", "Deployments", "EndpointObjects", "EndpointSlices", "FinishedJobs",
                 "GarbageCollection", "Jobs", "Namespaces", "NodeLifecycle", "NodeSettings", "PodGarbage", "ReplicaSets",
                 "RoleAggregation", "RootCertificates", "ServiceAccounts", "ServiceRanges", "StatefulSets",

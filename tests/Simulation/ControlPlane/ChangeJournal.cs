@@ -50,6 +50,9 @@ internal sealed class ChangeJournal(TimeProvider time)
         { After: Pod pod } => Describe(pod),
         { After: ReplicaSet set } => Describe(set),
         { After: Job job } => Describe(job),
+        { After: PersistentVolume volume } => $"{volume.Status.Phase}, for \"{volume.Spec.ClaimRef?.Name}\"",
+        { After: PersistentVolumeClaim claim } => $"{claim.Status.Phase}, has \"{claim.Spec.VolumeName}\""
+            + (claim.Metadata.DeletionTimestamp is null ? "" : ", ends"),
         { Resource: "namespaces" } => change.IsDelete ? "gone" : "changed",
         _ => null,
     };

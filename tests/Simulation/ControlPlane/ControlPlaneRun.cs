@@ -79,6 +79,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         IScenario[] scenarios =
         [
             rollouts, new JobScenario(NewUser(), verdict), new NamespaceScenario(NewUser(), verdict), new OwnerCheck(),
+            new VolumeScenario(NewUser(), verdict),
         ];
         _store.OnChange = change => See(ObjectChange.Of(change), scenarios);
         for (int copy = 0; copy < 2; copy++)

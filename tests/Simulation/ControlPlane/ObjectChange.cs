@@ -22,6 +22,9 @@ internal sealed record ObjectChange(string Key, KubernetesObject? Before, Kubern
         ["deployments"] = new(Deployment.Definition),
         ["endpointslices"] = new(EndpointSlice.Definition),
         ["jobs"] = new(Job.Definition),
+        ["minions"] = new(Node.Definition),
+        ["persistentvolumeclaims"] = new(PersistentVolumeClaim.Definition),
+        ["persistentvolumes"] = new(PersistentVolume.Definition),
         ["pods"] = new(Pod.Definition),
         ["replicasets"] = new(ReplicaSet.Definition),
     };

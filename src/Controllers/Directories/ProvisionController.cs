@@ -1,0 +1,46 @@
+using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Controllers.Storage;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.Controllers.Directories;
+
+/// <summary>Looks after the claims of the built-in provisioner, by <see cref="ProvisionPlan"/>.</summary>
+internal sealed class ProvisionController : IController
+{
+    private readonly ILister<PersistentVolumeClaim> _claims;
+    private readonly ILister<PersistentVolume> _volumes;
+    private readonly ILister<StorageClass> _classes;
+    private readonly ILister<Node> _nodes;
+
+    public ProvisionController(Watches watches)
+    {
+        _claims = watches.Follow<PersistentVolumeClaim>(static claim =>
+            ProvisionPlan.Concerns(claim) || StorageWrites.WantsMore(claim) ? [ObjectKey.Of(claim)] : []);
+        _volumes = watches.Follow<PersistentVolume>(static volume =>
+            RemovalPlan.NodeOf(volume) is not null && volume.Spec.ClaimRef is { } claim
+                ? [new ObjectKey(claim.Namespace, claim.Name)]
+                : []);
+        _classes = watches.Follow<StorageClass>(one => one.Provisioner != NodeDirectories.Provisioner ? [] : _claims
+            .List().Where(static claim => claim.Spec.VolumeName.Length == 0).Select(ObjectKey.Of));
+        _nodes = watches.Read<Node>().Lister;
+    }
+
+    public string EventSource => NodeDirectories.Provisioner;
+
+    public Plan PlanFor(ObjectKey key, Moment now) => _claims.Find(key.Namespace, key.Name) is not { } claim
+        ? Plan.Nothing
+        : ProvisionPlan.Of(
+            claim,
+            _volumes.Find("", ProvisionPlan.VolumeNameOf(claim)),
+            _classes.Find("", VolumeMatching.ClassOf(claim) ?? ""),
+            NodesFor(claim));
+
+    private IReadOnlyList<Node> NodesFor(PersistentVolumeClaim claim) =>
+        claim.Annotation(VolumeMatching.SelectedNodeAnnotation) is not { } name ? _nodes.List()
+        : _nodes.Find("", name) is { } node ? [node]
+        : [];
+}

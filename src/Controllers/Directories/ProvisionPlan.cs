@@ -1,0 +1,151 @@
+using Keelson.Controllers.Plans;
+using Keelson.Controllers.Storage;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.Controllers.Directories;
+
+/// <summary>
+/// Gives a claim a directory of a node as its volume, and lets it grow. To the binder this is a provisioner like any
+/// other. The node makes the directory for the first pod.
+/// </summary>
+internal static class ProvisionPlan
+{
+    private const string HostLabel = "kubernetes.io/hostname";
+
+    /// <summary>Nothing wakes a claim that waits for a node.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
+
+    public static bool Concerns(PersistentVolumeClaim claim) =>
+        claim.Annotation(Provisioners.Annotation) == NodeDirectories.Provisioner;
+
+    public static string VolumeNameOf(PersistentVolumeClaim claim) =>
+        claim.Spec.VolumeName.Length > 0 ? claim.Spec.VolumeName : $"pvc-{claim.Metadata.Uid}";
+
+    /// <param name="claim">The one to plan for.</param>
+    /// <param name="volume">That of <see cref="VolumeNameOf"/>; null if there is none.</param>
+    /// <param name="storageClass">The claim's; null if there is none.</param>
+    /// <param name="nodes">At least the selected one; all if none is.</param>
+    public static Plan Of(
+        PersistentVolumeClaim claim, PersistentVolume? volume, StorageClass? storageClass, IEnumerable<Node> nodes)
+    {
+        if (volume is not null)
+        {
+            return Grow(claim, volume);
+        }
+
+        string? selected = claim.Annotation(VolumeMatching.SelectedNodeAnnotation);
+        if (claim is not { Spec.VolumeName: "", Metadata.DeletionTimestamp: null } || !Concerns(claim)
+            || storageClass?.Provisioner != NodeDirectories.Provisioner
+            || (selected is null && storageClass.VolumeBindingMode == "WaitForFirstConsumer"))
+        {
+            return Plan.Nothing;
+        }
+
+        if (FaultOf(claim, storageClass) is { } fault)
+        {
+            return new Plan { Reports = [Failure(claim, fault)], Again = StorageWrites.Reminder };
+        }
+
+        IEnumerable<Node> able = nodes.Where(static one => one.Annotation(NodeDirectories.RootAnnotation) is not null)
+            .Where(one => selected is null ? IsOpen(one, storageClass) : one.Metadata.Name == selected);
+        return ClaimChoice.Among(able, claim) is { } node ? Create(claim, storageClass, node)
+            : selected is not null ? GiveBack(claim, selected)
+            : new Plan { Reports = [Failure(claim, "no node that keeps directories is open to pods")], Again = Pause };
+    }
+
+    private static string? FaultOf(PersistentVolumeClaim claim, StorageClass storageClass) =>
+        claim.Spec.VolumeMode == "Block" ? "a directory is no block device: ask for the volumeMode Filesystem"
+        : claim.Spec.Selector is not null ? "a new directory has no labels: remove the selector, or add a volume"
+        : claim.Spec is not { DataSource: null, DataSourceRef: null } ? "a new directory is empty: remove dataSource"
+        : claim.Spec.VolumeAttributesClassName is { Length: > 0 }
+            ? "a directory has no attributes: remove volumeAttributesClassName"
+        : storageClass.MountOptions is { Count: > 0 } ? "a directory is not mounted: remove the class's mountOptions"
+        : null;
+
+    private static bool IsOpen(Node node, StorageClass storageClass) =>
+        !node.Spec.Unschedulable && VolumeMatching.Allows(storageClass, node)
+        && node.Spec.Taints?.Exists(static taint => taint.Effect != "PreferNoSchedule") != true;
+
+    private static Report Failure(PersistentVolumeClaim claim, string why) => Report.Warning(
+        claim,
+        "ProvisioningFailed",
+        $"failed to provision volume with StorageClass \"{VolumeMatching.ClassOf(claim)}\": {why}");
+
+    /// <summary>The scheduler then chooses again.</summary>
+    private static Plan GiveBack(PersistentVolumeClaim claim, string node)
+    {
+        Write change = StorageWrites.Change(
+            claim, static copy => copy.Metadata.Annotations!.Remove(VolumeMatching.SelectedNodeAnnotation));
+        string why = $"node {node} is gone, or its agent keeps no directories";
+        return new Plan { Writes = [change with { Done = Failure(claim, why) }] };
+    }
+
+    private static Plan Create(PersistentVolumeClaim claim, StorageClass storageClass, Node node)
+    {
+        string name = VolumeNameOf(claim);
+        var volume = new PersistentVolume
+        {
+            Metadata =
+            {
+                Name = name,
+                Finalizers = [RemovalPlan.Finalizer],
+                Annotations = new()
+                {
+                    [VolumeMatching.ProvisionedByAnnotation] = NodeDirectories.Provisioner,
+                    [VolumeMatching.SelectedNodeAnnotation] = node.Metadata.Name,
+                },
+            },
+            Spec =
+            {
+                AccessModes = [.. claim.Spec.AccessModes ?? []],
+                Capacity = new() { ["storage"] = VolumeMatching.RequestOf(claim) },
+                HostPath = new()
+                {
+                    Path = $"{node.Annotation(NodeDirectories.RootAnnotation)}/{name}",
+                    Type = "DirectoryOrCreate",
+                },
+                NodeAffinity = new() { Required = new() { NodeSelectorTerms = [TermOf(node)] } },
+                PersistentVolumeReclaimPolicy = storageClass.ReclaimPolicy ?? "Delete",
+                StorageClassName = storageClass.Metadata.Name,
+            },
+        };
+        var create = new Write.Create(VolumeMatching.Reserve(volume, claim))
+        {
+            Done = Report.Normal(claim, "ProvisioningSucceeded", $"Successfully provisioned volume {name}"),
+            Refused = Failure(claim, Report.Detail),
+        };
+        return new Plan { Writes = [create] };
+    }
+
+    /// <summary>By the label where that is the name, because Kubernetes' scheduler reads no fields here.</summary>
+    private static NodeSelectorTerm TermOf(Node node)
+    {
+        List<NodeSelectorRequirement> Named(string key) =>
+            [new() { Key = key, Operator = "In", Values = [node.Metadata.Name] }];
+
+        return node.Metadata.Labels?.GetValueOrDefault(HostLabel) == node.Metadata.Name
+            ? new NodeSelectorTerm { MatchExpressions = Named(HostLabel) }
+            : new NodeSelectorTerm { MatchFields = Named("metadata.name") };
+    }
+
+    /// <summary>A directory has no size, so only the numbers change.</summary>
+    private static Plan Grow(PersistentVolumeClaim claim, PersistentVolume volume)
+    {
+        Quantity wanted = VolumeMatching.RequestOf(claim);
+        if (!StorageWrites.WantsMore(claim) || RemovalPlan.NodeOf(volume) is null
+            || !VolumeMatching.IsReservedFor(volume, claim))
+        {
+            return Plan.Nothing;
+        }
+
+        Write write = VolumeMatching.CapacityOf(volume) < wanted
+            ? StorageWrites.Change(volume, copy => copy.Spec.Capacity!["storage"] = wanted)
+            : StorageWrites.ChangeStatus(claim, copy => copy.Status.Capacity = new(volume.Spec.Capacity!)) with
+            {
+                Done = Report.Normal(claim, "VolumeResizeSuccessful", "Resize volume succeeded"),
+            };
+        return new Plan { Writes = [write] };
+    }
+}

@@ -1,0 +1,37 @@
+using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Directories;
+
+/// <summary>Looks after the directories of each node by <see cref="RemovalPlan"/>.</summary>
+internal sealed class RemovalController : IController
+{
+    private const string Index = "directory-node";
+
+    private readonly ILister<PersistentVolumeClaim> _claims;
+    private readonly ILister<PersistentVolume> _volumes;
+    private readonly ILister<Node> _nodes;
+
+    public RemovalController(Watches watches)
+    {
+        _volumes = watches.ReadBy<PersistentVolume>(Index, NodesOf);
+        _nodes = watches.Follow<Node>();
+        _claims = watches.Read<PersistentVolumeClaim>().Lister;
+        watches.Follow<PersistentVolume>(static volume => NodesOf(volume).Select(static one => new ObjectKey("", one)));
+    }
+
+    public string EventSource => NodeDirectories.Provisioner;
+
+    public Plan PlanFor(ObjectKey key, Moment now) => RemovalPlan.Of(
+        key.Name,
+        _nodes.Find("", key.Name),
+        _volumes.ByIndex(Index, key.Name),
+        named => _claims.Find(named.Namespace, named.Name));
+
+    /// <summary>Volumes that go on being used do not concern the plan.</summary>
+    private static IEnumerable<string> NodesOf(PersistentVolume volume) =>
+        RemovalPlan.NodeOf(volume) is { } node
+        && (volume.Status.Phase == "Released" || volume.Metadata.DeletionTimestamp is not null) ? [node] : [];
+}

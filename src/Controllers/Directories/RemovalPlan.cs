@@ -1,0 +1,110 @@
+using System.Text.Json.Nodes;
+using Keelson.Controllers.Plans;
+using Keelson.Controllers.Storage;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
+
+namespace Keelson.Controllers.Directories;
+
+/// <summary>
+/// Deletes the released volumes of a node after their data. The request stands in an annotation of the node until that
+/// answers, however long it is away, and is withdrawn if somebody wants the volume again.
+/// </summary>
+internal static class RemovalPlan
+{
+    /// <summary>Keeps a volume that was deleted before its claim until its data is gone.</summary>
+    public const string Finalizer = NodeDirectories.Provisioner;
+
+    /// <summary>At a time, because everybody who follows nodes gets them all.</summary>
+    public const int RequestsMax = 64;
+
+    /// <summary>The node that has a volume's directory; null for other volumes.</summary>
+    public static string? NodeOf(PersistentVolume volume) =>
+        volume.Annotation(VolumeMatching.ProvisionedByAnnotation) == NodeDirectories.Provisioner
+            ? volume.Annotation(VolumeMatching.SelectedNodeAnnotation)
+            : null;
+
+    /// <summary>The names of volumes, each with how far its removal is.</summary>
+    public static Dictionary<string, string> RequestsOf(Node node) => (node.Metadata.Annotations ?? [])
+        .Where(static one => one.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
+        .ToDictionary(static one => one.Key[NodeDirectories.RemovalPrefix.Length..], static one => one.Value);
+
+    /// <param name="name">Of the node.</param>
+    /// <param name="node">Null if it does not exist.</param>
+    /// <param name="volumes">Those with a directory there.</param>
+    /// <param name="claimOf">What has the name that a volume refers to; null if nothing has.</param>
+    public static Plan Of(
+        string name,
+        Node? node,
+        IReadOnlyList<PersistentVolume> volumes,
+        Func<ObjectReference, PersistentVolumeClaim?> claimOf)
+    {
+        PersistentVolume[] due = [.. volumes.Where(volume => IsDue(volume, claimOf))];
+        Write[] kept = [.. volumes.Where(KeepsData).SelectMany(LetGo)];
+        if (node is null)
+        {
+            return AwaitNode(name, due, kept);
+        }
+
+        Dictionary<string, string> requests = RequestsOf(node);
+        IEnumerable<Write> ended = due
+            .Where(volume => requests.GetValueOrDefault(volume.Metadata.Name) == NodeDirectories.Done)
+            .SelectMany(static volume => volume.Metadata.DeletionTimestamp is null
+                ? [new Write.Delete(volume) { IsOfThisVersion = true }]
+                : LetGo(volume));
+        return new Plan { Writes = [.. Ask(node, requests, due), .. kept, .. ended] };
+    }
+
+    /// <summary>The phase is a moment behind when somebody gives the volume to another claim.</summary>
+    private static bool IsDue(PersistentVolume volume, Func<ObjectReference, PersistentVolumeClaim?> claimOf) =>
+        volume is { Status.Phase: "Released", Spec.PersistentVolumeReclaimPolicy: "Delete" }
+        && volume.Spec.ClaimRef is { Uid.Length: > 0 } named
+        && (claimOf(named) is not { } claim || claim.Metadata.Uid != named.Uid
+            || (claim.Spec.VolumeName.Length > 0 && claim.Spec.VolumeName != volume.Metadata.Name));
+
+    private static bool KeepsData(PersistentVolume volume) =>
+        volume.Spec.PersistentVolumeReclaimPolicy != "Delete" || volume.Spec.ClaimRef is not { Uid.Length: > 0 };
+
+    private static Write[] LetGo(PersistentVolume volume) =>
+        volume.Metadata.DeletionTimestamp is not null && volume.HasFinalizer(Finalizer)
+            ? [StorageWrites.RemoveFinalizer(volume, Finalizer)]
+            : [];
+
+    /// <summary>The node may register again. A user who deletes the volume says that it will not.</summary>
+    private static Plan AwaitNode(string name, PersistentVolume[] due, Write[] kept)
+    {
+        string why = $"node {name} has the data and does not exist: the volume goes when the node is back, or at once "
+            + "if you delete it, which leaves the data";
+        Write[] givenUp = [.. due.SelectMany(LetGo)];
+        Write[] absent = givenUp.Length == 0 ? [] : [new Write.ConfirmAbsence(new Node { Metadata = { Name = name } })];
+        return new Plan
+        {
+            Writes = [.. kept, .. absent, .. givenUp],
+            Reports =
+            [
+                .. due.Where(static volume => volume.Metadata.DeletionTimestamp is null)
+                    .Select(volume => Report.Warning(volume, "VolumeFailedDelete", why)),
+            ],
+            Again = due.Length > 0 ? StorageWrites.Reminder : null,
+        };
+    }
+
+    private static Write[] Ask(Node node, Dictionary<string, string> requests, PersistentVolume[] due)
+    {
+        HashSet<string> wanted = [.. due.Select(static volume => volume.Metadata.Name)];
+        JsonObject changes = [];
+        foreach (string over in requests.Keys.Where(one => !wanted.Contains(one)))
+        {
+            changes[NodeDirectories.RemovalPrefix + over] = null;
+        }
+
+        foreach (string next in wanted.Where(one => !requests.ContainsKey(one)).Order(StringComparer.Ordinal)
+            .Take(RequestsMax - (requests.Count - changes.Count)))
+        {
+            changes[NodeDirectories.RemovalPrefix + next] = NodeDirectories.Requested;
+        }
+
+        string patch = $$"""{"metadata":{"annotations":{{changes.ToJsonString()}} } }""";
+        return changes.Count == 0 ? [] : [new Write.Patch(node, patch)];
+    }
+}

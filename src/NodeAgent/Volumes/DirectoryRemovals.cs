@@ -1,0 +1,80 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Keelson.Client;
+using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Logging;
+
+namespace Keelson.NodeAgent.Volumes;
+
+/// <summary>
+/// Removes the directories of volumes that the node's annotations name, and answers there. A node reads its object with
+/// each heartbeat anyway, and needs no right to see volumes that no pod of its own has.
+/// </summary>
+internal sealed class DirectoryRemovals(AgentContext agent)
+{
+    private readonly WakeSignal _wake = new(agent.Time, agent.Clock);
+
+    /// <summary>The node's object was read.</summary>
+    public void See(Node node)
+    {
+        if (RequestsOf(node).Any())
+        {
+            _wake.Set();
+        }
+    }
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            await _wake.WaitAsync(null, cancellation);
+            foreach (string name in RequestsOf(agent.Node.Latest))
+            {
+                await RemoveAsync(name, cancellation);
+            }
+        }
+    }
+
+    private static IEnumerable<string> RequestsOf(Node node) => (node.Metadata.Annotations ?? [])
+        .Where(static one => one.Value == NodeDirectories.Requested
+            && one.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
+        .Select(static one => one.Key[NodeDirectories.RemovalPrefix.Length..])
+        // The API server lets no other name pass, and none must ever lead out of the folder.
+        .Where(static name => name.Length > 0 && char.IsAsciiLetterOrDigit(name[0]) && !name.Contains('/'));
+
+    /// <summary>What fails or has to wait is tried again with the next heartbeat.</summary>
+    private async Task RemoveAsync(string name, CancellationToken cancellation)
+    {
+        try
+        {
+            // Removing the others took time, and the request may have been withdrawn.
+            Node node = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
+            if (RequestsOf(node).Contains(name)
+                && (!agent.Settings.KeepsFiles || await Task.Run(() => TryRemove(name), cancellation)))
+            {
+                var annotations = new JsonObject { [NodeDirectories.RemovalPrefix + name] = NodeDirectories.Done };
+                byte[] patch = Encoding.UTF8.GetBytes($$"""{"metadata":{"annotations":{{annotations}} } }""");
+                await agent.Client.PatchAsync(node, patch, PatchType.Merge, cancellation);
+            }
+        }
+        catch (Exception exception) when (
+            exception is IOException or UnauthorizedAccessException or ApiException or HttpRequestException)
+        {
+            agent.Logger.DirectoryStays(name, exception.Message);
+        }
+    }
+
+    /// <summary>A pod that was deleted by force, or while the node was away, may still be writing.</summary>
+    private bool TryRemove(string name)
+    {
+        if (PodFolder.All(agent.Settings.DataDirectory).Any(pod => File.Exists(pod.MarkOf(name))))
+        {
+            return false;
+        }
+
+        MountPoints.RemoveTree(Path.Combine(DirectoryVolume.FolderOf(agent.Settings), name));
+        return true;
+    }
+}

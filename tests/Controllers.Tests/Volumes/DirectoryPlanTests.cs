@@ -1,0 +1,138 @@
+using System.Text;
+using Keelson.Controllers.Directories;
+using Keelson.Controllers.Plans;
+using Keelson.Controllers.Storage;
+using Keelson.Controllers.Tests.World;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.Controllers.Tests.Volumes;
+
+/// <summary>Goal: claims get directories, whose data goes exactly when nobody wants it any more.</summary>
+public sealed class DirectoryPlanTests
+{
+    private const string Ours = NodeDirectories.Provisioner;
+    private const string Asks = "data class=c asks=" + Ours;
+    private const string Made = $"node=able maker={Ours} held={Ours}";
+    private const string Released = $"a Released claim=data policy=Delete {Made}";
+    private const string Created = $"create pvc-uid-of-data claim=data chosen node=able maker={Ours} held={Ours}";
+    private const string Request = """{"metadata":{"annotations":{"removal.volumes.keelson/a":"requested"} } }""";
+    private const string Withdrawal = """{"metadata":{"annotations":{"removal.volumes.keelson/a":null} } }""";
+
+    [TestCase(Asks + " node=able", "late", Created + "; ProvisioningSucceeded")]
+    [TestCase(Asks + " node=able modes=RWX", "late", Created + "; ProvisioningSucceeded")]
+    [TestCase(Asks, "early", Created + "; ProvisioningSucceeded")]
+    [TestCase(Asks, "late", "")]
+    [TestCase(Asks + " node=able ending", "late", "")]
+    [TestCase(Asks + " node=able volume=other", "late", "")]
+    [TestCase("data class=c node=able", "late", "")]
+    [TestCase(Asks + " node=able block", "late", "ProvisioningFailed")]
+    [TestCase(Asks + " node=able label=ssd", "late", "ProvisioningFailed")]
+    [TestCase(Asks + " node=foreign", "late", Asks + "; ProvisioningFailed")]
+    [TestCase(Asks + " node=gone", "late", Asks + "; ProvisioningFailed")]
+    public void Claim_GetsADirectory_WhereThatCanBe(string claim, string mode, string expected)
+    {
+        Node cordoned = Able("cordoned");
+        cordoned.Spec.Unschedulable = true;
+        StorageClass its = VolumeSamples.Class($"c {mode} by={Ours}");
+        Plan plan = ProvisionPlan.Of(VolumeSamples.Claim(claim), null, its, [Foreign(), cordoned, Able()]);
+        Assert.That(VolumeSamples.Describe(plan), Is.EqualTo(expected));
+    }
+
+    [Test]
+    public void Claim_Grows_AfterItsVolume()
+    {
+        PersistentVolumeClaim claim = VolumeSamples.Claim("data 2Gi Bound volume=a");
+        PersistentVolume volume = VolumeSamples.Volume($"a 1Gi Bound claim=data {Made}");
+        volume = (PersistentVolume)ProvisionPlan.Of(claim, volume, null, []).Writes.Single().Target;
+        Plan plan = ProvisionPlan.Of(claim, volume, null, []);
+        Assert.That(VolumeSamples.Describe(plan), Is.EqualTo("data Bound 2Gi; VolumeResizeSuccessful"));
+        Assert.That(ProvisionPlan.Of((PersistentVolumeClaim)plan.Writes[0].Target, volume, null, []).Writes, Is.Empty);
+        Assert.That(ProvisionPlan.Of(claim, VolumeSamples.Volume("a Bound claim=data"), null, []).Writes, Is.Empty);
+    }
+
+    [TestCase(Released, null, Request)]
+    [TestCase(Released + " ending", null, Request)]
+    [TestCase(Released, "requested", "")]
+    [TestCase(Released, "done", "delete a")]
+    [TestCase(Released + " ending", "done", $"a claim=data node=able maker={Ours}")]
+    [TestCase("", "done", Withdrawal)]
+    [TestCase($"a Released claim=data policy=Retain {Made}", null, "")]
+    [TestCase($"a Released claim=data policy=Retain {Made}", "requested", Withdrawal)]
+    [TestCase($"a Released policy=Delete {Made}", "requested", Withdrawal)]
+    [TestCase($"a Released claim=alive policy=Delete {Made}", "requested", Withdrawal)]
+    [TestCase($"a Bound claim=alive policy=Delete ending {Made}", "done", Withdrawal)]
+    [TestCase($"a Released claim=data policy=Retain ending {Made}", null, $"a claim=data node=able maker={Ours}")]
+    public void ReleasedVolume_GoesAfterItsData(string volumes, string? request, string expected)
+    {
+        Node node = Able();
+        if (request is not null)
+        {
+            node.Metadata.Annotations![NodeDirectories.RemovalPrefix + "a"] = request;
+        }
+
+        Assert.That(VolumeSamples.Describe(RemovalOf(node, volumes)), Is.EqualTo(expected));
+    }
+
+    [TestCase(Released, "VolumeFailedDelete")]
+    [TestCase(Released + " ending", $"no able; a claim=data node=able maker={Ours}")]
+    public void Volume_OfANodeThatIsGone_WaitsUnlessAUserDeletesIt(string volume, string expected) =>
+        Assert.That(VolumeSamples.Describe(RemovalOf(null, volume)), Is.EqualTo(expected));
+
+    [Test]
+    public void Requests_AreBounded()
+    {
+        Node node = Able();
+        node.Metadata.Annotations![NodeDirectories.RemovalPrefix + "n0a"] = NodeDirectories.Requested;
+        IEnumerable<string> volumes = Enumerable.Range(0, 100).Select(static one => $"n{one}{Released}");
+        Plan plan = RemovalOf(node, string.Join("; ", volumes));
+        Assert.That(VolumeSamples.Describe(plan).Split("requested"), Has.Length.EqualTo(RemovalPlan.RequestsMax));
+    }
+
+    [TestCase("", "create standard default; create standard-storage-class")]
+    [TestCase("own default", "create standard; create standard-storage-class")]
+    [TestCase("standard", "create standard-storage-class")]
+    public void StandardClass_IsMade_WhenANodeCanServeIt(string classes, string expected)
+    {
+        StorageClass[] all = VolumeSamples.All(classes, VolumeSamples.Class);
+        Assert.That(StandardClassController.Of(all, [Foreign()]).Writes, Is.Empty);
+        Assert.That(VolumeSamples.Describe(StandardClassController.Of(all, [Able()])), Is.EqualTo(expected));
+    }
+
+    /// <summary>With a real server, and no more than the controllers' own rights.</summary>
+    [Test]
+    public async Task Claim_IsProvisioned_AndReclaimed_AndADeletedClassStaysAway()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        ApiClient client = cluster.Client;
+        PersistentVolumeClaim claim = VolumeSamples.Claim("data node=able");
+        claim.Metadata.ResourceVersion = "";
+        await client.CreateAsync(claim);
+        await client.CreateAsync(Able());
+        await TestCluster.UntilAsync("bound", async () =>
+            (claim = await client.GetAsync<PersistentVolumeClaim>("default", "data")).Status.Phase == "Bound"
+            && await client.FindAsync<ConfigMap>("kube-system", "standard-storage-class") is not null);
+        await client.DeleteAsync<StorageClass>("", "standard");
+        await client.DeleteAsync(claim);
+
+        string key = NodeDirectories.RemovalPrefix + claim.Spec.VolumeName;
+        async Task<bool> IsAskedAsync() => (await client.GetAsync<Node>("", "able")).Annotation(key) is not null;
+        await TestCluster.UntilAsync("the request", IsAskedAsync);
+        byte[] answer = Encoding.UTF8.GetBytes($$"""{"metadata":{"annotations":{"{{key}}":"done"} } }""");
+        await client.PatchAsync(Able(), answer, PatchType.Merge);
+        await TestCluster.UntilAsync("its end", async () => !await IsAskedAsync());
+        Assert.That((await client.ListAsync<PersistentVolume>()).Items, Is.Empty);
+        Assert.That((await client.ListAsync<StorageClass>()).Items, Is.Empty);
+    }
+
+    private static Node Able(string name = "able") =>
+        new() { Metadata = { Name = name, Annotations = new() { [NodeDirectories.RootAnnotation] = "/data" } } };
+
+    private static Node Foreign() => new() { Metadata = { Name = "foreign" } };
+
+    private static Plan RemovalOf(Node? node, string volumes) => RemovalPlan.Of(
+        "able",
+        node,
+        VolumeSamples.All(volumes, VolumeSamples.Volume),
+        static named => named.Name == "alive" ? VolumeSamples.Claim("alive") : null);
+}
