@@ -4,6 +4,7 @@ using Keelson.ApiServer.Access.Nodes;
 using Keelson.ApiServer.Access.Reviews;
 using Keelson.ApiServer.Addresses;
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Aggregation;
 using Keelson.ApiServer.Edge;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Metrics;
@@ -12,6 +13,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Tokens;
+using Keelson.ApiServer.Usage;
 using Keelson.ApiServer.Verbs;
 using Keelson.Etcd;
 using Keelson.Rpc.Server;
@@ -28,6 +30,8 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly NodeLink _nodes;
     private readonly ProxyVerb _proxy;
+    private readonly Aggregator _aggregator;
+    private readonly NodeReadings _readings;
     private readonly TokenSigner _signer;
     private readonly ServiceAddresses _addresses;
     private readonly EventHub _hub;
@@ -53,6 +57,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _addresses = new ServiceAddresses(
             new([.. options.ServiceRanges.Select(static range => range.ToString())], options.NodePorts, names),
             store, kinds, time, logger);
+        _aggregator = CreateAggregator(options, storage, names, logger);
         Writer = new ObjectWriter(
             storage, new ObjectLifecycle(time, names), CreateAdmission(storage, policy, names, time))
         {
@@ -63,16 +68,16 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _signer = new TokenSigner(options.Certificates.LoadTokenKey(), time);
         Authentication authentication = CreateAuthentication(options, storage, _signer, time);
         var graph = new NodeGraph(storage, kinds, logger);
+        _readings = new NodeReadings(_nodes.ReadSummaryAsync, time, logger);
         _hub = new EventHub(storage, kinds.All, time, logger)
         {
             WindowBytesMax = options.EventWindowBytes,
-            Follower = new ObjectFollowers(policy, graph),
+            Follower = new ObjectFollowers(policy, graph, _aggregator),
         };
         var authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub));
         _access = new AccessControl(
             policy, authorizer, authentication, new BootstrapRoles(Writer, kinds, time, logger), time);
-        _trust = new AuthenticationTrust(
-            Writer, kinds, options.Certificates.Clients.Certificate.ExportCertificatePem());
+        _trust = new AuthenticationTrust(Writer, kinds, options.Certificates);
         Kinds.Withdrawn += _hub.Keep;
         _limits = new InFlightLimits(options.ReadsInFlightMax, options.WritesInFlightMax)
         {
@@ -86,8 +91,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
             Proxy = _proxy,
         };
         var reviews = new ReviewDispatcher(policy, authorizer, authentication, time);
-        var dispatcher = new Dispatcher(Kinds, services, new ResourceVerbs(kinds, services), reviews);
-        Application = new ApiApplication(dispatcher, _access, _limits, server, logger)
+        Application = new ApiApplication(CreateDispatcher(services, reviews), _access, _limits, server, logger)
         {
             Metrics = _metrics,
             Time = time,
@@ -133,6 +137,9 @@ internal sealed class ApiServerCore : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="ApiServerNode.AddNode"/>
+    public void AddNode(string name, Func<byte[]> summarize) => _nodes.Summaries[name] = summarize;
+
     /// <summary>Makes this server an endpoint of the service "kubernetes", once it is known where it listens.</summary>
     public Task AnnounceAsync(System.Net.IPEndPoint own) => _addresses.AnnounceAsync(own, Writer);
 
@@ -142,7 +149,9 @@ internal sealed class ApiServerCore : IAsyncDisposable
         await _stop.CancelAsync();
         await _running;
         await _hub.DisposeAsync();
+        await _aggregator.DisposeAsync();
         await _access.DisposeAsync();
+        _readings.Dispose();
         _signer.Dispose();
         _proxy.Dispose();
         _nodes.Dispose();
@@ -159,8 +168,24 @@ internal sealed class ApiServerCore : IAsyncDisposable
         new PodTolerations(), new PodRuntimeClass(storage),
         new DefaultStorageClass(storage), new StorageInUse(), new ClaimResize(storage),
         new CreateOnUpdate(policy), new RoleAdmission(policy), new DeviceAdminAccess(storage),
-        .. _addresses.Plugins,
+        _aggregator, .. _addresses.Plugins,
     ]);
+
+    private Aggregator CreateAggregator(
+        ApiServerOptions options, ObjectStorage storage, RandomNames names, ILogger logger) => new(
+        new AggregationServices(storage, () => Writer, _served, _time, logger)
+        {
+            Identity = options.Certificates.LoadFrontProxy(),
+            Connect = options.ProxyConnect,
+        },
+        names);
+
+    private Dispatcher CreateDispatcher(VerbServices services, ReviewDispatcher reviews) =>
+        new(Kinds, services, new ResourceVerbs(_served, services), reviews)
+        {
+            Aggregator = _aggregator,
+            Usage = new UsageApi(services, _served, _readings),
+        };
 
     private static Authentication CreateAuthentication(
         ApiServerOptions options, ObjectStorage storage, TokenSigner signer, TimeProvider time) => new(

@@ -103,6 +103,11 @@ public sealed class ApiServerNode : IAsyncDisposable
     public HttpMessageHandler CreateHandler(string user, params string[] groups) =>
         new InProcessHandler(_core!.Application, KnownUser.Of(user, groups));
 
+    /// <summary>Includes a node of this process that has no port in metrics.k8s.io.</summary>
+    /// <param name="name">The node's.</param>
+    /// <param name="summarize">Gives what the page /stats/summary of a node has.</param>
+    public void AddNode(string name, Func<byte[]> summarize) => _core!.AddNode(name, summarize);
+
     /// <summary>Refuses new requests, waits for running ones, and ends watches.</summary>
     public Task StopAsync() => _server.StopAsync(DrainMax);
 

@@ -1,3 +1,4 @@
+using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
 using Keelson.Controllers.CronJobs;
 using Keelson.Controllers.DaemonSets;
@@ -53,6 +54,9 @@ public sealed class ControllerHost : IAsyncDisposable
             "statefulset-controller", static (watches, _) => new StatefulSetController(watches)),
         ["cronjob-controller"] = new(
             "cronjob-controller", static (watches, options) => new CronJobController(watches, options.Time)),
+        ["horizontal-pod-autoscaler-controller"] = new(
+            "horizontal-pod-autoscaler",
+            static (watches, options) => new AutoscalerController(watches, options.Autoscalers, options.Time)),
         ["job-controller"] = new("job-controller", static (watches, _) => new JobController(watches)),
         ["ttl-after-finished-controller"] = new(
             "ttl-after-finished-controller", static (watches, _) => new FinishedJobController(watches)),
@@ -137,8 +141,8 @@ public sealed class ControllerHost : IAsyncDisposable
             _options.Informers.Start();
             // Nobody has to wait for the cache of a kind that vanishes now.
             asking = _discovery.RunAsync(cancellation);
-            await _options.Informers.WaitForSyncAsync(cancellation);
-            _kinds.AreCached = true;
+            await _options.Informers.WaitForBuiltInAsync(cancellation);
+            asking = Task.WhenAll(asking, _discovery.FillAsync(cancellation));
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {

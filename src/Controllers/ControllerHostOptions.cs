@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.Client.Caches;
+using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
 using Keelson.Controllers.NodeLifecycle;
 using Microsoft.Extensions.Logging;
@@ -30,6 +31,8 @@ public sealed record ControllerHostOptions
 
     /// <summary>How fast nodes that are not ready lose their pods.</summary>
     public EvictionLimits Evictions { get; init; } = new();
+
+    public AutoscalerOptions Autoscalers { get; init; } = new();
 
     /// <summary>From where services of the type LoadBalancer get addresses; null leaves them alone.</summary>
     public BalancerAddresses? BalancerPool { get; init; }

@@ -66,6 +66,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
         _workers = new PodWorkers(_agent);
     }
 
+    internal IContainerRuntime Runtime => _options.Runtime;
+
     /// <summary>Returns when the node is registered and takes pods.</summary>
     /// <exception cref="RuntimeException">The container runtime cannot be reached.</exception>
     /// <exception cref="Client.ApiException">The API server refused the node.</exception>

@@ -31,6 +31,9 @@ public readonly struct Quantity : IEquatable<Quantity>, IComparable<Quantity>
     public static Quantity Of(long value, QuantityFormat format = QuantityFormat.DecimalSI) =>
         new(value * One, format);
 
+    /// <summary>An amount in thousandths: 1500 is 1.5.</summary>
+    public static Quantity OfMilli(long value, QuantityFormat format) => new(value * (One / 1000), format);
+
     /// <summary>Rounded up, as in Kubernetes. The nearest long where none has the value.</summary>
     public long Value => DivideUp(_nanos, One);
 

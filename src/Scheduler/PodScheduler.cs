@@ -60,7 +60,7 @@ public sealed class PodScheduler
         await using var writer = new DecisionWriter(_options);
         try
         {
-            await _options.Informers.WaitForSyncAsync(cancellation);
+            await _options.Informers.WaitForBuiltInAsync(cancellation);
             while (true)
             {
                 await StepAsync(writer, cancellation);

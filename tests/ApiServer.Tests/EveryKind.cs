@@ -10,5 +10,6 @@ internal static class EveryKind
         ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
     public static ServedGroups Served { get; } = new(
-        Scheme.Kinds.Where(kind => kind.Plural.Length > 0).Select(kind => new ServedResource(kind, Verbs, _ => true)));
+        Scheme.Kinds.Where(kind => kind.Plural.Length > 0 && kind.Group != "metrics.k8s.io")
+            .Select(kind => new ServedResource(kind, Verbs, _ => true)));
 }

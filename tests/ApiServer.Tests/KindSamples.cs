@@ -52,6 +52,8 @@ internal static class KindSamples
         ["resourcequotas"] = """{"spec":{"hard":{"pods":"10"}}}""",
         ["secrets"] = """{"type":"Opaque","data":{"a":"MQ=="}}""",
         ["services"] = """{"spec":{"selector":{"app":"web"},"ports":[{"port":80}]}}""",
+        ["apiservices.apiregistration.k8s.io"] =
+            """{"spec":{"group":"example.com","version":"v1","groupPriorityMinimum":1,"versionPriority":1}}""",
         ["controllerrevisions.apps"] = """{"revision":1,"data":{"a":1}}""",
         ["daemonsets.apps"] = $$$"""{"spec":{"selector":{{{Selector}}},"template":{{{Template}}}}}""",
         ["deployments.apps"] = $$$"""{"spec":{"replicas":1,"selector":{{{Selector}}},"template":{{{Template}}}}}""",
@@ -129,6 +131,7 @@ internal static class KindSamples
     /// <summary>A valid name for the kind.</summary>
     public static string NameFor(KindDescription kind) => kind.Name switch
     {
+        "APIService" => "v1.example.com",
         "IPAddress" => "10.9.8.7",
         "CSIDriver" => "disk.example.com",
         _ => "sample",

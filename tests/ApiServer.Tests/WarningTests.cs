@@ -24,7 +24,6 @@ public sealed class WarningTests
         Assert.That(await SendAsync(HttpMethod.Post, $"{Core}/{plural}", body), Does.Contain(warning));
 
     /// <summary>Nothing happens to such objects, and kubectl says only that they were created.</summary>
-    [TestCase("autoscaling", "horizontalpodautoscalers", "scales by them")]
     [TestCase("policy", "poddisruptionbudgets", "kubectl drain")]
     public async Task Write_OfAKindWithoutController_WarnsWhoChangesTheSpec(string group, string plural, string warning)
     {

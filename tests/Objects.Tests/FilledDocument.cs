@@ -64,7 +64,8 @@ internal sealed class FilledDocument
             FieldType.Quantity => $"{number}m",
             FieldType.IntOrString => number % 2 == 0 ? number : $"{number}%",
             FieldType.Strings => new JsonArray("a", "b"),
-            // Hand-written types appear as arbitrary JSON; all of them are schemas.
+            // Hand-written types appear as arbitrary JSON; all of them are schemas, but for a duration.
+            FieldType.Json when field.Name == "window" => $"{number}s",
             FieldType.Json => new JsonObject { ["type"] = "string" },
             _ => throw new InvalidOperationException($"no value for {field}"),
         };

@@ -7,7 +7,11 @@ namespace Keelson.Objects.Tests;
 /// <summary>Goal: JSON and protobuf equal Kubernetes' byte for byte, for every kind.</summary>
 public sealed class SampleTests
 {
-    [TestCaseSource(typeof(Scheme), nameof(Scheme.Kinds))]
+    /// <summary>Upstream keeps no samples of metrics.</summary>
+    private static IEnumerable<KindDescription> Kinds =>
+        Scheme.Kinds.Where(static kind => !kind.Group.EndsWith("metrics.k8s.io", StringComparison.Ordinal));
+
+    [TestCaseSource(nameof(Kinds))]
     public void JsonToProtobuf_UpstreamSample_IsTheSameBytes(KindDescription kind)
     {
         (byte[] json, byte[] protobuf) = Sample(kind);
@@ -22,7 +26,7 @@ public sealed class SampleTests
         });
     }
 
-    [TestCaseSource(typeof(Scheme), nameof(Scheme.Kinds))]
+    [TestCaseSource(nameof(Kinds))]
     public void ProtobufToJson_UpstreamSample_IsTheSameDocument(KindDescription kind)
     {
         (byte[] json, byte[] protobuf) = Sample(kind);
@@ -48,7 +52,7 @@ public sealed class SampleTests
         });
     }
 
-    [TestCaseSource(typeof(Scheme), nameof(Scheme.Kinds))]
+    [TestCaseSource(nameof(Kinds))]
     public void Clone_UpstreamSample_IsEqualAndItsOwn(KindDescription kind)
     {
         (byte[] json, _) = Sample(kind);

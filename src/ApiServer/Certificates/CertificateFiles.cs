@@ -12,6 +12,9 @@ namespace Keelson.ApiServer.Certificates;
 /// </summary>
 public sealed class CertificateFiles : IDisposable
 {
+    /// <summary>The name in the certificate by which aggregated servers recognise the API server.</summary>
+    internal const string FrontProxyName = "front-proxy-client";
+
     private const int TokenKeyBits = 2048;
 
     private static readonly TimeSpan Life = TimeSpan.FromDays(365);
@@ -31,6 +34,7 @@ public sealed class CertificateFiles : IDisposable
         Clients = LoadOrCreate("client-ca", "keelson-client-ca");
         StoreClients = LoadOrCreate("store-ca", "keelson-store-ca");
         NodeClients = LoadOrCreate("node-ca", "keelson-node-ca");
+        FrontProxies = LoadOrCreate("front-proxy-ca", "keelson-front-proxy-ca");
     }
 
     /// <summary>Signs the tokens of service accounts. RSA, because every client library can verify that.</summary>
@@ -63,6 +67,9 @@ public sealed class CertificateFiles : IDisposable
 
     /// <summary>Signs the certificate by which nodes recognise the API server.</summary>
     internal Authority NodeClients { get; }
+
+    /// <summary>Signs the certificate whose holder may tell aggregated servers who has asked.</summary>
+    internal Authority FrontProxies { get; }
 
     private DateTimeOffset Now => _time.GetUtcNow();
 
@@ -164,8 +171,13 @@ public sealed class CertificateFiles : IDisposable
         };
     }
 
+    /// <summary>The certificate with which the API server connects to aggregated servers.</summary>
+    internal X509Certificate2 LoadFrontProxy() => Keep(FrontProxyName, () => FrontProxies.Sign(
+        new X500DistinguishedName($"CN={FrontProxyName}"), Authority.ClientAuthentication, null, Now, Life));
+
     public void Dispose()
     {
+        FrontProxies.Dispose();
         NodeClients.Dispose();
         StoreClients.Dispose();
         Servers.Dispose();

@@ -1,3 +1,4 @@
+using Keelson.Objects.ApidiscoveryV2;
 using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Discovery;
@@ -22,13 +23,24 @@ internal sealed class AggregatedDiscovery(JsonWriter json)
     private void WriteGroup(ServedGroup group) => json.Object(() =>
     {
         json.Object("metadata", () => json.Text("name", group.Name));
-        json.Array("versions", group.Versions, version => json.Object(() =>
+        json.Array("versions", group.Versions, WriteVersion);
+    });
+
+    private void WriteVersion(ServedGroupVersion version)
+    {
+        if (version.Remote is { } remote)
+        {
+            APIVersionDiscovery.WriteJson(json, remote);
+            return;
+        }
+
+        json.Object(() =>
         {
             json.Text("version", version.Name);
             json.Array("resources", version.Resources, WriteResource);
             json.Text("freshness", "Current");
-        }));
-    });
+        });
+    }
 
     private void WriteResource(ServedResource resource) => json.Object(() =>
     {

@@ -1,3 +1,6 @@
+using Keelson.ApiServer.Resources;
+using Keelson.Objects.ApidiscoveryV2;
+
 namespace Keelson.ApiServer.Discovery;
 
 /// <summary>A version of a group and its resources.</summary>
@@ -6,6 +9,15 @@ namespace Keelson.ApiServer.Discovery;
 /// <param name="Resources">Sorted by plural.</param>
 internal sealed record ServedGroupVersion(string Group, string Name, IReadOnlyList<ServedResource> Resources)
 {
+    /// <summary>Groups with higher numbers come first; the highest among a group's versions counts.</summary>
+    public int GroupPriority { get; init; } = GroupPriorities.Of(Group);
+
+    /// <summary>The same among the versions of its group.</summary>
+    public int Priority { get; init; } = GroupPriorities.Of(Group, Name);
+
+    /// <summary>For a version that another server serves: its resources, in place of <see cref="Resources"/>.</summary>
+    public APIVersionDiscovery? Remote { get; init; }
+
     /// <summary>"apps/v1", or "v1" for the core group.</summary>
     public string ApiVersion => Group.Length == 0 ? Name : $"{Group}/{Name}";
 

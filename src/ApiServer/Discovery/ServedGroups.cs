@@ -3,26 +3,23 @@ namespace Keelson.ApiServer.Discovery;
 /// <summary>All served groups, in the order of discovery.</summary>
 internal sealed class ServedGroups
 {
-    /// <summary>
-    /// If two groups have a resource of the same name, clients use the first (kubernetes,
-    /// pkg/controlplane/apiserver/aggregator.go: APIVersionPriorities). Other groups follow by name.
-    /// </summary>
-    private static readonly string[] Order =
-    [
-        "", "apiregistration.k8s.io", "apps", "events.k8s.io", "authentication.k8s.io", "authorization.k8s.io",
-        "autoscaling", "batch", "certificates.k8s.io", "networking.k8s.io", "policy", "rbac.authorization.k8s.io",
-        "storage.k8s.io", "admissionregistration.k8s.io", "apiextensions.k8s.io", "scheduling.k8s.io",
-        "coordination.k8s.io", "node.k8s.io", "discovery.k8s.io", "flowcontrol.apiserver.k8s.io", "resource.k8s.io",
-    ];
-
     public ServedGroups(IEnumerable<ServedResource> resources)
+        : this(VersionsOf(resources))
+    {
+    }
+
+    private ServedGroups(IEnumerable<ServedGroupVersion> versions)
     {
         All =
         [
-            .. resources.Where(resource => resource.Verbs.Count > 0).GroupBy(resource => resource.Kind.Group)
-                .OrderBy(group => Order.Contains(group.Key) ? Array.IndexOf(Order, group.Key) : Order.Length)
-                .ThenBy(group => group.Key, StringComparer.Ordinal)
-                .Select(group => new ServedGroup(group.Key, [.. Versions(group)])),
+            .. versions.GroupBy(static version => version.Group)
+                .OrderByDescending(static group => group.Max(static version => version.GroupPriority))
+                .ThenBy(static group => group.Key, StringComparer.Ordinal)
+                .Select(static group => new ServedGroup(group.Key,
+                [
+                    .. group.OrderByDescending(static version => version.Priority)
+                        .ThenByDescending(static version => VersionOrder.Rank(version.Name)),
+                ])),
         ];
     }
 
@@ -30,9 +27,15 @@ internal sealed class ServedGroups
 
     public IEnumerable<ServedGroupVersion> Versions() => All.SelectMany(group => group.Versions);
 
-    private static IEnumerable<ServedGroupVersion> Versions(IGrouping<string, ServedResource> group) => group
-        .GroupBy(resource => resource.Kind.Version)
-        .OrderByDescending(version => VersionOrder.Rank(version.Key))
-        .Select(version => new ServedGroupVersion(
-            group.Key, version.Key, [.. version.OrderBy(resource => resource.Kind.Plural, StringComparer.Ordinal)]));
+    /// <summary>With more versions, each of which replaces one with the same path.</summary>
+    public ServedGroups With(IEnumerable<ServedGroupVersion> others) =>
+        new(others.Concat(Versions()).DistinctBy(static version => version.Path));
+
+    private static IEnumerable<ServedGroupVersion> VersionsOf(IEnumerable<ServedResource> resources) => resources
+        .Where(static resource => resource.Verbs.Count > 0)
+        .GroupBy(static resource => (resource.Kind.Group, resource.Kind.Version))
+        .Select(static version => new ServedGroupVersion(
+            version.Key.Group,
+            version.Key.Version,
+            [.. version.OrderBy(static resource => resource.Kind.Plural, StringComparer.Ordinal)]));
 }

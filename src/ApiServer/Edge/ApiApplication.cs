@@ -177,6 +177,11 @@ internal sealed class ApiApplication(
         }
 
         HttpRequest request = context.Request;
+        if (dispatcher.Aggregator.Find(request, user) is { } passedOn)
+        {
+            return passedOn;
+        }
+
         // Negotiated before anything is done: a client that cannot read the response would not know whether its write
         // happened. Behind a proxy, the other server chooses the form.
         ApiResult<Representation> representation = info is { IsResource: true, Subresource: not "proxy" }

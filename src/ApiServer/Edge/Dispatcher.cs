@@ -1,10 +1,12 @@
 using Keelson.ApiServer.Access.Reviews;
+using Keelson.ApiServer.Aggregation;
 using Keelson.ApiServer.Discovery;
 using Keelson.ApiServer.OpenApi;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Tokens;
+using Keelson.ApiServer.Usage;
 using Keelson.ApiServer.Verbs;
 using Keelson.Objects.CoreV1;
 using Microsoft.AspNetCore.Http;
@@ -37,6 +39,11 @@ internal sealed class Dispatcher
     /// <summary>Selects the response format.</summary>
     public Negotiation Negotiation { get; }
 
+    /// <summary>Has the requests for other servers.</summary>
+    public required Aggregator Aggregator { get; init; }
+
+    public required UsageApi Usage { get; init; }
+
     public async ValueTask<Answer> AnswerAsync(ApiCall call)
     {
         RequestInfo info = call.Info;
@@ -45,7 +52,8 @@ internal sealed class Dispatcher
             return await DescribeAsync(call);
         }
 
-        if ((await _reviews.AnswerAsync(call) ?? await _components.AnswerAsync(call)) is { } computed)
+        if ((await _reviews.AnswerAsync(call) ?? await _components.AnswerAsync(call) ?? await Usage.AnswerAsync(call))
+            is { } computed)
         {
             return computed;
         }
@@ -72,14 +80,15 @@ internal sealed class Dispatcher
 
     private Documents Describe(ServedKinds kinds)
     {
-        var groups = new ServedGroups(
+        ServedResource[] resources =
         [
             .. kinds.All.Select(
                 kind => new ServedResource(kind.Description, [.. _verbs.Names.Where(kind.Allows)], kind.Has)),
             .. ReviewDispatcher.Kinds.Select(kind => new ServedResource(kind, ["create"], static _ => false)),
             new ServedResource(ComponentStatus.Definition, ["get", "list"], static _ => false),
-        ]);
-        return new Documents(new DiscoveryDocuments(groups), new OpenApiDocuments(groups));
+        ];
+        return new Documents(
+            new ServedGroups([.. resources, .. UsageApi.Resources]), new OpenApiDocuments(new ServedGroups(resources)));
     }
 
     private async ValueTask<Answer> DescribeAsync(ApiCall call)
@@ -95,7 +104,9 @@ internal sealed class Dispatcher
             return StatusErrors.MethodNotAllowed;
         }
 
-        (DiscoveryDocuments discovery, OpenApiDocuments openApi) = _documents.From(_kinds.Current);
+        Documents documents = _documents.From(_kinds.Current);
+        DiscoveryDocuments discovery = documents.With(Aggregator.Versions);
+        OpenApiDocuments openApi = documents.OpenApi;
         return call.Info.Path.Trim('/') switch
         {
             "" => discovery.DescribePaths(),
@@ -109,5 +120,16 @@ internal sealed class Dispatcher
         };
     }
 
-    private sealed record Documents(DiscoveryDocuments Discovery, OpenApiDocuments OpenApi);
+    private sealed record Documents(ServedGroups Groups, OpenApiDocuments OpenApi)
+    {
+        private volatile Merged? _latest;
+
+        /// <summary>Made anew when the versions of other servers are other ones.</summary>
+        public DiscoveryDocuments With(IReadOnlyList<ServedGroupVersion> remote) =>
+            (_latest is { } latest && ReferenceEquals(latest.Remote, remote)
+                ? latest
+                : _latest = new Merged(remote, new DiscoveryDocuments(Groups.With(remote)))).Discovery;
+    }
+
+    private sealed record Merged(IReadOnlyList<ServedGroupVersion> Remote, DiscoveryDocuments Discovery);
 }

@@ -19,7 +19,9 @@ internal static class UnservedPaths
     /// <summary>Clients evaluate code and reason, so these are the same as for any unknown path.</summary>
     public static Answer Explain(RequestInfo info)
     {
-        if (!Scheme.Kinds.Any(kind => kind.Group == info.Group))
+        // The groups of custom and external metrics exist only where an adapter serves them.
+        if (!Scheme.Kinds.Any(kind => kind.Group == info.Group)
+            || info.Group.EndsWith(".metrics.k8s.io", StringComparison.Ordinal))
         {
             return NoPage;
         }

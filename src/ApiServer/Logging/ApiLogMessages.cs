@@ -29,6 +29,15 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1034, LogLevel.Warning, "the service kubernetes could not be brought up to date; trying again")]
     public static partial void KubernetesServiceNotKept(this ILogger logger, string reason);
 
+    [LoggerMessage(1041, LogLevel.Error, "a stored object cannot be read, and has no effect")]
+    public static partial void ObjectUnreadable(this ILogger logger, Exception exception, string key);
+
+    [LoggerMessage(1042, LogLevel.Warning, "an aggregated API is not available")]
+    public static partial void ApiUnavailable(this ILogger logger, string name, string reason);
+
+    [LoggerMessage(1043, LogLevel.Warning, "a node did not say what it and its pods use")]
+    public static partial void NodeNotMeasured(this ILogger logger, string node, string reason);
+
     [LoggerMessage(1011, LogLevel.Error, "a role or binding cannot be read, and allows nothing")]
     public static partial void GrantUnreadable(this ILogger logger, Exception exception, string key);
 

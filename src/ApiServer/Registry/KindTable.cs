@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Resources;
 using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.AutoscalingV2;
 using Keelson.Objects.BatchV1;
@@ -43,7 +44,7 @@ internal static class KindTable
     {
         ServedKind[] stored =
         [
-            .. Core(time, eventLife), .. Extensions(), .. Workloads(), .. Network(), .. Storage(), .. Devices(),
+            .. Core(time, eventLife), .. Extensions(time), .. Workloads(), .. Network(), .. Storage(), .. Devices(),
             .. Cluster(time),
         ];
         var kinds = new ServedKinds(stored);
@@ -91,12 +92,11 @@ internal static class KindTable
         new(ServiceAccount.Definition, new ServiceAccountStrategy()),
     ];
 
-    /// <summary>
-    /// Custom resources are not served yet, so this collection is always empty. kubectl lists it whenever it meets an
-    /// unknown kind.
-    /// </summary>
-    private static IEnumerable<ServedKind> Extensions() =>
+    private static IEnumerable<ServedKind> Extensions(TimeProvider time) =>
     [
+        new(APIService.Definition, new APIServiceStrategy(time)),
+        // Custom resources are not served yet, so this collection is always empty. kubectl lists it whenever it meets
+        // an unknown kind.
         new(CustomResourceDefinition.Definition, Plain) { Verbs = ["get", "list", "watch"] },
     ];
 
@@ -116,10 +116,7 @@ internal static class KindTable
             FaultsOfName = Names.FaultsOfDnsLabel,
         }),
         new(HorizontalPodAutoscaler.Definition, new StatusStrategy<HorizontalPodAutoscaler>(
-            static (to, from) => to.Status = from.Status)
-        {
-            Missing = "autoscalers are stored, but Keelson has no controller yet that scales by them",
-        }),
+            static (to, from) => to.Status = from.Status)),
         new(CronJob.Definition, new StatusStrategy<CronJob>(static (to, from) => to.Status = from.Status)
         {
             HasGeneration = true,

@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
+using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.SchedulingV1;
 
@@ -19,16 +20,27 @@ internal static class SystemObjects
     public static async Task CreateAsync(ObjectWriter writer, ServedKinds kinds, TimeProvider time)
     {
         using var limit = new CancellationTokenSource(StartMax, time);
+        async Task CreateOneAsync(KubernetesObject value)
+        {
+            var request = new WriteRequest(kinds.Find(value.Kind), "", "")
+            {
+                User = UserInfo.Server,
+                Cancellation = limit.Token,
+            };
+            while (!await TryCreateAsync(writer, value, request))
+            {
+                await Task.Delay(Pause, time, limit.Token);
+            }
+        }
+
         try
         {
             foreach (KubernetesObject value in List())
             {
-                var request = new WriteRequest(kinds.Find(value.Kind), "", "") { Cancellation = limit.Token };
-                while (!await TryCreateAsync(writer, value, request))
-                {
-                    await Task.Delay(Pause, time, limit.Token);
-                }
+                await CreateOneAsync(value);
             }
+
+            await Task.WhenAll(LocalServices(kinds).Select(CreateOneAsync));
         }
         catch (OperationCanceledException exception)
         {
@@ -49,6 +61,32 @@ internal static class SystemObjects
             new PriorityClass { Value = 2_000_001_000, Description = "For pods that their node needs." },
             "system-node-critical"),
     ];
+
+    /// <summary>
+    /// An APIService for each version that this server serves itself (kubernetes, pkg/controlplane/apiserver/
+    /// aggregator.go). There is none for metrics.k8s.io, so that metrics-server's own can be installed.
+    /// </summary>
+    private static IEnumerable<APIService> LocalServices(ServedKinds kinds) => kinds.All
+        .Select(static kind => (kind.Description.Group, kind.Description.Version))
+        .Append((Group: "authentication.k8s.io", Version: "v1")).Append((Group: "authorization.k8s.io", Version: "v1"))
+        .Where(static one => one.Group != APIService.Definition.Group).Distinct()
+        .Select(static one => LocalService(one.Group, one.Version));
+
+    private static APIService LocalService(string group, string version) => new()
+    {
+        Metadata = new()
+        {
+            Name = $"{version}.{group}",
+            Labels = new() { ["kube-aggregator.kubernetes.io/automanaged"] = "onstart" },
+        },
+        Spec = new()
+        {
+            Group = group,
+            Version = version,
+            GroupPriorityMinimum = GroupPriorities.Of(group),
+            VersionPriority = GroupPriorities.Of(group, version),
+        },
+    };
 
     private static KubernetesObject Named(KubernetesObject value, string name)
     {

@@ -20,6 +20,12 @@ internal sealed class ProxiedAnswer(Backend backend, string prefix) : Answer
 {
     private const int BlockBytes = 16 * 1024;
 
+    /// <summary>
+    /// Set for an aggregated server, which is told who has asked. It may not redirect, because clients would follow
+    /// with their credentials (CVE-2022-3172).
+    /// </summary>
+    public UserInfo? User { get; init; }
+
     public static bool IsUpgrade(HttpContext http) => http.Request.Headers.Upgrade.Count > 0
         && http.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true };
 
@@ -35,6 +41,10 @@ internal sealed class ProxiedAnswer(Backend backend, string prefix) : Answer
                 StatusCodes.Status101SwitchingProtocols when isUpgrade => ConnectAsync(response, http, cancellation),
                 var code when code < (isUpgrade ? StatusCodes.Status400BadRequest : StatusCodes.Status200OK) =>
                     OfError(Failure($"invalid upgrade response: status code {code}")).SendAsync(http, cancellation),
+                >= 300 and < 400 when User is not null && response.Headers.NonValidated.Contains("Location") =>
+                    DocumentAnswer.OfText(
+                        "the backend attempted to redirect this request, which is not permitted",
+                        StatusCodes.Status502BadGateway).SendAsync(http, cancellation),
                 _ => RelayAsync(response, http, cancellation),
             });
         }
@@ -103,6 +113,11 @@ internal sealed class ProxiedAnswer(Backend backend, string prefix) : Answer
         }
 
         ProxyHeaders.Copy(http, request);
+        if (User is not null)
+        {
+            FrontProxy.Name(request, User);
+        }
+
         return request;
     }
 

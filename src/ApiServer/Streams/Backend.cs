@@ -1,4 +1,6 @@
 using System.Net;
+using Keelson.ApiServer.Requests;
+using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Streams;
 
@@ -13,6 +15,34 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
 
     /// <summary>Refusals are short; a server cannot fill the memory with one.</summary>
     private const int RefusalCharactersMax = 50_000;
+
+    /// <summary>Escapes the path of a request, which has been unescaped except for its slashes.</summary>
+    public static string Escape(string path) => new PathString(
+        path.Replace("%", "%25", StringComparison.Ordinal).Replace("%252F", "%2F", StringComparison.OrdinalIgnoreCase))
+        .ToUriComponent();
+
+    /// <summary>The body of the answer to a GET.</summary>
+    /// <param name="bytesMax">A longer one is a failure.</param>
+    /// <param name="user">Who asks; null if the certificate says that.</param>
+    /// <param name="cancellation">Gives it up.</param>
+    /// <exception cref="HttpRequestException">The server cannot be reached, or has refused.</exception>
+    public async Task<byte[]> ReadAsync(int bytesMax, UserInfo? user, CancellationToken cancellation)
+    {
+        using HttpRequestMessage request = CreateRequest(HttpMethod.Get);
+        if (user is not null)
+        {
+            FrontProxy.Name(request, user);
+        }
+
+        using HttpResponseMessage response = await Client.SendAsync(request, cancellation);
+        if (!response.IsSuccessStatusCode)
+        {
+            throw new HttpRequestException($"bad status from {Target}: {(int)response.StatusCode}");
+        }
+
+        await response.Content.LoadIntoBufferAsync(bytesMax, cancellation);
+        return await response.Content.ReadAsByteArrayAsync(cancellation);
+    }
 
     public HttpRequestMessage CreateRequest(HttpMethod method)
     {

@@ -1,9 +1,7 @@
-using System.Text;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
-using Keelson.Etcd;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.ApiServer.Verbs;
@@ -39,21 +37,23 @@ internal sealed class ComponentStatuses(ObjectStorage storage)
                     Name = info.Name,
                 };
             case "get":
-                return ObjectAnswers.Of(call, new StoredObject(Kind, await DescribeAsync(call), default));
+                ReadOnlyMemory<byte> status = StoredForm.Encode(await DescribeAsync(call));
+                return ObjectAnswers.Of(call, new StoredObject(Kind, status, default));
             case "list":
                 ApiResult<ListParameters> parameters = ListParameters.Read(call, kind);
                 return parameters.IsOK
-                    ? await ListAnswer.BeginAsync(call, Kind, parameters.Value, new Source(await DescribeAsync(call)))
+                    ? await ListAnswer.BeginAsync(
+                        call, Kind, parameters.Value, new ComputedObjects([await DescribeAsync(call)]))
                     : parameters.Error;
             default:
                 return StatusErrors.MethodNotAllowed;
         }
     }
 
-    private async ValueTask<ReadOnlyMemory<byte>> DescribeAsync(ApiCall call)
+    private async ValueTask<ComponentStatus> DescribeAsync(ApiCall call)
     {
         ApiResult<CurrentRevision> read = await storage.ReadRevisionAsync(call.Cancellation);
-        return StoredForm.Encode(new ComponentStatus
+        return new ComponentStatus
         {
             Metadata = new() { Name = Store },
             Conditions =
@@ -65,24 +65,6 @@ internal sealed class ComponentStatuses(ObjectStorage storage)
                     Message = read.IsOK ? "ok" : read.Error.Message,
                 },
             ],
-        });
-    }
-
-    private sealed class Source(ReadOnlyMemory<byte> status) : IObjectSource
-    {
-        public Revision Revision => default;
-
-        public bool IsSelected => false;
-
-        public bool HasMore { get; private set; } = true;
-
-        public long? Left => null;
-
-        public ValueTask<ApiResult<RangeReply>> ReadNextAsync()
-        {
-            HasMore = false;
-            byte[] key = Encoding.UTF8.GetBytes(ObjectKeys.PrefixOf(Kind.Description) + Store);
-            return new(new RangeReply(default, [new StoredValue { Key = key, Value = status }], More: false, 1));
-        }
+        };
     }
 }

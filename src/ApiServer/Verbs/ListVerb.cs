@@ -1,8 +1,10 @@
+using System.Text;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
 
 namespace Keelson.ApiServer.Verbs;
 
@@ -40,6 +42,41 @@ internal sealed class ListVerb(ObjectStorage storage, EventHub hub) : IResourceV
         }
 
         return await ListAnswer.BeginAsync(call, kind, parameters, Scan(call, prefix, parameters));
+    }
+
+    /// <summary>Decodes the present objects in the request's namespace that are selected.</summary>
+    /// <param name="call">The request.</param>
+    /// <param name="kind">Need not be the request's.</param>
+    /// <param name="selection">For that kind.</param>
+    /// <param name="keep">What to keep of each.</param>
+    public async ValueTask<ApiResult<List<KubernetesObject>>> ReadAsync(
+        ApiCall call, ServedKind kind, Selection selection, Func<KubernetesObject, KubernetesObject> keep)
+    {
+        string prefix = ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace);
+        IObjectSource source =
+            !selection.IsEmpty && await SelectByHeadersAsync(call, kind, prefix, selection) is { } selected
+                ? new SelectedObjects(storage, selected, call.Cancellation)
+                : Scan(call, prefix, new ListParameters(selection));
+        var headers = new HeaderReader(kind.Description);
+        List<KubernetesObject> all = [];
+        while (source.HasMore)
+        {
+            ApiResult<RangeReply> read = await source.ReadNextAsync();
+            if (!read.IsOK)
+            {
+                return read.Error;
+            }
+
+            using RangeReply piece = read.Value;
+            all.AddRange(
+                from one in piece.Values
+                let value = new StoredObject(kind, one.Value, one.ModRevision)
+                where source.IsSelected || selection.IsEmpty
+                    || selection.Matches(headers.Read(Encoding.UTF8.GetString(one.Key.Span), value))
+                select keep(value.Decode()));
+        }
+
+        return all;
     }
 
     private ScannedObjects Scan(ApiCall call, string prefix, ListParameters parameters)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using Keelson.ApiServer.Representations;
@@ -12,6 +13,9 @@ namespace Keelson.ApiServer.Verbs;
 /// <summary>Connects to the agents of nodes (kubernetes, pkg/kubelet/client/kubelet_client.go).</summary>
 internal sealed class NodeLink : IDisposable
 {
+    /// <summary>Enough for thousands of containers.</summary>
+    private const int SummaryBytesMax = 8 << 20;
+
     private readonly HttpMessageInvoker _agents;
 
     /// <param name="tls">How to recognise nodes, and to be recognised.</param>
@@ -23,6 +27,9 @@ internal sealed class NodeLink : IDisposable
             || (certificate is not null && ((SslStream)stream).TargetHostName == ServingFingerprint.Of(certificate));
         _agents = Dialer.CreateClient(tls, connectMax);
     }
+
+    /// <summary>By name, the nodes in this process that have no port and yet say what they use.</summary>
+    public ConcurrentDictionary<string, Func<byte[]>> Summaries { get; } = new(StringComparer.Ordinal);
 
     /// <summary>What a pod's node answers; null if the node has no agent that can be reached.</summary>
     public async Task<Answer?> AskAsync(Node node, Pod pod, ApiCall call)
@@ -43,6 +50,14 @@ internal sealed class NodeLink : IDisposable
                 Program = call.Info.Subresource == "portforward" ? null : ProgramStreams.Of(call.Http.Request),
             };
     }
+
+    /// <summary>What a node and its pods use; null if it has no agent that can be reached.</summary>
+    /// <exception cref="HttpRequestException">The agent does not answer, or refuses.</exception>
+    public async Task<byte[]?> ReadSummaryAsync(Node node, CancellationToken cancellation) =>
+        Summaries.TryGetValue(node.Metadata.Name, out Func<byte[]>? summarize) ? summarize()
+        : AgentOf(node, "/stats/summary?only_cpu_and_memory=true") is { } agent
+            ? await agent.ReadAsync(SummaryBytesMax, null, cancellation)
+            : null;
 
     public static StatusError Unreachable(string node) => new(
         StatusCodes.Status501NotImplemented,

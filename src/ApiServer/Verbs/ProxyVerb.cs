@@ -47,7 +47,7 @@ internal sealed class ProxyVerb(
             return ProxyLocations.Invalid(call);
         }
 
-        string path = (rest.HasValue ? Escape(rest.Value) : "/") + request.QueryString;
+        string path = (rest.HasValue ? Backend.Escape(rest.Value) : "/") + request.QueryString;
         ApiResult<Backend> backend = kind.Description == Node.Definition
             ? await FindNodeAsync(target, path, call)
             : await FindPodAsync(target, path, call);
@@ -59,11 +59,6 @@ internal sealed class ProxyVerb(
     }
 
     public void Dispose() => _client.Dispose();
-
-    /// <summary>The request's path has been unescaped, except for its slashes.</summary>
-    private static string Escape(string path) => new PathString(
-        path.Replace("%", "%25", StringComparison.Ordinal).Replace("%252F", "%2F", StringComparison.OrdinalIgnoreCase))
-        .ToUriComponent();
 
     private async ValueTask<ApiResult<Backend>> FindPodAsync(ProxyTarget target, string path, ApiCall call)
     {

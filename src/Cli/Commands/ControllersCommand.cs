@@ -5,6 +5,7 @@ using Keelson.Cli.Tools;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Controllers;
+using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
 using Keelson.Controllers.NodeLifecycle;
 
@@ -42,6 +43,7 @@ internal static class ControllersCommand
         };
         options.AddTo(command);
         evictions.AddTo(command);
+        AutoscalerFlags.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Controllers", options, flags, async (session, stop) =>
         {
             string certificates = flags.GetValue(roots) is { } file ? await File.ReadAllTextAsync(file, stop) : "";
@@ -49,6 +51,7 @@ internal static class ControllersCommand
                 new Settings(certificates, evictions.Read(flags), flags.GetValue(range), flags.GetValue(pool))
                 {
                     HasProvisioner = !flags.GetValue(withoutProvisioner),
+                    Autoscalers = AutoscalerFlags.Read(flags),
                 };
             await session.LeadAsync(Lease, client => term => WorkAsync(session, client, settings, term), stop);
         }));
@@ -67,6 +70,7 @@ internal static class ControllersCommand
             ClientOf = _ => client,
             Informers = informers,
             RootCertificates = settings.Certificates,
+            Autoscalers = settings.Autoscalers,
             Evictions = settings.Evictions,
             ClusterCidr = settings.Ranges.Primary(),
             SecondaryClusterCidr = settings.Ranges.Secondary(),
@@ -81,5 +85,7 @@ internal static class ControllersCommand
         string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges, BalancerAddresses? Pool)
     {
         public required bool HasProvisioner { get; init; }
+
+        public required AutoscalerOptions Autoscalers { get; init; }
     }
 }

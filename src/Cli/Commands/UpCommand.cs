@@ -70,6 +70,7 @@ internal static class UpCommand
             ApiAddressFlags.Bound, ApiAddressFlags.Advertised, Balancers, WithoutProvisioner,
         };
         network.AddTo(command);
+        AutoscalerFlags.AddTo(command);
         command.SetAction((result, _) => RunAsync(new Settings(
             Path.GetFullPath(result.GetRequiredValue(directory)),
             result.GetRequiredValue(apiPort),
@@ -89,6 +90,7 @@ internal static class UpCommand
                 PodRanges = result.GetValue(pods) ?? [PodAddresses],
                 BalancerPool = result.GetValue(Balancers) ?? DefaultPool(result.GetRequiredValue(runtime)),
                 Network = network.Read(result),
+                Autoscalers = AutoscalerFlags.Read(result),
             },
         }));
         return command;

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
 using Keelson.NodeAgent;
 
@@ -12,6 +13,8 @@ internal sealed record ControlPlaneOptions
     public bool HasScheduler { get; init; } = true;
 
     public bool HasProvisioner { get; init; } = true;
+
+    public AutoscalerOptions Autoscalers { get; init; } = new();
 
     public int SimulatedNodes { get; init; }
 

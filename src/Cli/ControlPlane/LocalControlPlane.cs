@@ -91,6 +91,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             RootCertificates = _server.RootCertificates,
             ClusterCidr = options.PodRanges.Primary(),
             SecondaryClusterCidr = options.PodRanges.Secondary(),
+            Autoscalers = options.Autoscalers,
             BalancerPool = options.BalancerPool,
             HasProvisioner = options.HasProvisioner,
             Logger = _logger,
@@ -133,8 +134,11 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             var pods = new NodePods(_informers.For<Pod>());
             for (int index = 0; index < options.SimulatedNodes; index++)
             {
-                ApiClient client = ClientOfNode($"simulated-{index}");
-                _nodes.Add(await SimulatedNode.StartAsync(index, client, pods, TimeProvider.System, _logger));
+                string name = $"simulated-{index}";
+                NodeAgentHost node =
+                    await SimulatedNode.StartAsync(index, ClientOfNode(name), pods, TimeProvider.System, _logger);
+                _nodes.Add(node);
+                _server.AddNode(name, () => SimulatedNode.SummaryOf(node));
             }
         }
     }

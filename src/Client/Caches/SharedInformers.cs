@@ -67,9 +67,17 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     /// <summary>
     /// Waits until all caches are full, and the handlers know what is in them. Caches that were not started never are.
     /// </summary>
-    public async Task WaitForSyncAsync(CancellationToken cancellation)
+    public Task WaitForSyncAsync(CancellationToken cancellation) => WaitForSyncAsync(List(), cancellation);
+
+    /// <summary>
+    /// The same without the kinds that others have added to the server: what serves those may be broken for long.
+    /// </summary>
+    public Task WaitForBuiltInAsync(CancellationToken cancellation) =>
+        WaitForSyncAsync(List().Where(static entry => entry.IsBuiltIn), cancellation);
+
+    private async Task WaitForSyncAsync(IEnumerable<Entry> entries, CancellationToken cancellation)
     {
-        foreach (Entry entry in List())
+        foreach (Entry entry in entries)
         {
             using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, entry.Ended);
             try
@@ -117,7 +125,11 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
             {
                 var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
                 var services = new InformerServices(client.Connection, time, logger, DetectsChanges, stop.Token);
-                entry = new Entry(new SharedInformer<T>(key.ToRequest(), services), stop, stop.Token);
+                entry = new Entry(new SharedInformer<T>(key.ToRequest(), services), stop, stop.Token)
+                {
+                    IsBuiltIn =
+                        Scheme.Kinds.Any(kind => kind.Group == key.Kind.Group && kind.Plural == key.Kind.Plural),
+                };
                 _informers.Add(key, entry);
             }
 
@@ -136,7 +148,10 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     /// <param name="Informer">Of one kind.</param>
     /// <param name="Stop">Ends it alone.</param>
     /// <param name="Ended">The same, for those who ask when it may be disposed.</param>
-    private sealed record Entry(IInformer Informer, CancellationTokenSource Stop, CancellationToken Ended);
+    private sealed record Entry(IInformer Informer, CancellationTokenSource Stop, CancellationToken Ended)
+    {
+        public required bool IsBuiltIn { get; init; }
+    }
 
     private sealed record Selection(KindDescription Kind, string Namespace, string Labels, string Fields)
     {

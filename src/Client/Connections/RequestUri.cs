@@ -9,6 +9,11 @@ internal static class RequestUri
     /// <exception cref="ApiException">The path would be that of other objects than the request means.</exception>
     public static string Of(ApiRequest request)
     {
+        if (request.Path.Length > 0)
+        {
+            return request.Path;
+        }
+
         // Without a name a deletion would be that of all objects in the namespace.
         if (request is { Name.Length: 0, Verb: not (ApiVerb.Create or ApiVerb.DeleteCollection) })
         {

@@ -22,6 +22,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private readonly Workqueue<ObjectKey> _queue;
     private readonly OwnWrites _ownWrites;
     private readonly IController _controller;
+    private readonly ApiClient _client;
     private readonly PlanClock _clock;
     private readonly PlanExecutor _executor;
     private readonly EventRecorder _recorder;
@@ -39,7 +40,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
         _ownWrites = new OwnWrites(watches);
         _controller = create(watches);
         _clock = new PlanClock(services.Time);
-        ApiClient client = services.ClientOf(name);
+        ApiClient client = _client = services.ClientOf(name);
         _recorder = new EventRecorder(
             client, new EventSource { Component = _controller.EventSource ?? name }, services.Time, services.Logger);
         _executor = new PlanExecutor(client, _recorder);
@@ -107,6 +108,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
 
     private async Task PlanAsync(ObjectKey key, CancellationToken stop)
     {
+        await _controller.MeasureAsync(key, _client, stop);
         Plan plan = _clock.Ask(_controller, key);
         List<(Write Write, long Version)> written = [];
         Outcome outcome;

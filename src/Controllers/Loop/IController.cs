@@ -11,6 +11,12 @@ internal interface IController
     /// <summary>Who its events are from; null for the name of its service account.</summary>
     string? EventSource => null;
 
+    /// <summary>
+    /// Runs before each plan, for a controller that needs what no cache has, such as metrics. Nothing else is done for
+    /// the same key until the plan is carried out.
+    /// </summary>
+    ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation) => default;
+
     /// <param name="key">An object that something has happened to; it may be gone.</param>
     /// <param name="now">The current time.</param>
     Plan PlanFor(ObjectKey key, Moment now);

@@ -67,7 +67,8 @@ internal sealed class KindDiscovery(
         }
     }
 
-    private async Task FillAsync(CancellationToken cancellation)
+    /// <summary>Gives the caches of new kinds some time to be filled.</summary>
+    public async Task FillAsync(CancellationToken cancellation)
     {
         using var limit = new CancellationTokenSource(FillingMax, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
@@ -76,11 +77,11 @@ internal sealed class KindDiscovery(
         {
             await informers.WaitForSyncAsync(either.Token);
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (OperationCanceledException)
         {
             // The informer says in its log why it cannot read the objects, and goes on trying.
         }
 
-        kinds.AreCached = true;
+        kinds.AreCached |= !cancellation.IsCancellationRequested;
     }
 }

@@ -102,6 +102,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
                 Write.Update => Answer.Of(await client.UpdateAsync(write.Target, cancellation)),
                 Write.UpdateStatus => Answer.Of(await client.UpdateStatusAsync(write.Target, cancellation)),
                 Write.UpdateFinalizers => Answer.Of(await UpdateFinalizersAsync(write.Target, cancellation)),
+                Write.Scale scale => Answer.Of(await client.ScaleAsync(write.Target, scale.Replicas, cancellation)),
                 Write.Patch patch => Answer.Of(await PatchAsync(patch, cancellation)),
                 Write.Delete delete => await DeleteAsync(delete, cancellation),
                 Write.DeleteCollection => await DeleteAllAsync(write.Target, cancellation),

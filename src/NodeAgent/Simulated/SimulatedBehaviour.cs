@@ -36,6 +36,12 @@ internal sealed record SimulatedBehaviour
     /// <summary>start-error: why the runtime cannot start it; empty if it can.</summary>
     public string StartError { get; init; } = "";
 
+    /// <summary>cpu: how many processors it seems to keep busy.</summary>
+    public Quantity Cpu { get; init; }
+
+    /// <summary>memory: how much it seems to use.</summary>
+    public Quantity Memory { get; init; }
+
     /// <summary>An annotation that cannot be read counts as missing.</summary>
     public static SimulatedBehaviour Of(
         IReadOnlyDictionary<string, string> annotations, string container, string? type)
@@ -57,6 +63,20 @@ internal sealed record SimulatedBehaviour
             ReadyAfter = Time("ready-after") ?? default,
             FailAfter = Time("fail-after"),
             StartError = Text("start-error"),
+            Cpu = AmountOf(Text("cpu")),
+            Memory = AmountOf(Text("memory")),
         };
+    }
+
+    private static Quantity AmountOf(string text)
+    {
+        try
+        {
+            return text.Length == 0 ? default : Quantity.Parse(text);
+        }
+        catch (FormatException)
+        {
+            return default;
+        }
     }
 }

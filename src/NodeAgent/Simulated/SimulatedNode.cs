@@ -41,6 +41,11 @@ public static class SimulatedNode
         });
     }
 
+    /// <summary>What the node's containers pretend to use, as the page /stats/summary of a real node has it.</summary>
+    /// <param name="node">From <see cref="StartAsync"/>.</param>
+    public static byte[] SummaryOf(NodeAgentHost node) =>
+        SimulatedUsage.Summarize(((SimulatedRuntime)node.Runtime).ListRunning());
+
     private static IPAddress AddressOf(int node, byte host) => new([10, (byte)(node >> 8), (byte)(node & 0xFF), host]);
 
     /// <summary>A machine with 32 processors and 256 GiB.</summary>

@@ -276,6 +276,15 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
     public Task<IReadOnlyList<ContainerUsage>> ListUsageAsync(CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyList<ContainerUsage>>([]);
 
+    /// <summary>The containers that run now.</summary>
+    internal SimulatedContainer[] ListRunning()
+    {
+        lock (_gate)
+        {
+            return [.. _containers.Values.Where(static one => one.Facts.IsRunning)];
+        }
+    }
+
     public Task<ProbeAnswer> ProbeAsync(ProbeTarget target, Probe probe, CancellationToken cancellation) =>
         Task.FromResult(Find(target.ContainerId) is { } one && IsWell(one)
             ? new ProbeAnswer(true) : new ProbeAnswer(false, "simulated failure"));

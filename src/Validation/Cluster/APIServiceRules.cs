@@ -14,14 +14,8 @@ internal sealed class APIServiceRules : RulesOf<APIService>
     {
         APIServiceSpec spec = value.Spec;
         string name = $"{spec.Version}.{spec.Group}";
-        if (value.Metadata.Name.Length > 0 && value.Metadata.Name != name)
-        {
-            faults.Invalid(
-                FieldPath.Of("metadata", "name"),
-                value.Metadata.Name,
-                $"must be `spec.version+\".\"+spec.group`: {GoStrings.Quote(name)}");
-        }
-
+        CheckName("generateName", value.Metadata.GenerateName, name, faults);
+        CheckName("name", value.Metadata.Name, name, faults);
         if (spec.Group.Length > 0)
         {
             faults.InvalidIf(Spec.Child("group"), spec.Group, Names.FaultsOfSubdomain(spec.Group));
@@ -50,6 +44,18 @@ internal sealed class APIServiceRules : RulesOf<APIService>
         }
 
         CheckTrust(spec, faults);
+    }
+
+    /// <summary>A name that no path can have is refused for that alone.</summary>
+    private static void CheckName(string field, string found, string wanted, FieldFaults faults)
+    {
+        if (found.Length > 0 && found != wanted && Names.FaultsOfPathSegment(found).Count == 0)
+        {
+            faults.Invalid(
+                FieldPath.Of("metadata", field),
+                found,
+                $"must be `spec.version+\".\"+spec.group`: {GoStrings.Quote(wanted)}");
+        }
     }
 
     /// <summary>API groups of the server itself are not reached over the network and need no certificate.</summary>

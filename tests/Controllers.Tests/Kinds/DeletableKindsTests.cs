@@ -17,6 +17,7 @@ public sealed class DeletableKindsTests
     private static readonly string[] LeftOut =
     [
         "events", "events.events.k8s.io", "componentstatuses", "customresourcedefinitions.apiextensions.k8s.io",
+        "nodes.metrics.k8s.io", "pods.metrics.k8s.io",
     ];
 
     [Test]

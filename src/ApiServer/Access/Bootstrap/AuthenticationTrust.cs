@@ -1,26 +1,31 @@
+using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Streams;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Access.Bootstrap;
 
 /// <summary>
-/// Publishes who signs the certificates of clients. Programs that serve an API of their own, such as metrics-server,
-/// end at their start without it (kubernetes, pkg/controlplane/controller/clusterauthenticationtrust).
+/// Publishes who signs the certificates of clients and of this server as a proxy. Programs that serve an API of their
+/// own, such as metrics-server, end at their start without it (kubernetes,
+/// pkg/controlplane/controller/clusterauthenticationtrust).
 /// </summary>
 /// <param name="writer">Writes the ConfigMap.</param>
 /// <param name="kinds">Has that kind.</param>
-/// <param name="authority">In PEM form.</param>
-internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds, string authority)
+/// <param name="certificates">Has the authorities.</param>
+internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds, CertificateFiles certificates)
 {
     private const string Space = "kube-system";
     private const string Name = "extension-apiserver-authentication";
-    private const string Key = "client-ca-file";
 
     /// <summary>Upstream's interval.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private readonly string _clients = certificates.Clients.Certificate.ExportCertificatePem();
+    private readonly string _proxies = certificates.FrontProxies.Certificate.ExportCertificatePem();
 
     /// <summary>Writes nothing if all is there. A failure is left to the next time.</summary>
     public async Task WriteAsync(CancellationToken stop)
@@ -55,12 +60,33 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
         }
     }
 
-    /// <summary>Other servers of the cluster may have other authorities, which stay.</summary>
+    /// <summary>Other servers of the cluster may have other authorities and names, which stay.</summary>
     private ConfigMap Add(ConfigMap map)
     {
-        string known = (map.Data ??= []).GetValueOrDefault(Key, "");
-        map.Data[Key] = known.Contains(authority, StringComparison.Ordinal) ? known
-            : $"{known.TrimEnd()}\n{authority}\n".TrimStart();
+        Dictionary<string, string> data = map.Data ??= [];
+        AddAuthority(data, "client-ca-file", _clients);
+        AddAuthority(data, "requestheader-client-ca-file", _proxies);
+        AddName(data, "requestheader-allowed-names", CertificateFiles.FrontProxyName);
+        AddName(data, "requestheader-username-headers", FrontProxy.UserHeader);
+        AddName(data, "requestheader-uid-headers", FrontProxy.UidHeader);
+        AddName(data, "requestheader-group-headers", FrontProxy.GroupHeader);
+        AddName(data, "requestheader-extra-headers-prefix", FrontProxy.ExtraPrefix);
         return map;
+    }
+
+    private static void AddAuthority(Dictionary<string, string> data, string key, string authority)
+    {
+        string known = data.GetValueOrDefault(key, "");
+        data[key] = known.Contains(authority, StringComparison.Ordinal) ? known
+            : $"{known.TrimEnd()}\n{authority}\n".TrimStart();
+    }
+
+    /// <summary>To a list in JSON.</summary>
+    private static void AddName(Dictionary<string, string> data, string key, string name)
+    {
+        string known = data.GetValueOrDefault(key, "").Trim();
+        data[key] = known.Contains($"\"{name}\"", StringComparison.Ordinal) ? known
+            : known.EndsWith("\"]", StringComparison.Ordinal) ? $"{known[..^1]},\"{name}\"]"
+            : $"[\"{name}\"]";
     }
 }

@@ -1,0 +1,120 @@
+using System.Threading.Channels;
+using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.Objects.ApiregistrationV1;
+
+namespace Keelson.ApiServer.Aggregation;
+
+/// <summary>
+/// One APIService as long as its spec stays the same: checks its server now and then, and says in the status how that
+/// went. Each has a loop of its own, so a server that hangs delays no other.
+/// </summary>
+internal sealed class RemoteApi
+{
+    /// <summary>Upstream's.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
+
+    /// <summary>While the server does not answer. The pause doubles up to <see cref="Interval"/>.</summary>
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
+
+    private readonly APIService _service;
+    private readonly AggregationServices _services;
+    private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
+    private readonly TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly RemoteRoute _unavailable;
+    private volatile RemoteRoute _route;
+
+    public RemoteApi(APIService service, AggregationServices services)
+    {
+        (_service, _services) = (service, services);
+        _route = _unavailable = new RemoteRoute(
+            RemoteResources.Of(service.Spec, null),
+            services.CreateClient(service.Spec),
+            $"{Place.Name}.{Place.Namespace}.svc",
+            []);
+    }
+
+    public RemoteRoute Route => _route;
+
+    /// <summary>Completes when route and status show the first check.</summary>
+    public Task FirstCheck => _checked.Task;
+
+    public ServiceReference Place => _service.Spec.Service!;
+
+    public bool IsFor(APIService service) =>
+        service.Metadata.Uid == _service.Metadata.Uid && service.Spec.DeepEquals(_service.Spec);
+
+    /// <summary>Checks again soon.</summary>
+    public void Wake() => _wake.Writer.TryWrite(true);
+
+    /// <summary>Ends the loop after the check that is running.</summary>
+    public void End() => _wake.Writer.TryComplete();
+
+    /// <param name="checkedOnce">Called when <see cref="Route"/> may have changed.</param>
+    /// <param name="stop">Ends it at once.</param>
+    public async Task RunAsync(Action checkedOnce, CancellationToken stop)
+    {
+        using HttpMessageInvoker client = _unavailable.Client;
+        await using ITimer timer =
+            _services.Time.CreateTimer(_ => Wake(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+        TimeSpan pause = FirstPause;
+        try
+        {
+            await foreach (bool _ in _wake.Reader.ReadAllAsync(stop))
+            {
+                Availability? found = await CheckAsync(stop);
+                checkedOnce();
+                bool isTold = found is not null && await TellAsync(found, stop);
+                _checked.TrySetResult();
+                bool isSettled = isTold && found!.Reason != "FailedDiscoveryCheck";
+                timer.Change(isSettled ? Interval : pause, Timeout.InfiniteTimeSpan);
+                pause = isSettled ? FirstPause : TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, Interval.Ticks));
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The server is stopping.
+        }
+    }
+
+    /// <summary>Null if the store does not answer; the route stays then.</summary>
+    private async Task<Availability?> CheckAsync(CancellationToken stop)
+    {
+        if (await new ServiceLookup(_services.Storage).FindAsync(Place, stop) is not { } places)
+        {
+            return null;
+        }
+
+        (_route, Availability found) = places.Fault is { } fault
+            ? (_unavailable, fault)
+            : await RemoteCheck.RunAsync(
+                _service.Spec, _unavailable with { Authorities = places.Authorities }, _services.Time, stop);
+        return found;
+    }
+
+    private async Task<bool> TellAsync(Availability found, CancellationToken stop)
+    {
+        bool isNews = false;
+        ApiResult<WriteResult> written = await _services.Writer().UpdateAsync(
+            stored =>
+            {
+                var service = (APIService)stored.Clone();
+                isNews = IsFor(service) && !found.IsIn(service);
+                return isNews ? found.SetIn(service, _services.Time.GetUtcNow()) : service;
+            },
+            new WriteRequest(_services.Kinds.Find(APIService.Definition), "", _service.Metadata.Name)
+            {
+                Subresource = "status",
+                User = UserInfo.Server,
+                Cancellation = stop,
+            });
+        if (isNews && found != Availability.Passed)
+        {
+            _services.Logger.ApiUnavailable(_service.Metadata.Name, found.Message);
+        }
+
+        return written.IsOK;
+    }
+}

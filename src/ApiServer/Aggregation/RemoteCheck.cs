@@ -1,0 +1,68 @@
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.ApiregistrationV1;
+using Keelson.Objects.Json;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.ApiServer.Aggregation;
+
+/// <summary>Asks the pods of an aggregated server what they serve.</summary>
+internal static class RemoteCheck
+{
+    /// <summary>Adapters of custom metrics list each metric.</summary>
+    private const int DocumentBytesMax = 16 << 20;
+
+    /// <summary>Upstream also asks five times.</summary>
+    private const int PodsMax = 5;
+
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
+
+    private static readonly UserInfo Checker = new("system:kube-aggregator", [UserInfo.Masters]);
+
+    /// <param name="spec">Of the APIService.</param>
+    /// <param name="route">With all places that might answer.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="stop">Gives it up.</param>
+    /// <returns>The route without the places that failed, and the condition.</returns>
+    public static async Task<(RemoteRoute Route, Availability Availability)> RunAsync(
+        APIServiceSpec spec, RemoteRoute route, TimeProvider time, CancellationToken stop)
+    {
+        using var limit = new CancellationTokenSource(AnswerMax, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
+        Reply[] replies =
+            await Task.WhenAll(route.Authorities.Take(PodsMax).Select(one => AskAsync(route, one, either.Token)));
+        stop.ThrowIfCancellationRequested();
+        if (Array.Find(replies, static one => one.List is not null) is not { } good)
+        {
+            return (route with { Authorities = [] }, Availability.Failed("FailedDiscoveryCheck", replies[0].Fault));
+        }
+
+        IEnumerable<string> failed = replies.Where(static one => one.List is null).Select(static one => one.Authority);
+        return (
+            route with
+            {
+                Version = RemoteResources.Of(spec, good.List), Authorities = [.. route.Authorities.Except(failed)],
+            },
+            Availability.Passed);
+    }
+
+    private static async Task<Reply> AskAsync(RemoteRoute route, string authority, CancellationToken cancellation)
+    {
+        string path = $"/{route.Version.Path}";
+        try
+        {
+            byte[] document = await route.At(authority, path).ReadAsync(DocumentBytesMax, Checker, cancellation);
+            return new Reply(authority, (APIResourceList)ObjectJson.Read(APIResourceList.Definition, document), "");
+        }
+        catch (Exception exception) when (exception is HttpRequestException or IOException or ObjectFormatException
+            or OperationCanceledException or UriFormatException)
+        {
+            string why = exception is OperationCanceledException
+                ? $"no answer within {AnswerMax.TotalSeconds} seconds"
+                : exception.GetBaseException().Message;
+            return new Reply(authority, null, $"failing or missing response from https://{authority}{path}: {why}");
+        }
+    }
+
+    private sealed record Reply(string Authority, APIResourceList? List, string Fault);
+}

@@ -1,0 +1,59 @@
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.Tokens;
+using Keelson.Etcd;
+using Keelson.Objects.ApiregistrationV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.DiscoveryV1;
+using Keelson.Objects.Json;
+
+namespace Keelson.ApiServer.Aggregation;
+
+/// <summary>Reads a service and its slices.</summary>
+internal sealed class ServiceLookup(ObjectStorage storage)
+{
+    private static readonly StoredForm Slices = new(EndpointSlice.Definition);
+
+    /// <summary>Null if the store does not answer, or has an object that cannot be read.</summary>
+    public async Task<ServicePlaces?> FindAsync(ServiceReference wanted, CancellationToken cancellation)
+    {
+        try
+        {
+            ApiResult<KubernetesObject> service = await new ObjectReader(storage)
+                .ReadAsync(Service.Definition, wanted.Namespace, wanted.Name, cancellation);
+            return service.Error?.Reason == "NotFound" ? ServicePlaces.Of(wanted, null, [])
+                : service.IsOK && await ReadSlicesAsync(wanted, cancellation) is { } slices
+                    ? ServicePlaces.Of(wanted, (Service)service.Value, slices)
+                : null;
+        }
+        catch (ObjectFormatException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<List<EndpointSlice>?> ReadSlicesAsync(ServiceReference wanted, CancellationToken cancellation)
+    {
+        List<EndpointSlice> slices = [];
+        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(EndpointSlice.Definition, wanted.Namespace))
+        {
+            Cancellation = cancellation,
+        };
+        while (pages.HasMore)
+        {
+            ApiResult<RangeReply> read = await pages.ReadNextAsync();
+            if (!read.IsOK)
+            {
+                return null;
+            }
+
+            using RangeReply page = read.Value;
+            slices.AddRange(page.Values
+                .Select(static one => (EndpointSlice)Slices.Decode(one.Value.Span, one.ModRevision))
+                .Where(one => one.Metadata.Labels?.GetValueOrDefault(ServicePlaces.ServiceLabel) == wanted.Name));
+        }
+
+        return slices;
+    }
+}

@@ -1,0 +1,56 @@
+using System.Net;
+using Keelson.ApiServer.Registry;
+using Keelson.Objects.ApiregistrationV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.DiscoveryV1;
+
+namespace Keelson.ApiServer.Aggregation;
+
+/// <summary>
+/// Where the server behind an APIService listens. Its pods are asked directly, because the API server's machine need
+/// not be a node (kube-aggregator, pkg/controllers/status/remote; apiserver, pkg/util/proxy: ResolveEndpoint).
+/// </summary>
+/// <param name="Authorities">Host and port of each; empty if there is a fault.</param>
+/// <param name="Fault">Why there is none.</param>
+internal sealed record ServicePlaces(IReadOnlyList<string> Authorities, Availability? Fault = null)
+{
+    public const string ServiceLabel = "kubernetes.io/service-name";
+
+    /// <param name="wanted">From the APIService.</param>
+    /// <param name="service">Null if there is none.</param>
+    /// <param name="slices">Those of the service.</param>
+    public static ServicePlaces Of(ServiceReference wanted, Service? service, IReadOnlyList<EndpointSlice> slices)
+    {
+        string name = $"service/{wanted.Name} in \"{wanted.Namespace}\"";
+        if (service is null)
+        {
+            return Failed("ServiceNotFound", $"{name} is not present");
+        }
+
+        if (service.Spec.Type == "ExternalName")
+        {
+            return new([$"{service.Spec.ExternalName}:{wanted.Port}"]);
+        }
+
+        if (service.Spec.Ports?.Find(one => one.Port == wanted.Port) is not { } port)
+        {
+            return Failed("ServicePortError", $"{name} is not listening on port {wanted.Port}");
+        }
+
+        string[] ready = [.. slices.SelectMany(slice => ReadyIn(slice, port.Name)).Order(StringComparer.Ordinal)];
+        return ready.Length > 0 ? new(ready)
+            : slices.Count == 0 ? Failed("EndpointsNotFound", $"cannot find endpointslices for {name}")
+            : Failed("MissingEndpoints", $"endpointslices for {name} have no addresses with port name \"{port.Name}\"");
+    }
+
+    private static ServicePlaces Failed(string reason, string message) =>
+        new([], Availability.Failed(reason, message));
+
+    private static IEnumerable<string> ReadyIn(EndpointSlice slice, string portName) =>
+        from port in slice.Ports ?? []
+        where port.Name == portName && port.Port is > 0 and <= IPEndPoint.MaxPort
+        from endpoint in slice.Endpoints ?? []
+        where endpoint.Conditions.Ready != false
+        from address in (endpoint.Addresses ?? []).Take(1)
+        select slice.AddressType == "IPv6" ? $"[{address}]:{port.Port}" : $"{address}:{port.Port}";
+}

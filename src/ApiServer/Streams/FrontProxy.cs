@@ -1,0 +1,41 @@
+using Keelson.ApiServer.Requests;
+
+namespace Keelson.ApiServer.Streams;
+
+/// <summary>
+/// How an aggregated server learns who has asked: it trusts headers from the holder of this server's certificate
+/// (client-go, transport/round_trippers.go: SetAuthProxyHeaders).
+/// </summary>
+internal static class FrontProxy
+{
+    public const string UserHeader = "X-Remote-User";
+    public const string UidHeader = "X-Remote-Uid";
+    public const string GroupHeader = "X-Remote-Group";
+    public const string ExtraPrefix = "X-Remote-Extra-";
+
+    /// <summary>A line break in a name would let its owner write headers, and so be anybody.</summary>
+    public static bool CanName(UserInfo user) => user.Groups.Append(user.Name).Append(user.Uid)
+        .Concat(user.Extra.Values.SelectMany(static values => values)).All(static text => !text.Any(char.IsControl));
+
+    /// <param name="request">In HTTP/1.1.</param>
+    /// <param name="user">One that has passed <see cref="CanName"/>.</param>
+    public static void Name(HttpRequestMessage request, UserInfo user)
+    {
+        Add(request, UserHeader, [user.Name]);
+        Add(request, UidHeader, user.Uid.Length > 0 ? [user.Uid] : []);
+        Add(request, GroupHeader, user.Groups);
+        foreach ((string key, List<string> values) in user.Extra)
+        {
+            Add(request, ExtraPrefix + Uri.EscapeDataString(key), values);
+        }
+    }
+
+    /// <summary>.NET joins the values of a header with commas, which servers would take for one value.</summary>
+    private static void Add(HttpRequestMessage request, string name, IReadOnlyList<string> values)
+    {
+        if (values.Count > 0)
+        {
+            request.Headers.TryAddWithoutValidation(name, string.Join($"\r\n{name}: ", values));
+        }
+    }
+}

@@ -1,0 +1,123 @@
+using System.Text.Json;
+using Keelson.ApiServer.Logging;
+using Keelson.Objects.CoreV1;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Usage;
+
+/// <summary>
+/// Asks nodes what they use, only when somebody wants to know: a cluster without autoscalers spends nothing on it.
+/// Requests that come close together share one reading.
+/// </summary>
+/// <param name="read">A node's page /stats/summary; null if the node has no agent that can be asked.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logger">Hears of nodes that do not answer.</param>
+internal sealed class NodeReadings(
+    Func<Node, CancellationToken, Task<byte[]?>> read, TimeProvider time, ILogger logger) : IDisposable
+{
+    private const int NodesAtOnceMax = 128;
+
+    private static readonly TimeSpan FreshMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// A node reports its rates since it was last asked. After a longer time than this it is asked twice, with
+    /// <see cref="FirstWindow"/> between, so that the answer is about the present.
+    /// </summary>
+    private static readonly TimeSpan WindowMax = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan FirstWindow = TimeSpan.FromMilliseconds(1100);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Entry> _byNode = new(StringComparer.Ordinal);
+    private readonly SemaphoreSlim _asking = new(NodesAtOnceMax);
+    private long _swept;
+
+    /// <summary>Null if the node does not answer.</summary>
+    public Task<NodeReading?> ReadAsync(Node node)
+    {
+        lock (_lock)
+        {
+            Sweep();
+            Entry? last = _byNode.GetValueOrDefault(node.Metadata.Name);
+            if (last is not null && (!last.Reading.IsCompleted || time.GetElapsedTime(last.Asked) < FreshMax))
+            {
+                return last.Reading;
+            }
+
+            TimeSpan? since = last is { Reading.IsCompletedSuccessfully: true, HasAnswered: true }
+                ? time.GetElapsedTime(last.Asked)
+                : null;
+            var entry = new Entry { Asked = time.GetTimestamp() };
+            _byNode[node.Metadata.Name] = entry;
+            return entry.Reading = MeasureAsync(node, entry, since < WindowMax ? since : null);
+        }
+    }
+
+    public void Dispose() => _asking.Dispose();
+
+    /// <summary>Forgets nodes that nobody asks about any more.</summary>
+    private void Sweep()
+    {
+        if (time.GetElapsedTime(_swept) < WindowMax)
+        {
+            return;
+        }
+
+        _swept = time.GetTimestamp();
+        foreach ((string name, Entry entry) in _byNode)
+        {
+            if (entry.Reading.IsCompleted && time.GetElapsedTime(entry.Asked) > WindowMax)
+            {
+                _byNode.Remove(name);
+            }
+        }
+    }
+
+    private async Task<NodeReading?> MeasureAsync(Node node, Entry entry, TimeSpan? window)
+    {
+        // The caller holds the lock.
+        await Task.Yield();
+        try
+        {
+            if (window is null && await AskAsync(node) is not null)
+            {
+                await Task.Delay(FirstWindow, time);
+                (window, entry.Asked) = (FirstWindow, time.GetTimestamp());
+            }
+
+            byte[]? summary = window is null ? null : await AskAsync(node);
+            entry.HasAnswered = summary is not null;
+            return summary is null ? null : NodeReading.Parse(summary, time.GetUtcNow(), window!.Value);
+        }
+        catch (Exception exception) when (exception is HttpRequestException or IOException or JsonException
+            or OperationCanceledException or InvalidOperationException)
+        {
+            logger.NodeNotMeasured(node.Metadata.Name, exception.Message);
+            return null;
+        }
+    }
+
+    private async Task<byte[]?> AskAsync(Node node)
+    {
+        await _asking.WaitAsync();
+        try
+        {
+            using var limit = new CancellationTokenSource(AnswerMax, time);
+            return await read(node, limit.Token);
+        }
+        finally
+        {
+            _asking.Release();
+        }
+    }
+
+    private sealed class Entry
+    {
+        public long Asked { get; set; }
+
+        public bool HasAnswered { get; set; }
+
+        public Task<NodeReading?> Reading { get; set; } = Task.FromResult<NodeReading?>(null);
+    }
+}

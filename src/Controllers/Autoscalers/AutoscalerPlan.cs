@@ -1,0 +1,203 @@
+using System.Diagnostics.CodeAnalysis;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.AutoscalingV2;
+using Scale = Keelson.Objects.AutoscalingV1.Scale;
+
+namespace Keelson.Controllers.Autoscalers;
+
+/// <summary>
+/// One look of a HorizontalPodAutoscaler at its target (kubernetes, pkg/controller/podautoscaler/horizontal.go:
+/// reconcileAutoscaler).
+/// </summary>
+internal sealed class AutoscalerPlan
+{
+    /// <summary>
+    /// So soon after a change there is one more look, which upstream lacks: its status shows the old number of pods for
+    /// a whole interval. The rates of change stay the same.
+    /// </summary>
+    private static readonly TimeSpan SecondLook = TimeSpan.FromSeconds(4);
+
+    private readonly HorizontalPodAutoscaler _before;
+    private readonly HorizontalPodAutoscaler _after;
+    private readonly AutoscalerOptions _options;
+    private readonly Moment _now;
+    private readonly List<Report> _reports = [];
+
+    public AutoscalerPlan(
+        HorizontalPodAutoscaler autoscaler, ScaleHistory history, AutoscalerOptions options, Moment now)
+    {
+        (_before, _after) = (autoscaler, autoscaler.Clone());
+        (History, _options, _now) = (history, options, now);
+    }
+
+    /// <summary>After <see cref="Of"/>, what the next plan has to know.</summary>
+    public ScaleHistory History { get; private set; }
+
+    private HorizontalPodAutoscalerSpec Spec => _before.Spec;
+
+    /// <summary>A target without pods is left alone, and one outside the bounds is scaled whatever they say.</summary>
+    public static bool NeedsMetrics(HorizontalPodAutoscalerSpec spec, Scale scale) =>
+        scale.Spec.Replicas >= Math.Max(1, spec.MinReplicas ?? 1) && scale.Spec.Replicas <= spec.MaxReplicas;
+
+    /// <param name="measured">Just now.</param>
+    /// <param name="pods">Null if there is no scale, or its selector is missing or wrong.</param>
+    public Plan Of(Measurement measured, ScaledPods? pods)
+    {
+        if (measured.Scale is not { } scale)
+        {
+            Warn("FailedGetScale", measured.Fault);
+            Set(new(Finding.Able, false, "FailedGetScale",
+                $"the HPA controller was unable to get the target's current scale: {measured.Fault}"));
+            return Finish([]);
+        }
+
+        int current = scale.Spec.Replicas;
+        Set(Finding.GotScale);
+        History = History.Seeing(current, _now.Elapsed);
+        _after.Status.CurrentReplicas = current;
+        _after.Status.CurrentMetrics = null;
+        if (Choose(measured, pods) is not var (desired, why))
+        {
+            return Finish([]);
+        }
+
+        if (desired == current)
+        {
+            _after.Status.DesiredReplicas = current;
+            return Finish([]);
+        }
+
+        History = History.Planning(current, desired, _now.Elapsed);
+        return Rescale(measured.Target!, desired, why);
+    }
+
+    /// <summary>Null if the metrics do not tell.</summary>
+    private (int Replicas, string Why)? Choose(Measurement measured, ScaledPods? pods)
+    {
+        int current = measured.Scale!.Spec.Replicas;
+        if (current == 0)
+        {
+            Set(Finding.Disabled);
+            return (0, "");
+        }
+
+        if (!NeedsMetrics(Spec, measured.Scale))
+        {
+            return current > Spec.MaxReplicas
+                ? (Spec.MaxReplicas, "Current number of replicas above Spec.MaxReplicas")
+                : (Spec.MinReplicas ?? 1, "Current number of replicas below Spec.MinReplicas");
+        }
+
+        if (!AreItsOwn(pods, measured.Scale.Status.Selector) || Weigh(measured.Metrics, pods) is not { } strongest)
+        {
+            return null;
+        }
+
+        int wish = strongest.Proposal.Replicas;
+        var limits = new ScaleLimits(Spec, current, History, _now.Elapsed, _options);
+        (int stable, Finding stabilized) = limits.Stabilize(wish);
+        (int desired, Finding limited) = limits.Limit(stable);
+        History = History.Wishing(wish, _now.Elapsed, limits.Window);
+        Set(stabilized);
+        Set(limited);
+        return (
+            desired,
+            wish > current ? $"{strongest.Name} above target" : wish < current ? "All metrics below target" : "");
+    }
+
+    private bool AreItsOwn([NotNullWhen(true)] ScaledPods? pods, string selector)
+    {
+        if (pods is { Rivals.Count: 0 })
+        {
+            return true;
+        }
+
+        string all = string.Join(' ', (pods?.Rivals ?? []).Append(ObjectKey.Of(_before))
+            .Select(static key => key.ToString()).Order(StringComparer.Ordinal));
+        (string reason, string fault) = selector.Length == 0 ? ("SelectorRequired", "selector is required")
+            : pods is null ? ("InvalidSelector", $"couldn't read the selector {selector}")
+            : ("AmbiguousSelector", $"pods by selector {selector} are controlled by multiple HPAs: [{all}]");
+        Warn(reason, fault);
+        Warn("FailedComputeMetricsReplicas", fault);
+        Set(selector.Length == 0
+            ? new(Finding.Active, false, "InvalidSelector", "the HPA target's scale is missing a selector")
+            : new(Finding.Active, false, reason, fault));
+        return false;
+    }
+
+    /// <summary>
+    /// The metric that asks for the most pods. While one is missing, the others cannot take pods away.
+    /// </summary>
+    private MetricVerdict? Weigh(IReadOnlyList<MetricReading> readings, ScaledPods pods)
+    {
+        var calculator = new ReplicaCalculator(pods, _options.Tolerance, _now);
+        MetricVerdict[] all =
+            [.. (Spec.Metrics ?? []).Zip(readings, (spec, reading) => MetricVerdict.Of(spec, reading, calculator))];
+        MetricVerdict[] failed = Array.FindAll(all, static one => one.Proposal.Fault is not null);
+        MetricVerdict? strongest = all.Except(failed).MaxBy(static one => one.Proposal.Replicas);
+        _after.Status.CurrentMetrics = [.. all.Select(static one => one.Status)];
+        Array.ForEach(failed, one => Warn(one.Reason, one.Proposal.Fault!));
+        if (failed is [var first, ..] && !(strongest?.Proposal.Replicas >= pods.Scale.Spec.Replicas))
+        {
+            string fault = first.Proposal.Fault!;
+            Set(new(Finding.Active, false, first.Reason, $"the HPA was unable to compute the replica count: {fault}"));
+            Warn("FailedComputeMetricsReplicas", $"invalid metrics ({failed.Length} invalid out of {all.Length}), "
+                + $"first error is: failed to get {first.Subject} metric value: {fault}");
+            return null;
+        }
+
+        Set(new(Finding.Active, true, "ValidMetricFound",
+            $"the HPA was able to successfully calculate a replica count from {strongest?.Name}"));
+        return strongest;
+    }
+
+    private Plan Rescale(KubernetesObject target, int desired, string why)
+    {
+        HorizontalPodAutoscaler unscaled = _after.Clone();
+        Set(new(Finding.Able, true, "SucceededRescale",
+            $"the HPA controller was able to update the target scale to {desired}"));
+        _after.Status.DesiredReplicas = desired;
+        _after.Status.LastScaleTime = _now.Date;
+        string told = $"New size: {desired}; reason: {why}";
+        var write = new Write.Scale(target, desired)
+        {
+            Done = Report.Normal(_before, "SuccessfulRescale", told),
+            Refused = Report.Warning(_before, "FailedRescale", $"{told}; error: {Report.Detail}"),
+        };
+        return Finish([write]) with
+        {
+            Again = SecondLook < _options.Interval ? SecondLook : _options.Interval,
+            WhenRefused = refusal =>
+            {
+                new Finding(Finding.Able, false, "FailedUpdateScale",
+                        $"the HPA controller was unable to update the target scale: {refusal.Message}")
+                    .SetIn(unscaled.Status, _now);
+                return new Plan { Writes = StatusWrites(unscaled) };
+            },
+        };
+    }
+
+    private Plan Finish(Write[] writes) =>
+        new() { Writes = [.. writes, .. StatusWrites(_after)], Reports = _reports, Again = UntilNextLook() };
+
+    private TimeSpan UntilNextLook() => History.Changes is [.., var last] && _now.Elapsed - last.At < _options.Interval
+        ? _options.Interval - (_now.Elapsed - last.At)
+        : _options.Interval;
+
+    private Write[] StatusWrites(HorizontalPodAutoscaler after)
+    {
+        // A condition that was set twice in this plan has not changed if it ends as it began.
+        foreach (HorizontalPodAutoscalerCondition one in after.Status.Conditions ?? [])
+        {
+            one.LastTransitionTime = _before.Status.Conditions
+                ?.Find(old => old.Type == one.Type && old.Status == one.Status)?.LastTransitionTime
+                ?? one.LastTransitionTime;
+        }
+
+        return after.DeepEquals(_before) ? [] : [new Write.UpdateStatus(after)];
+    }
+
+    private void Set(Finding finding) => finding.SetIn(_after.Status, _now);
+
+    private void Warn(string reason, string message) => _reports.Add(Report.Warning(_before, reason, message));
+}

@@ -1,0 +1,13 @@
+using Keelson.Objects.AutoscalingV1;
+
+namespace Keelson.Controllers.Autoscalers;
+
+/// <summary>What the API server said about the target of an autoscaler, and about its metrics.</summary>
+/// <param name="Target">Its identity; null if there is a fault.</param>
+/// <param name="Scale">Null if there is a fault.</param>
+/// <param name="Fault">Why the scale could not be read.</param>
+internal sealed record Measurement(KubernetesObject? Target, Scale? Scale, string Fault = "")
+{
+    /// <summary>One for each metric of the spec; empty where they do not matter.</summary>
+    public IReadOnlyList<MetricReading> Metrics { get; init; } = [];
+}

@@ -1,0 +1,15 @@
+using Keelson.Objects.AutoscalingV2;
+
+namespace Keelson.Controllers.Autoscalers;
+
+/// <summary>How many pods one metric asks for.</summary>
+/// <param name="Replicas">Before any limit.</param>
+/// <param name="Current">The metric's value, in the form of its target.</param>
+/// <param name="Fault">Why it asks for nothing; else null.</param>
+internal sealed record Proposal(int Replicas, MetricValueStatus Current, string? Fault = null)
+{
+    public static Proposal Failed(string why) => new(0, new MetricValueStatus(), why);
+
+    /// <summary>Says in front of a fault where it happened.</summary>
+    public Proposal Within(string what) => Fault is null ? this : Failed($"{what}: {Fault}");
+}

@@ -1,0 +1,190 @@
+using Keelson.Controllers.Plans;
+using Keelson.Controllers.Pods;
+using Keelson.Objects.AutoscalingV2;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Autoscalers;
+
+/// <summary>
+/// From a metric and its target to a number of pods (kubernetes, pkg/controller/podautoscaler/replica_calculator.go).
+/// </summary>
+/// <param name="pods">Of the autoscaler's target.</param>
+/// <param name="tolerance">See <see cref="AutoscalerOptions.Tolerance"/>.</param>
+/// <param name="now">The current time.</param>
+internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Moment now)
+{
+    private const string NoPods = "no pods returned by selector while calculating replica count";
+
+    /// <summary>So long after its start, a pod's use of processors counts only from when it was ready.</summary>
+    private static readonly TimeSpan WarmUp = TimeSpan.FromMinutes(5);
+
+    /// <summary>A pod that is not ready since no later than this after its start has never been.</summary>
+    private static readonly TimeSpan FirstReadiness = TimeSpan.FromSeconds(30);
+
+    private int Current => pods.Scale.Spec.Replicas;
+
+    /// <summary>For a target in percent of what the pods request.</summary>
+    /// <param name="reading">Without a fault.</param>
+    /// <param name="percent">The target.</param>
+    /// <param name="resource">"cpu" or "memory".</param>
+    /// <param name="container">Empty for the whole pod.</param>
+    public Proposal ByUtilization(MetricReading reading, int percent, string resource, string container)
+    {
+        Groups groups = Sort(reading, resource);
+        Dictionary<string, long> requests = [];
+        if ((groups.Fault ?? PodRequests.Read(pods.All, resource, container, requests)) is { } fault)
+        {
+            return Proposal.Failed(fault);
+        }
+
+        Dictionary<string, long> known = groups.Values.Where(one => requests.ContainsKey(one.Key)).ToDictionary();
+        if (known.Keys.All(name => requests[name] == 0))
+        {
+            return Proposal.Failed("no metrics returned matched known pods");
+        }
+
+        int Utilization(Dictionary<string, long> values) => int.CreateSaturating(
+            Sum(values.Values) * 100 / Sum(values.Keys.Select(name => requests[name])));
+        int replicas = Decide(
+            groups with { Values = known },
+            values => (double)Utilization(values) / percent,
+            name => long.CreateSaturating((Int128)requests[name] * Math.Max(100, percent) / 100));
+        return new Proposal(replicas, new MetricValueStatus
+        {
+            AverageUtilization = Utilization(known),
+            AverageValue = AmountOf(Average(known), resource),
+        });
+    }
+
+    /// <summary>For a target that is the average over the pods.</summary>
+    /// <param name="reading">Without a fault.</param>
+    /// <param name="target">The average.</param>
+    /// <param name="resource">Empty for a custom metric.</param>
+    public Proposal ByAverage(MetricReading reading, Quantity target, string resource)
+    {
+        Groups groups = Sort(reading, resource);
+        return groups.Fault is { } fault ? Proposal.Failed(fault) : new Proposal(
+            Decide(groups, values => (double)Average(values) / target.MilliValue, _ => target.MilliValue),
+            new MetricValueStatus { AverageValue = AmountOf(Average(groups.Values), resource) });
+    }
+
+    /// <summary>For one value, of which more pods make less.</summary>
+    public Proposal ByValue(long milli, Quantity target)
+    {
+        double ratio = (double)milli / target.MilliValue;
+        int ready = pods.All.Count(static pod => pod.Status.Phase == "Running" && PodStates.IsReady(pod));
+        var current = new MetricValueStatus { Value = AmountOf(milli, "") };
+        return IsTolerated(ratio) ? new Proposal(Current, current)
+            : pods.All.Count == 0 ? Proposal.Failed($"unable to calculate ready pods: {NoPods}")
+            : new Proposal(RoundUp(ratio * ready), current);
+    }
+
+    /// <summary>For one value, of which each pod can take a share.</summary>
+    public Proposal ByShare(long milli, Quantity target)
+    {
+        int present = pods.Scale.Status.Replicas;
+        double needed = (double)milli / target.MilliValue;
+        long share = long.CreateSaturating(Math.Ceiling((double)milli / Math.Max(1, present)));
+        return new Proposal(
+            IsTolerated(needed / present) ? present : RoundUp(needed),
+            new MetricValueStatus { AverageValue = AmountOf(share, "") });
+    }
+
+    private static int RoundUp(double replicas) => Math.Max(0, int.CreateSaturating(Math.Ceiling(replicas)));
+
+    private static Int128 Sum(IEnumerable<long> values) =>
+        values.Aggregate(Int128.Zero, static (sum, one) => sum + one);
+
+    private static long Average(Dictionary<string, long> values) => (long)(Sum(values.Values) / values.Count);
+
+    private static Quantity AmountOf(long milli, string resource) =>
+        Quantity.OfMilli(milli, resource == "memory" ? QuantityFormat.BinarySI : QuantityFormat.DecimalSI);
+
+    private bool IsTolerated(double ratio) => 1 - tolerance <= ratio && ratio <= 1 + tolerance;
+
+    /// <summary>
+    /// Pods without a value that counts are assumed to speak against the change: idle if there would be more pods, and
+    /// fully used if there would be fewer. If the direction changes by that, nothing happens.
+    /// </summary>
+    private int Decide(Groups groups, Func<Dictionary<string, long>, double> ratioOf, Func<string, long> fullUseOf)
+    {
+        double ratio = ratioOf(groups.Values);
+        List<string> unknown = ratio > 1 ? [.. groups.Missing, .. groups.Unready] : groups.Missing;
+        if (unknown.Count == 0)
+        {
+            return IsTolerated(ratio) ? Current : RoundUp(ratio * groups.Ready);
+        }
+
+        Dictionary<string, long> assumed = new(groups.Values);
+        foreach (string name in ratio is < 1 or > 1 ? unknown : [])
+        {
+            assumed[name] = ratio < 1 ? fullUseOf(name) : 0;
+        }
+
+        double careful = ratioOf(assumed);
+        int replicas = RoundUp(careful * assumed.Count);
+        bool isTurned = careful < 1 ? ratio > 1 || replicas > Current : ratio < 1 || replicas < Current;
+        return IsTolerated(careful) || isTurned ? Current : replicas;
+    }
+
+    private Groups Sort(MetricReading reading, string resource)
+    {
+        var groups =
+            new Groups(reading.Pods.ToDictionary(static one => one.Key, static one => one.Value.Milli), [], []);
+        int ready = 0;
+        foreach (Pod pod in pods.All)
+        {
+            string name = pod.Metadata.Name;
+            bool isMeasured = reading.Pods.TryGetValue(name, out PodSample sample);
+            if (pod.Metadata.DeletionTimestamp is not null || pod.Status.Phase == "Failed")
+            {
+                groups.Values.Remove(name);
+            }
+            else if (pod.Status.Phase == "Pending" || (isMeasured && resource == "cpu" && IsWarmingUp(pod, sample)))
+            {
+                groups.Values.Remove(name);
+                groups.Unready.Add(name);
+            }
+            else if (isMeasured)
+            {
+                ready++;
+            }
+            else
+            {
+                groups.Missing.Add(name);
+            }
+        }
+
+        return groups with
+        {
+            Ready = ready,
+            Fault = pods.All.Count == 0 ? NoPods
+                : groups.Values.Count == 0 ? "did not receive metrics for targeted pods (pods might be unready)"
+                : null,
+        };
+    }
+
+    /// <summary>Many programs are busy while they start, which says nothing about their load.</summary>
+    private bool IsWarmingUp(Pod pod, PodSample sample)
+    {
+        if (pod.Status.Conditions?.Find(static one => one.Type == "Ready") is not { } ready
+            || pod.Status.StartTime is not { } start)
+        {
+            return true;
+        }
+
+        return now.Since(start) < WarmUp
+            ? ready.Status == "False" || sample.From < ready.LastTransitionTime
+            : ready.Status == "False" && !(ready.LastTransitionTime >= start + FirstReadiness);
+    }
+
+    /// <param name="Values">Those that count, by pod.</param>
+    /// <param name="Unready">Pods that are still starting.</param>
+    /// <param name="Missing">Pods that run, and have no value.</param>
+    private sealed record Groups(Dictionary<string, long> Values, List<string> Unready, List<string> Missing)
+    {
+        public int Ready { get; init; }
+
+        public string? Fault { get; init; }
+    }
+}

@@ -1,0 +1,50 @@
+using Keelson.Controllers.Plans;
+
+namespace Keelson.Controllers.Autoscalers;
+
+/// <summary>
+/// What an autoscaler remembers; times are <see cref="Moment.Elapsed"/>. A controller that starts knows only the
+/// present number of pods, so it waits a whole window before it scales down.
+/// </summary>
+internal sealed record ScaleHistory
+{
+    /// <summary>The longest window and the longest period that the API allows.</summary>
+    private static readonly TimeSpan AgeMax = TimeSpan.FromHours(1);
+
+    public static ScaleHistory Empty { get; } = new();
+
+    /// <summary>How many pods the metrics asked for, oldest first.</summary>
+    public IReadOnlyList<(TimeSpan At, int Replicas)> Wishes { get; private init; } = [];
+
+    /// <summary>By how many pods the target was scaled; negative for down.</summary>
+    public IReadOnlyList<(TimeSpan At, int Replicas)> Changes { get; private init; } = [];
+
+    /// <summary>A change that was planned. Only the next look at the target tells whether it was made.</summary>
+    private (TimeSpan At, int From, int To)? Planned { get; init; }
+
+    /// <summary>After a look at the target.</summary>
+    public ScaleHistory Seeing(int replicas, TimeSpan now) => this with
+    {
+        Wishes = Wishes.Count == 0 ? [(now, replicas)] : Wishes,
+        Changes = Planned is var (at, from, to) && replicas != from
+            ? [.. Changes.Where(one => now - one.At < AgeMax), (at, to - from)]
+            : Changes,
+        Planned = null,
+    };
+
+    /// <param name="replicas">What the metrics ask for.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="window">Older wishes are forgotten.</param>
+    public ScaleHistory Wishing(int replicas, TimeSpan now, TimeSpan window) =>
+        this with { Wishes = [.. Wishes.Where(one => now - one.At < window), (now, replicas)] };
+
+    public ScaleHistory Planning(int from, int to, TimeSpan now) => this with { Planned = (now, from, to) };
+
+    /// <summary>The number of pods at the beginning of the last period.</summary>
+    public long ReplicasBefore(TimeSpan period, TimeSpan now, int present) =>
+        present - Changes.Where(one => now - one.At < period).Sum(static one => (long)one.Replicas);
+
+    /// <summary>The wishes of the last seconds, with the present one.</summary>
+    public IEnumerable<int> WishesWithin(TimeSpan window, TimeSpan now, int present) =>
+        Wishes.Where(one => now - one.At < window).Select(static one => one.Replicas).Append(present);
+}
