@@ -54,6 +54,8 @@ public sealed class VolumeSchedulingTests
 
         Put(first.Writes.Single().Clone());
         Assert.That(Next(), Is.Null, "the claim is not bound");
+        Bind("a", "right", "Pending");
+        Assert.That(Next(), Is.Null, "the node would refuse the claim");
         Bind("a", "right");
         Assert.That(Next(), Is.EqualTo(new Decision.Bind(first.Pod, "small")));
     }
@@ -250,10 +252,10 @@ public sealed class VolumeSchedulingTests
         """).Metadata.Name;
 
     /// <summary>As the binder does.</summary>
-    private void Bind(string claim, string volume)
+    private void Bind(string claim, string volume, string phase = "Bound")
     {
         PersistentVolumeClaim bound = Find<PersistentVolumeClaim>(claim)!.Clone();
-        bound.Spec.VolumeName = volume;
+        (bound.Spec.VolumeName, bound.Status.Phase) = (volume, phase);
         (bound.Metadata.Annotations ??= [])[VolumeMatching.CompletedAnnotation] = "yes";
         Put(VolumeMatching.Reserve(Find<PersistentVolume>(volume)!, bound));
         Put(bound);

@@ -43,10 +43,12 @@ internal sealed class Reservation
         ? $"failed to get node \"{Node}\": node \"{Node}\" not found"
         : _claims.Select(one => FaultOf(one.Claim, one.Volume, storage, node)).OfType<string>().FirstOrDefault();
 
+    /// <summary>Unlike upstream, which looks once a second, this awaits the phase: nodes warn without it.</summary>
     /// <param name="stored">Nothing but what the server has.</param>
     public bool IsComplete(StorageLookup stored) => Array.TrueForAll(
         _claims,
-        one => stored.Claim(ObjectKey.Of(one.Claim)) is { } claim && VolumeMatching.IsBound(claim)
+        one => stored.Claim(ObjectKey.Of(one.Claim)) is { Status.Phase: "Bound" } claim
+            && VolumeMatching.IsBound(claim)
             && stored.Volume(claim.Spec.VolumeName) is { } volume && VolumeMatching.IsReservedFor(volume, claim));
 
     private static string? FaultOf(PersistentVolumeClaim chosen, string? volume, StorageLookup storage, Node node)
