@@ -20,6 +20,9 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
 
     private readonly Dictionary<string, KubernetesObject> _objects = new(StringComparer.Ordinal);
 
+    /// <summary>What nodes have ever answered: they may be deleted afterwards.</summary>
+    private readonly HashSet<string> _removed = [];
+
     public async Task RunAsync()
     {
         await user.Client.CreateAsync(new Namespace { Metadata = { Name = Space } });
@@ -73,10 +76,13 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
         }
         else if (change is { IsDelete: true, Before: PersistentVolume gone })
         {
-            string node = gone.Metadata.Annotations?.GetValueOrDefault(VolumeMatching.SelectedNodeAnnotation) ?? "";
-            string? answer = Find<Node>(node)?.Metadata.Annotations!.GetValueOrDefault(
-                NodeDirectories.RemovalPrefix + gone.Metadata.Name);
-            verdict.Require(answer == NodeDirectories.Done, $"{gone.Metadata.Name} has gone before its data");
+            verdict.Require(
+                _removed.Contains(NodeDirectories.RemovalPrefix + gone.Metadata.Name),
+                $"{gone.Metadata.Name} has gone before its data");
+        }
+        else if (change.After is Node { Metadata.Annotations: { } answers })
+        {
+            _removed.UnionWith(answers.Keys.Where(key => answers[key] == NodeDirectories.Done));
         }
     }
 
