@@ -79,7 +79,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         IScenario[] scenarios =
         [
             rollouts, new JobScenario(NewUser(), verdict), new NamespaceScenario(NewUser(), verdict), new OwnerCheck(),
-            new VolumeScenario(NewUser(), verdict),
+            new VolumeScenario(NewUser(), verdict), new SetScenario(NewUser(), verdict),
         ];
         _store.OnChange = change => See(ObjectChange.Of(change), scenarios);
         for (int copy = 0; copy < 2; copy++)
@@ -149,7 +149,9 @@ internal sealed class ControlPlaneRun(ulong seed)
         for (int index = 0; index < Nodes; index++)
         {
             nodes.Add(ConnectNode($"node-{index}"));
-            await SimulatedNode.StartAsync(index, new ApiClient(nodes[^1]), pods, _time, NullLogger.Instance);
+            NodeAgentHost agent =
+                await SimulatedNode.StartAsync(index, new ApiClient(nodes[^1]), pods, _time, NullLogger.Instance);
+            _server.AddNode($"simulated-{index}", () => SimulatedNode.SummaryOf(agent));
         }
 
         informers.Start();
