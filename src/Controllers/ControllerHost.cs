@@ -1,5 +1,6 @@
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
+using Keelson.Controllers.Cloud;
 using Keelson.Controllers.CronJobs;
 using Keelson.Controllers.DaemonSets;
 using Keelson.Controllers.Deployments;
@@ -83,7 +84,17 @@ public sealed class ControllerHost : IAsyncDisposable
         ["endpoints-controller"] = new(
             "endpoint-controller", static (watches, _) => new EndpointsController(watches)),
         ["service-lb-controller"] = new(
-            "service-controller", static (watches, options) => new BalancerController(watches, options.BalancerPool)),
+            "service-controller", static (watches, options) =>
+                new BalancerController(watches, options.Cloud?.Balancers is null ? options.BalancerPool : null)),
+        ["cloud-service-lb-controller"] = new(
+            "service-controller",
+            static (watches, options) => new CloudBalancerController(watches, options.Cloud?.Balancers, options.Time)),
+        ["cloud-node-controller"] = new(
+            "node-controller", static (watches, options) => new CloudNodeController(
+                watches, options.Cloud, options.Time)),
+        ["node-route-controller"] = new(
+            "route-controller",
+            static (watches, options) => new CloudRouteController(watches, options.Cloud?.Routes, options.Time)),
         ["service-cidr-controller"] = new(
             "service-cidrs-controller", static (watches, _) => new ServiceRangeController(watches)),
         ["clusterrole-aggregation-controller"] = new(

@@ -2,6 +2,7 @@ using System.Net;
 using Keelson.Client.Caches;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
+using Keelson.Controllers.Cloud;
 using Keelson.Controllers.NodeLifecycle;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -36,6 +37,9 @@ public sealed record ControllerHostOptions
 
     /// <summary>From where services of the type LoadBalancer get addresses; null leaves them alone.</summary>
     public BalancerAddresses? BalancerPool { get; init; }
+
+    /// <summary>Null for none. Its load balancers take the place of <see cref="BalancerPool"/>.</summary>
+    public ICloudProvider? Cloud { get; init; }
 
     /// <summary>The addresses of all pods, of which each node gets a range; null if none does.</summary>
     public IPNetwork? ClusterCidr { get; init; }

@@ -16,6 +16,9 @@ public sealed record NodeDescription
     /// <summary>Reachable from the other nodes, the main one first.</summary>
     public required IReadOnlyList<string> Addresses { get; init; }
 
+    /// <summary>Null unless the controller of a cloud says what the node's addresses and zone are.</summary>
+    public CloudMembership? Cloud { get; init; }
+
     /// <summary>Where the API server reaches the agent; 0 for nowhere. The agent sets it.</summary>
     public int Port { get; init; }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using Keelson.Cli.Cloud;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
 using Keelson.Client;
@@ -39,6 +40,7 @@ internal static class ControllersCommand
             roots,
             range,
             pool,
+            CloudFlags.Config,
             withoutProvisioner,
         };
         options.AddTo(command);
@@ -52,6 +54,7 @@ internal static class ControllersCommand
                 {
                     HasProvisioner = !flags.GetValue(withoutProvisioner),
                     Autoscalers = AutoscalerFlags.Read(flags),
+                    CloudConfig = flags.GetValue(CloudFlags.Config),
                 };
             await session.LeadAsync(Lease, client => term => WorkAsync(session, client, settings, term), stop);
         }));
@@ -65,11 +68,13 @@ internal static class ControllersCommand
         ClusterSession session, ApiClient client, Settings settings, CancellationToken term)
     {
         await using var informers = new SharedInformers(session.Client, TimeProvider.System, session.Logger);
+        await using LocalCloud? cloud = settings.CloudConfig is { } file ? new LocalCloud(file, session.Logger) : null;
         await using var controllers = new ControllerHost(new ControllerHostOptions
         {
             ClientOf = _ => client,
             Informers = informers,
             RootCertificates = settings.Certificates,
+            Cloud = cloud,
             Autoscalers = settings.Autoscalers,
             Evictions = settings.Evictions,
             ClusterCidr = settings.Ranges.Primary(),
@@ -87,5 +92,7 @@ internal static class ControllersCommand
         public required bool HasProvisioner { get; init; }
 
         public required AutoscalerOptions Autoscalers { get; init; }
+
+        public required string? CloudConfig { get; init; }
     }
 }

@@ -35,7 +35,7 @@ internal static class NodeCommand
         }.Between(0, 100, "0 to 100");
         var command = new Command("node", "This machine as a node: runs the pods that are bound to it.")
         {
-            runtime, name, address, data, manifests, eviction, images,
+            runtime, name, address, data, manifests, eviction, images, CloudFlags.Provider, CloudFlags.ProviderId,
         };
         server.AddTo(command);
         pods.AddTo(command);
@@ -55,6 +55,7 @@ internal static class NodeCommand
                     Network = choices,
                     Informers = ofNetwork,
                     Address = flags.GetValue(address),
+                    Cloud = CloudFlags.ReadMembership(flags, flags.GetValue(address)),
                     DataDirectory = flags.GetRequiredValue(data),
                     StaticPodDirectory = flags.GetRequiredValue(manifests),
                     EvictionHard = flags.GetRequiredValue(eviction),

@@ -67,7 +67,7 @@ internal static class UpCommand
         {
             directory, apiPort, storePort, tokens, level, runtime, keepsPods, nodes,
             withoutControllers, withoutScheduler, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, pods,
-            ApiAddressFlags.Bound, ApiAddressFlags.Advertised, Balancers, WithoutProvisioner,
+            ApiAddressFlags.Bound, ApiAddressFlags.Advertised, Balancers, CloudFlags.Config, WithoutProvisioner,
         };
         network.AddTo(command);
         AutoscalerFlags.AddTo(command);
@@ -90,6 +90,7 @@ internal static class UpCommand
                 PodRanges = result.GetValue(pods) ?? [PodAddresses],
                 BalancerPool = result.GetValue(Balancers) ?? DefaultPool(result.GetRequiredValue(runtime)),
                 Network = network.Read(result),
+                CloudConfig = result.GetValue(CloudFlags.Config),
                 Autoscalers = AutoscalerFlags.Read(result),
             },
         }));

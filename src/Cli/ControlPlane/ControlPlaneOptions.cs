@@ -16,6 +16,9 @@ internal sealed record ControlPlaneOptions
 
     public AutoscalerOptions Autoscalers { get; init; } = new();
 
+    /// <summary>The file of the local cloud; null for none.</summary>
+    public string? CloudConfig { get; init; }
+
     public int SimulatedNodes { get; init; }
 
     /// <summary>The container runtime that makes this machine a node; empty for none.</summary>

@@ -1,4 +1,5 @@
 using Keelson.ApiServer;
+using Keelson.Cli.Cloud;
 using Keelson.Cli.Tools;
 using Keelson.Client;
 using Keelson.Client.Caches;
@@ -26,6 +27,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     private readonly List<Task> _running = [];
     private readonly List<IAsyncDisposable> _nodes = [];
     private ControllerHost? _controllers;
+    private LocalCloud? _cloud;
 
     private LocalControlPlane(ApiServerNode server, ILogger logger)
     {
@@ -75,6 +77,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             await _controllers.DisposeAsync();
         }
 
+        await (_cloud?.DisposeAsync() ?? default);
         await _informers.DisposeAsync();
         _stop.Dispose();
     }
@@ -84,6 +87,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
 
     private void StartControllers(ControlPlaneOptions options)
     {
+        _cloud = options.CloudConfig is { } file ? new LocalCloud(file, _logger) : null;
         _controllers = new ControllerHost(new ControllerHostOptions
         {
             ClientOf = name => ClientOf($"system:serviceaccount:kube-system:{name}"),
@@ -91,6 +95,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             RootCertificates = _server.RootCertificates,
             ClusterCidr = options.PodRanges.Primary(),
             SecondaryClusterCidr = options.PodRanges.Secondary(),
+            Cloud = _cloud,
             Autoscalers = options.Autoscalers,
             BalancerPool = options.BalancerPool,
             HasProvisioner = options.HasProvisioner,

@@ -53,7 +53,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Services = options.Services.Lister,
                 Runtime = node._runtime,
                 Prober = node._prober,
-                Node = MachineDescription.Read([address]),
+                Node = MachineDescription.Read([address]) with { Cloud = options.Cloud },
                 Settings = SettingsOf(options, node._network?.NameServer),
                 ReadManifest = static text => ManifestReader.ReadValidPod(text),
                 Server = options.Server?.Invoke(IPAddress.Parse(address)),

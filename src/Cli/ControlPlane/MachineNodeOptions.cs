@@ -23,6 +23,9 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>By which the other nodes reach it; null for the machine's first one.</summary>
     public string? Address { get; init; }
 
+    /// <inheritdoc cref="NodeDescription.Cloud"/>
+    public CloudMembership? Cloud { get; init; }
+
     /// <summary>For the files of pods.</summary>
     public string DataDirectory { get; init; } = "";
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Net.Sockets;
+using Keelson.Cli.Cloud;
 using Keelson.Cli.ControlPlane;
 
 namespace Keelson.Cli.Tools;
@@ -20,6 +21,7 @@ internal static class PathRules
         ["--cni-bin-dir"] = FaultOfDirectory,
         ["--resolv-conf"] = FaultOfFile,
         ["--container-runtime-endpoint"] = FaultOfRuntime,
+        ["--cloud-config"] = FaultOfCloud,
         ["--kubeconfig"] = FaultOfFile,
         ["--token-auth-file"] = FaultOfFile,
         ["--root-ca-file"] = FaultOfFile,
@@ -124,6 +126,19 @@ internal static class PathRules
         catch (ArgumentOutOfRangeException)
         {
             return $"{path} is longer than the 107 bytes that the path of a socket may have";
+        }
+    }
+
+    private static string? FaultOfCloud(string path)
+    {
+        try
+        {
+            _ = CloudFile.Read(path);
+            return null;
+        }
+        catch (IOException exception)
+        {
+            return FaultOfFile(path) ?? $"a list of machines in JSON: {exception.GetBaseException().Message}";
         }
     }
 }

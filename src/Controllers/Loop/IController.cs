@@ -12,8 +12,8 @@ internal interface IController
     string? EventSource => null;
 
     /// <summary>
-    /// Runs before each plan, for a controller that needs what no cache has, such as metrics. Nothing else is done for
-    /// the same key until the plan is carried out.
+    /// Runs before each plan, for a controller that needs answers that no cache has: metrics, or what a cloud says.
+    /// Nothing else is done for the same key until the plan is carried out.
     /// </summary>
     ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation) => default;
 

@@ -1,3 +1,4 @@
+using Keelson.Client;
 using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Status;
@@ -19,6 +20,12 @@ internal static class NodeObjects
     {
         var node = new Node();
         node.Metadata.Name = name;
+        if (description.Cloud is { } cloud)
+        {
+            node.Spec.ProviderID = cloud.ProviderId;
+            node.Spec.Taints = [new Taint { Key = CloudNames.Uninitialized, Value = "true", Effect = "NoSchedule" }];
+        }
+
         Describe(node, description);
         return node;
     }
@@ -37,9 +44,8 @@ internal static class NodeObjects
         // Volumes are attached by a controller, never by the node.
         isChanged |= Set(annotations, "volumes.kubernetes.io/controller-managed-attach-detach", "true");
         isChanged |= Set(annotations, NodeDirectories.RootAnnotation, description.VolumeFolder);
-        return (description.Fingerprint.Length > 0
-            ? Set(annotations, ServingFingerprint.Annotation, description.Fingerprint)
-            : annotations.Remove(ServingFingerprint.Annotation)) | isChanged;
+        isChanged |= Set(annotations, CloudNames.ProvidedAddress, description.Cloud?.Address ?? "", mayBeEmpty: false);
+        return Set(annotations, ServingFingerprint.Annotation, description.Fingerprint, mayBeEmpty: false) | isChanged;
     }
 
     private static Dictionary<string, string> LabelsOf(string name, NodeDescription description) =>
@@ -64,7 +70,8 @@ internal static class NodeObjects
         // Others may have added resources that the agent does not know, such as devices.
         status.Capacity = Merge(status.Capacity, description.Capacity);
         status.Allocatable = Merge(status.Capacity, description.Allocatable);
-        status.Addresses =
+        // The node's own addresses serve until its cloud has spoken.
+        status.Addresses = description.Cloud is not null && status.Addresses is { Count: > 0 } ? status.Addresses :
         [
             .. description.Addresses.Select(static one => new NodeAddress { Type = "InternalIP", Address = one }),
             new NodeAddress { Type = "Hostname", Address = node.Metadata.Name },
@@ -111,8 +118,13 @@ internal static class NodeObjects
         },
     };
 
-    private static bool Set(Dictionary<string, string> all, string name, string value)
+    private static bool Set(Dictionary<string, string> all, string name, string value, bool mayBeEmpty = true)
     {
+        if (value.Length == 0 && !mayBeEmpty)
+        {
+            return all.Remove(name);
+        }
+
         bool isChanged = all.GetValueOrDefault(name) != value;
         all[name] = value;
         return isChanged;

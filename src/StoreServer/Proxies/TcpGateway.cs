@@ -20,7 +20,7 @@ public sealed class TcpGateway : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _room = new(ConnectionsMax);
     private readonly TcpListener _listener;
-    private readonly TargetChoice _choice;
+    private volatile TargetChoice _choice;
     private readonly TimeSpan _retryDelay;
     private readonly ILogger _logger;
     private Task _accepting = Task.CompletedTask;
@@ -60,6 +60,14 @@ public sealed class TcpGateway : IAsyncDisposable
         gateway._accepting = gateway.AcceptAsync(gateway._stopping.Token);
         logger.ProxyReady($"{gateway.EndPoint}", targets.Select(static target => target.Url.Authority));
         return gateway;
+    }
+
+    /// <summary>Leads new connections to other targets; those that stand go on.</summary>
+    /// <exception cref="IOException">The gateway is among them.</exception>
+    public async Task RetargetAsync(IReadOnlyList<ProxyTarget> targets)
+    {
+        await OwnAddress.RefuseAsync(EndPoint, targets.Select(static target => target.Url));
+        _choice = new TargetChoice(targets, _retryDelay, TimeProvider.System);
     }
 
     /// <summary>Closes all connections.</summary>

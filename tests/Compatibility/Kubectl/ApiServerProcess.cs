@@ -41,7 +41,7 @@ internal sealed class ApiServerProcess : IDisposable
         StartUp("--disable-controllers", "--disable-scheduler", "--simulated-nodes", "0");
 
     /// <summary>Starts all of <c>keelson up</c>: pods run on simulated nodes.</summary>
-    public static ApiServerProcess StartWithNodes() => StartUp();
+    public static ApiServerProcess StartWithNodes(params string[] flags) => StartUp(flags);
 
     /// <summary>Starts <c>keelson up</c> without controllers and scheduler: others do their work.</summary>
     public static ApiServerProcess StartWithNodesOnly() => StartUp("--disable-controllers", "--disable-scheduler");

@@ -2,6 +2,7 @@ using System.Net;
 using Keelson.Client.Caches;
 using Keelson.Client.Tests;
 using Keelson.Controllers.Balancers;
+using Keelson.Controllers.Cloud;
 using Keelson.Controllers.Tests.Jobs;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -23,7 +24,7 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
-    private TestCluster(TestServer server, TimeProvider time)
+    private TestCluster(TestServer server, TimeProvider time, ICloudProvider? cloud)
     {
         _server = server;
         Client = server.Connect();
@@ -36,6 +37,7 @@ internal sealed class TestCluster : IAsyncDisposable
             RootCertificates = RootCertificates,
             ClusterCidr = IPNetwork.Parse("10.244.0.0/16"),
             BalancerPool = BalancerAddresses.Parse(BalancerAddress),
+            Cloud = cloud,
             Time = time,
         });
         _running = _manager.RunAsync(_stop.Token);
@@ -44,8 +46,8 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>An administrator's.</summary>
     public ApiClient Client { get; }
 
-    public static async Task<TestCluster> StartAsync(TimeProvider? time = null) =>
-        new(await TestServer.StartAsync(), time ?? TimeProvider.System);
+    public static async Task<TestCluster> StartAsync(TimeProvider? time = null, ICloudProvider? cloud = null) =>
+        new(await TestServer.StartAsync(), time ?? TimeProvider.System, cloud);
 
     /// <summary>Asks again until the answer is yes.</summary>
     /// <param name="expected">For the message if it never is.</param>

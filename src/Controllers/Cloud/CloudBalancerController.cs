@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Controllers.Cloud;
+
+/// <summary>
+/// Asks a cloud for the load balancer of each service, again when the service or the nodes change. Without such a cloud
+/// it rests.
+/// </summary>
+internal sealed class CloudBalancerController : IController
+{
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(5);
+
+    private readonly ICloudBalancers? _cloud;
+    private readonly TimeProvider _time;
+    private readonly ILister<Service> _services;
+    private readonly ILister<Node> _nodes;
+    private readonly ConcurrentDictionary<ObjectKey, Call> _calls = [];
+
+    public CloudBalancerController(Watches watches, ICloudBalancers? cloud, TimeProvider time)
+    {
+        (_cloud, _time) = (cloud, time);
+        _services = watches.Follow<Service>(service =>
+            cloud is not null && (CloudBalancerPlan.Wants(service) || CloudBalancerPlan.MayHave(service))
+                ? [ObjectKey.Of(service)]
+                : []);
+        _nodes = watches.Follow<Node>(_ => _calls.Keys);
+    }
+
+    public async ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation)
+    {
+        Service? service = _services.Find(key.Namespace, key.Name);
+        Call? last = _calls.GetValueOrDefault(key);
+        if (last is { Answer.Value: not [] } && service?.Metadata.Uid != last.Service.Metadata.Uid)
+        {
+            // Somebody took the finalizer away.
+            await CloudCalls.AskAsync(stop => DeleteAsync(last.Service, stop), _time, cancellation);
+        }
+
+        if (service is null || !(CloudBalancerPlan.Wants(service) || CloudBalancerPlan.MayHave(service)))
+        {
+            _calls.TryRemove(key, out _);
+            return;
+        }
+
+        // From here on, a change of the nodes wakes this key.
+        last = _calls[key] = last?.Service.Metadata.Uid == service.Metadata.Uid ? last : new Call(service, [], null);
+        Node[] nodes =
+        [
+            .. _nodes.List().Where(CloudBalancerPlan.IsBackend)
+                .OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal),
+        ];
+        var next = new Call(service, [.. nodes.Select(Describe)], null);
+        _calls[key] = !CloudBalancerPlan.MayHave(service) ? next
+            : last.Answer is { } known && last.IsLike(next) && (known.Fault is null || Wait(last) > TimeSpan.Zero)
+                ? last with { Service = service }
+            : await CallAsync(next with { Failures = last.Failures }, nodes, cancellation);
+    }
+
+    public Plan PlanFor(ObjectKey key, Moment now) => !_calls.TryGetValue(key, out Call? call) ? Plan.Nothing
+        : CloudBalancerPlan.Of(call.Service, call.Answer) with { Again = call.Failures > 0 ? Wait(call) : null };
+
+    /// <summary>What a balancer knows of a node.</summary>
+    private static string Describe(Node node) => string.Join(
+        ' ',
+        [node.Metadata.Name, node.Spec.ProviderID, .. (node.Status.Addresses ?? []).Select(static one => one.Address)]);
+
+    private async Task<Call> CallAsync(Call call, Node[] nodes, CancellationToken cancellation)
+    {
+        CloudAnswer<IReadOnlyList<LoadBalancerIngress>> answer = await CloudCalls.AskAsync(
+            stop => CloudBalancerPlan.Wants(call.Service)
+                ? _cloud!.EnsureAsync(call.Service, nodes, stop)
+                : DeleteAsync(call.Service, stop),
+            _time,
+            cancellation);
+        return call with
+        {
+            Answer = answer, At = _time.GetTimestamp(), Failures = answer.Fault is null ? 0 : call.Failures + 1,
+        };
+    }
+
+    private async Task<IReadOnlyList<LoadBalancerIngress>> DeleteAsync(Service service, CancellationToken cancellation)
+    {
+        await _cloud!.DeleteAsync(service, cancellation);
+        return [];
+    }
+
+    /// <summary>Until a call that failed is repeated. The pause doubles.</summary>
+    private TimeSpan Wait(Call failed)
+    {
+        double pause =
+            Math.Min(CloudCalls.Pause.TotalSeconds * Math.Pow(2, failed.Failures - 1), PauseMax.TotalSeconds);
+        return TimeSpan.FromSeconds(Math.Max(0, pause - _time.GetElapsedTime(failed.At).TotalSeconds));
+    }
+
+    /// <summary>What the cloud was last told about a service, and its answer; null if it was told nothing.</summary>
+    private sealed record Call(Service Service, string[] Nodes, CloudAnswer<IReadOnlyList<LoadBalancerIngress>>? Answer)
+    {
+        public long At { get; init; }
+
+        /// <summary>In a row.</summary>
+        public int Failures { get; init; }
+
+        /// <summary>Clouds take their settings from annotations.</summary>
+        public bool IsLike(Call other) =>
+            Nodes.SequenceEqual(other.Nodes) && Service.Spec.DeepEquals(other.Service.Spec)
+            && CloudBalancerPlan.Wants(Service) == CloudBalancerPlan.Wants(other.Service)
+            && new ObjectMeta { Annotations = Service.Metadata.Annotations }
+                .DeepEquals(new ObjectMeta { Annotations = other.Service.Metadata.Annotations });
+    }
+}

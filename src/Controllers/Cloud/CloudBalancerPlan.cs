@@ -1,0 +1,61 @@
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Cloud;
+
+/// <summary>
+/// What a service is told of its load balancer in a cloud. A finalizer is there before the balancer, and goes after it:
+/// a balancer that outlived its service would cost money for ever (k8s.io/cloud-provider, controllers/service).
+/// </summary>
+internal static class CloudBalancerPlan
+{
+    private const string Finalizer = "service.kubernetes.io/load-balancer-cleanup";
+
+    public static bool Wants(Service service) =>
+        service is { Spec: { Type: "LoadBalancer", LoadBalancerClass: null }, Metadata.DeletionTimestamp: null };
+
+    public static bool MayHave(Service service) => service.Metadata.Finalizers?.Contains(Finalizer) == true;
+
+    /// <summary>Whether the node is ready does not matter: balancers check that themselves.</summary>
+    public static bool IsBackend(Node node) => node.Metadata.DeletionTimestamp is null
+        && node.Metadata.Labels?.ContainsKey("node.kubernetes.io/exclude-from-external-load-balancers") != true
+        && node.Spec.Taints?.Exists(static one => one.Key == "ToBeDeletedByClusterAutoscaler") != true;
+
+    /// <param name="service">As it was when the cloud was asked.</param>
+    /// <param name="answer">To making or deleting its balancer; null if it cannot have one yet.</param>
+    public static Plan Of(Service service, CloudAnswer<IReadOnlyList<LoadBalancerIngress>>? answer)
+    {
+        Service copy = service.Clone();
+        if (answer is null)
+        {
+            (copy.Metadata.Finalizers ??= []).Add(Finalizer);
+            return Wants(service)
+                ? Save(copy, Report.Normal(service, "EnsuringLoadBalancer", "Ensuring load balancer"))
+                : Plan.Nothing;
+        }
+
+        if (answer.Fault is { } fault)
+        {
+            return new Plan
+            {
+                Reports = [Report.Warning(service, "SyncLoadBalancerFailed", $"Error syncing load balancer: {fault}")],
+            };
+        }
+
+        copy.Status.LoadBalancer.Ingress = [.. answer.Value!.Select(static one => one.Clone())];
+        ObjectDefaults.Apply(copy);
+        if (Wants(service))
+        {
+            return copy.Status.DeepEquals(service.Status)
+                ? Plan.Nothing
+                : Save(copy, Report.Normal(service, "EnsuredLoadBalancer", "Ensured load balancer"));
+        }
+
+        copy.Metadata.Finalizers!.Remove(Finalizer);
+        return Save(copy, Report.Normal(service, "DeletedLoadBalancer", "Deleted load balancer"));
+    }
+
+    /// <summary>The controller's role may write only the status, which takes the metadata along.</summary>
+    private static Plan Save(Service service, Report done) =>
+        new() { Writes = [new Write.UpdateStatus(service) { Done = done }] };
+}

@@ -1,0 +1,37 @@
+using System.Collections.Concurrent;
+using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Cloud;
+
+/// <summary>Asks the cloud about each node, for <see cref="CloudNodePlan"/>. Without a cloud it rests.</summary>
+internal sealed class CloudNodeController(Watches watches, ICloudProvider? cloud, TimeProvider time) : IController
+{
+    private readonly ILister<Node> _nodes = watches.Follow<Node>(node => cloud is null ? [] : [ObjectKey.Of(node)]);
+    private readonly ConcurrentDictionary<ObjectKey, (string Uid, long At, CloudAnswer<CloudMachine?> Answer)> _known =
+        [];
+
+    public string EventSource => "cloud-node-controller";
+
+    public async ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation)
+    {
+        if (_nodes.Find("", key.Name) is not { } node)
+        {
+            _known.TryRemove(key, out _);
+        }
+        else if (!_known.TryGetValue(key, out var last) || last.Uid != node.Metadata.Uid
+            || time.GetElapsedTime(last.At) >= CloudCalls.Pause / 2)
+        {
+            CloudAnswer<CloudMachine?> answer =
+                await CloudCalls.AskAsync(stop => cloud!.FindMachineAsync(node, stop), time, cancellation);
+            _known[key] = (node.Metadata.Uid, time.GetTimestamp(), answer);
+        }
+    }
+
+    public Plan PlanFor(ObjectKey key, Moment now) =>
+        _nodes.Find("", key.Name) is { } node && _known.TryGetValue(key, out var last) && last.Uid == node.Metadata.Uid
+            ? CloudNodePlan.Of(node, last.Answer)
+            : Plan.Nothing;
+}

@@ -1,0 +1,104 @@
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Cloud;
+
+/// <summary>
+/// Tells a node what its cloud knows, and deletes it when its machine is gone (k8s.io/cloud-provider, controllers/node
+/// and controllers/nodelifecycle).
+/// </summary>
+internal static class CloudNodePlan
+{
+    private const string Shutdown = "node.cloudprovider.kubernetes.io/shutdown";
+
+    private static readonly TimeSpan Refresh = TimeSpan.FromMinutes(5);
+
+    public static Plan Of(Node node, CloudAnswer<CloudMachine?> answer)
+    {
+        bool isReady = node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+        bool isNew = node.Spec.Taints?.Exists(static one => one.Key == CloudNames.Uninitialized) == true;
+        var plan = new Plan { Again = isReady && !isNew && answer.Fault is null ? Refresh : CloudCalls.Pause };
+        if (answer.Value is not { } machine)
+        {
+            string why = answer.Fault ?? "the cloud has no such machine";
+            return isNew ? plan with { Reports = [Report.Warning(node, "FailedToSync", why)] }
+                : isReady || answer.Fault is not null || node.Spec.ProviderID.Length == 0 ? plan
+                : plan with { Writes = [Delete(node)] };
+        }
+
+        // The agent of any other node reports addresses itself.
+        if (isNew || node.Spec.ProviderID.Length > 0)
+        {
+            Node addressed = node.Clone();
+            if (SetAddresses(addressed, machine) is { } fault)
+            {
+                return plan with { Reports = [Report.Warning(node, "FailedToSync", fault)] };
+            }
+
+            if (!addressed.DeepEquals(node))
+            {
+                return plan with { Writes = [new Write.UpdateStatus(addressed)] };
+            }
+        }
+
+        Node described = Describe(node.Clone(), machine, isNew, isOff: !isReady && machine.IsOff);
+        Report? done = isNew ? Report.Normal(node, "Synced", "Node synced successfully") : null;
+        return described.DeepEquals(node) ? plan : plan with { Writes = [new Write.Update(described) { Done = done }] };
+    }
+
+    private static Write.Delete Delete(Node node) => new(node)
+    {
+        IsOfThisVersion = true,
+        Done = Report.Normal(
+            node,
+            "DeletingNode",
+            $"Deleting node {node.Metadata.Name} because it does not exist in the cloud provider"),
+    };
+
+    /// <returns>Why the cloud's addresses cannot be the node's; else null.</returns>
+    private static string? SetAddresses(Node node, CloudMachine machine)
+    {
+        string[] own = node.Metadata.Annotations?.GetValueOrDefault(CloudNames.ProvidedAddress)?.Split(',') ?? [];
+        if (machine.Addresses.Count == 0)
+        {
+            return null;
+        }
+
+        if (Array.Find(own, address => machine.Addresses.All(one => one.Address != address)) is { } foreign)
+        {
+            return $"provided node ip for node \"{node.Metadata.Name}\" is not valid: the cloud has no {foreign}";
+        }
+
+        bool hasName = machine.Addresses.Any(static one => one.Type == "Hostname");
+        node.Status.Addresses =
+        [
+            .. machine.Addresses.OrderByDescending(one => own.Contains(one.Address)),
+            .. (node.Status.Addresses ?? []).Where(one => !hasName && one.Type == "Hostname"),
+        ];
+        return null;
+    }
+
+    private static Node Describe(Node node, CloudMachine machine, bool isNew, bool isOff)
+    {
+        (string Value, string[] Names)[] labels =
+        [
+            (machine.Region, ["topology.kubernetes.io/region", "failure-domain.beta.kubernetes.io/region"]),
+            (machine.Zone, ["topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"]),
+            (machine.Type, ["node.kubernetes.io/instance-type", "beta.kubernetes.io/instance-type"]),
+        ];
+        foreach ((string value, string[] names) in labels.Where(static one => one.Value.Length > 0))
+        {
+            // Volumes and pods are placed by them, so they do not change once they are set.
+            Array.ForEach(names, name => (node.Metadata.Labels ??= []).TryAdd(name, value));
+        }
+
+        node.Spec.ProviderID = isNew && node.Spec.ProviderID.Length == 0 ? machine.Id : node.Spec.ProviderID;
+        node.Spec.Taints?.RemoveAll(one => one.Key == CloudNames.Uninitialized || (one.Key == Shutdown && !isOff));
+        if (isOff && node.Spec.Taints?.Exists(static one => one.Key == Shutdown) != true)
+        {
+            (node.Spec.Taints ??= []).Add(new Taint { Key = Shutdown, Effect = "NoSchedule" });
+        }
+
+        return node;
+    }
+}

@@ -1,0 +1,57 @@
+using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Cloud;
+
+/// <summary>Keeps a cloud's routes as <see cref="CloudRoutePlan"/> says. Without any it rests.</summary>
+internal sealed class CloudRouteController : IController
+{
+    /// <summary>The only key: the cloud is told all routes at once.</summary>
+    private static readonly ObjectKey All = new("", "routes");
+
+    /// <summary>Upstream's. Somebody may have removed a route.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+
+    private readonly ICloudRoutes? _cloud;
+    private readonly TimeProvider _time;
+    private readonly ILister<Node> _nodes;
+    private (CloudRoute[] Routes, long At, CloudAnswer<IReadOnlyDictionary<CloudRoute, string>> Answer)? _last;
+
+    public CloudRouteController(Watches watches, ICloudRoutes? cloud, TimeProvider time)
+    {
+        (_cloud, _time) = (cloud, time);
+        _nodes = watches.Follow<Node>(_ => cloud is null ? [] : [All]);
+        if (cloud is not null)
+        {
+            // The last node may have gone while no controller ran.
+            watches.Add(All);
+        }
+    }
+
+    public string EventSource => "route_controller";
+
+    public async ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation)
+    {
+        CloudRoute[] routes = CloudRoutePlan.RoutesOf(_nodes.List());
+        if (_last is not var (before, at, _) || !before.SequenceEqual(routes)
+            || _time.GetElapsedTime(at) >= Interval / 2)
+        {
+            var answer = await CloudCalls.AskAsync(stop => _cloud!.SetAsync(routes, stop), _time, cancellation);
+            _last = (routes, _time.GetTimestamp(), answer);
+        }
+    }
+
+    /// <summary>A cloud that does not answer still has its routes, so no node is marked for that.</summary>
+    public Plan PlanFor(ObjectKey key, Moment now)
+    {
+        (CloudRoute[] routes, _, var answer) = _last!.Value;
+        Plan plan = answer.Value is { } faults ? CloudRoutePlan.Of(_nodes.List(), routes, faults, now) : new Plan
+        {
+            Reports =
+                [.. _nodes.List().Take(1).Select(one => Report.Warning(one, "FailedToCreateRoute", answer.Fault!))],
+        };
+        return plan with { Again = Interval };
+    }
+}

@@ -1,0 +1,74 @@
+using System.Net;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Controllers.Cloud;
+
+/// <summary>
+/// Which routes a cloud shall have, and what nodes are told of theirs (k8s.io/cloud-provider, controllers/route).
+/// </summary>
+internal static class CloudRoutePlan
+{
+    private const string ConditionType = "NetworkUnavailable";
+
+    public static CloudRoute[] RoutesOf(IEnumerable<Node> nodes) =>
+    [
+        .. from node in nodes.OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal)
+           from range in node.Spec.PodCIDRs ?? []
+           let route = RouteOf(node, range)
+           where route is not null
+           select route,
+    ];
+
+    /// <param name="nodes">All.</param>
+    /// <param name="asked">The routes that the cloud was asked for.</param>
+    /// <param name="faults">Those of them that it could not make.</param>
+    /// <param name="now">The current time.</param>
+    public static Plan Of(
+        IEnumerable<Node> nodes, IEnumerable<CloudRoute> asked, IReadOnlyDictionary<CloudRoute, string> faults,
+        Moment now)
+    {
+        ILookup<string, CloudRoute> byNode = asked.ToLookup(static one => one.Node);
+        return new Plan
+        {
+            Writes =
+            [
+                .. nodes.Where(node => byNode.Contains(node.Metadata.Name))
+                    .Select(node =>
+                        Tell(node, byNode[node.Metadata.Name].FirstOrDefault(faults.ContainsKey), faults, now))
+                    .OfType<Write>(),
+            ],
+        };
+    }
+
+    private static CloudRoute? RouteOf(Node node, string range) => !IPNetwork.TryParse(range, out IPNetwork pods) ? null
+        : (node.Status.Addresses ?? []).Where(static one => one.Type == "InternalIP")
+            .Select(static one => IPAddress.TryParse(one.Address, out IPAddress? address) ? address : null)
+            .Where(address => address?.AddressFamily == pods.BaseAddress.AddressFamily)
+            .Select(address => new CloudRoute(node.Metadata.Name, pods, address!)).FirstOrDefault();
+
+    private static Write.Patch? Tell(
+        Node node, CloudRoute? failed, IReadOnlyDictionary<CloudRoute, string> faults, DateTimeOffset now)
+    {
+        (string status, string reason, string message) = failed is null
+            ? ("False", "RouteCreated", "RouteController created a route")
+            : ("True", "NoRouteCreated", "RouteController failed to create a route");
+        if (node.Status.Conditions?.Find(static one => one.Type == ConditionType)?.Status == status)
+        {
+            return null;
+        }
+
+        string time = now.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z";
+        return new Write.Patch(node, $$"""
+            {"status":{"conditions":[{"type":"{{ConditionType}}","status":"{{status}}","reason":"{{reason}}",
+            "message":"{{message}}","lastTransitionTime":"{{time}}","lastHeartbeatTime":"{{time}}"}] } }
+            """)
+        {
+            Part = "status",
+            Done = failed is null ? null : Report.Warning(
+                node,
+                "FailedToCreateRoute",
+                $"Could not create route {failed.Pods} for node {failed.Node}: {faults[failed]}"),
+        };
+    }
+}
