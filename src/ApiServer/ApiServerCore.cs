@@ -8,6 +8,7 @@ using Keelson.ApiServer.Aggregation;
 using Keelson.ApiServer.Edge;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Metrics;
+using Keelson.ApiServer.Quotas;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
@@ -16,6 +17,7 @@ using Keelson.ApiServer.Tokens;
 using Keelson.ApiServer.Usage;
 using Keelson.ApiServer.Verbs;
 using Keelson.Etcd;
+using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
@@ -34,6 +36,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly NodeReadings _readings;
     private readonly TokenSigner _signer;
     private readonly ServiceAddresses _addresses;
+    private readonly NamespaceLimits _quotas;
     private readonly EventHub _hub;
     private readonly AccessControl _access;
     private readonly AuthenticationTrust _trust;
@@ -58,10 +61,11 @@ internal sealed class ApiServerCore : IAsyncDisposable
             new([.. options.ServiceRanges.Select(static range => range.ToString())], options.NodePorts, names),
             store, kinds, time, logger);
         _aggregator = CreateAggregator(options, storage, names, logger);
+        _quotas = new NamespaceLimits(storage, time, logger);
         Writer = new ObjectWriter(
             storage, new ObjectLifecycle(time, names), CreateAdmission(storage, policy, names, time))
         {
-            Claims = _addresses.Writer,
+            Claims = _quotas.Before(_addresses.Writer),
         };
         _nodes = new NodeLink(options.Certificates.ReachNodes());
         _proxy = new ProxyVerb(new ObjectReader(storage), names, _nodes, options.ProxyConnect);
@@ -72,7 +76,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _hub = new EventHub(storage, kinds.All, time, logger)
         {
             WindowBytesMax = options.EventWindowBytes,
-            Follower = new ObjectFollowers(policy, graph, _aggregator),
+            Follower = new ObjectFollowers(_quotas.Follower, policy, graph, _aggregator),
         };
         var authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub));
         _access = new AccessControl(
@@ -163,11 +167,12 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private AdmissionChain CreateAdmission(
         ObjectStorage storage, PolicyView policy, RandomNames names, TimeProvider time) => new(
     [
-        new LeaseTerms(storage), new NamespaceLifecycle(storage),
+        new LeaseTerms(storage), new NamespaceLifecycle(storage), .. _quotas.Plugins,
         new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, time),
         new PodTolerations(), new PodRuntimeClass(storage),
         new DefaultStorageClass(storage), new StorageInUse(), new ClaimResize(storage),
         new CreateOnUpdate(policy), new RoleAdmission(policy), new DeviceAdminAccess(storage),
+        new CertificateAdmission(policy),
         _aggregator, .. _addresses.Plugins,
     ]);
 
@@ -187,11 +192,13 @@ internal sealed class ApiServerCore : IAsyncDisposable
             Usage = new UsageApi(services, _served, _readings),
         };
 
-    private static Authentication CreateAuthentication(
+    private Authentication CreateAuthentication(
         ApiServerOptions options, ObjectStorage storage, TokenSigner signer, TimeProvider time) => new(
         new ClientCertificates(options.Certificates.Clients, time),
         [
             .. options.TokenFile is { } file ? new[] { new TokenFile(File.ReadLines(file)) } : [],
+            new BootstrapAuthenticator(new(storage), time),
+            new TokenSecretAuthenticator(new(storage), signer, Writer, _served.Find(Secret.Definition), time),
             new ServiceAccountAuthenticator(storage, signer, time),
         ]);
 

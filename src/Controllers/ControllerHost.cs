@@ -1,10 +1,12 @@
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
+using Keelson.Controllers.Certificates;
 using Keelson.Controllers.Cloud;
 using Keelson.Controllers.CronJobs;
 using Keelson.Controllers.DaemonSets;
 using Keelson.Controllers.Deployments;
 using Keelson.Controllers.Directories;
+using Keelson.Controllers.Disruptions;
 using Keelson.Controllers.EndpointObjects;
 using Keelson.Controllers.EndpointSlices;
 using Keelson.Controllers.EphemeralVolumes;
@@ -16,6 +18,7 @@ using Keelson.Controllers.Namespaces;
 using Keelson.Controllers.NodeLifecycle;
 using Keelson.Controllers.NodeSettings;
 using Keelson.Controllers.PodGarbage;
+using Keelson.Controllers.Quotas;
 using Keelson.Controllers.ReplicaSets;
 using Keelson.Controllers.RoleAggregation;
 using Keelson.Controllers.RootCertificates;
@@ -23,6 +26,7 @@ using Keelson.Controllers.ServiceAccounts;
 using Keelson.Controllers.ServiceRanges;
 using Keelson.Controllers.StatefulSets;
 using Keelson.Controllers.TaintEviction;
+using Keelson.Controllers.Tokens;
 using Keelson.Controllers.VolumeBinding;
 using Keelson.Controllers.VolumeProtection;
 
@@ -43,6 +47,23 @@ public sealed class ControllerHost : IAsyncDisposable
         ["root-ca-certificate-publisher-controller"] = new(
             "root-ca-cert-publisher",
             static (watches, options) => new RootCertificatePublisher(watches, options.RootCertificates)),
+        ["serviceaccount-token-controller"] = new(
+            "tokens-controller",
+            static (watches, options) =>
+                new TokenSecretController(watches, options.TokenKey, options.RootCertificates)),
+        ["legacy-serviceaccount-token-cleaner-controller"] = new(
+            "legacy-service-account-token-cleaner",
+            static (watches, options) => new UnusedTokenCleaner(watches, options.UnusedTokenLife)),
+        ["bootstrap-signer-controller"] =
+            new("bootstrap-signer", static (watches, _) => new ClusterInfoSigner(watches)),
+        ["token-cleaner-controller"] = new("token-cleaner", static (watches, _) => new BootstrapTokenCleaner(watches)),
+        ["certificatesigningrequest-approving-controller"] = new(
+            "certificate-controller", static (watches, _) => new CertificateController(watches, ApprovalPlan.Of)),
+        ["certificatesigningrequest-signing-controller"] = new(
+            "certificate-controller", static (watches, options) =>
+                new CertificateController(watches, (request, now) => SigningPlan.Of(request, options.Signers, now))),
+        ["certificatesigningrequest-cleaner-controller"] = new(
+            "certificate-controller", static (watches, _) => new CertificateController(watches, OldRequestPlan.Of)),
         ["deployment-controller"] = new(
             "deployment-controller", static (watches, _) => new DeploymentController(watches)),
         ["replicaset-controller"] = new(
@@ -77,6 +98,10 @@ public sealed class ControllerHost : IAsyncDisposable
         ["directory-provision-controller"] = new(Provisioner, static (watches, _) => new ProvisionController(watches)),
         ["directory-removal-controller"] = new(Provisioner, static (watches, _) => new RemovalController(watches)),
         ["standard-class-controller"] = new(Provisioner, static (watches, _) => new StandardClassController(watches)),
+        ["disruption-controller"] = new(
+            "disruption-controller", static (watches, _) => new DisruptionController(watches)),
+        ["resourcequota-controller"] = new(
+            "resourcequota-controller", static (watches, _) => new QuotaController(watches)),
         ["endpointslice-controller"] = new(
             "endpointslice-controller", static (watches, _) => new EndpointSliceController(watches)),
         ["endpointslice-mirroring-controller"] = new(

@@ -1,7 +1,9 @@
 using System.Net;
+using System.Security.Cryptography;
 using Keelson.Client.Caches;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
+using Keelson.Controllers.Certificates;
 using Keelson.Controllers.Cloud;
 using Keelson.Controllers.NodeLifecycle;
 using Microsoft.Extensions.Logging;
@@ -29,6 +31,15 @@ public sealed record ControllerHostOptions
 
     /// <summary>Whether claims can get directories of the nodes, by a default class that is made for that.</summary>
     public bool HasProvisioner { get; init; } = true;
+
+    /// <summary>Who signs the certificates that users and nodes ask for; nobody by default.</summary>
+    public SigningAuthorities Signers { get; init; } = new();
+
+    /// <summary>The API server's key for the tokens of service accounts; without it, secrets get none.</summary>
+    public RSA? TokenKey { get; init; }
+
+    /// <summary>After which a token that an earlier version of Kubernetes made is invalid, if nobody uses it.</summary>
+    public TimeSpan UnusedTokenLife { get; init; } = TimeSpan.FromDays(365);
 
     /// <summary>How fast nodes that are not ready lose their pods.</summary>
     public EvictionLimits Evictions { get; init; } = new();

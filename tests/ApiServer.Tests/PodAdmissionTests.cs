@@ -56,6 +56,12 @@ public sealed class PodAdmissionTests
     }
 
     [Test]
+    public async Task SystemPriorityClass_CannotBeDeleted() => Assert.That(
+        (await _server.SendAsync(HttpMethod.Delete, "/apis/scheduling.k8s.io/v1/priorityclasses/system-node-critical"))
+        .Code,
+        Is.EqualTo(403));
+
+    [Test]
     public async Task Account_DecidesAboutTokenAndPullSecrets()
     {
         JsonNode spec = await CreatePodAsync("quiet", "\"serviceAccountName\":\"quiet\",");

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
 namespace Keelson.ApiServer.Tests;
@@ -17,29 +15,6 @@ public sealed class WarningTests
 
     [OneTimeTearDown]
     public async Task StopServer() => await _server.DisposeAsync();
-
-    [TestCase("resourcequotas", """{"metadata":{"name":"warned"},"spec":{"hard":{"pods":"1"}}}""", "does not enforce")]
-    [TestCase("limitranges", """{"metadata":{"name":"warned"},"spec":{"limits":[]}}""", "does not enforce")]
-    public async Task Create_OfWhatIsNotCarriedOut_Warns(string plural, string body, string warning) =>
-        Assert.That(await SendAsync(HttpMethod.Post, $"{Core}/{plural}", body), Does.Contain(warning));
-
-    /// <summary>Nothing happens to such objects, and kubectl says only that they were created.</summary>
-    [TestCase("policy", "poddisruptionbudgets", "kubectl drain")]
-    public async Task Write_OfAKindWithoutController_WarnsWhoChangesTheSpec(string group, string plural, string warning)
-    {
-        string spec = plural switch
-        {
-            "horizontalpodautoscalers" => """
-                "maxReplicas":3,"scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"a"}
-                """,
-            _ => "",
-        };
-        string path = $"{(group.Length == 0 ? "/api" : $"/apis/{group}")}/v1/namespaces/default/{plural}";
-        string body = $$"""{"metadata":{"name":"idle"},"spec":{ {{spec}} } }""";
-        Assert.That(await SendAsync(HttpMethod.Post, path, body), Does.Contain(warning));
-        string labelled = body.Replace("\"idle\"", "\"idle\",\"labels\":{\"a\":\"b\"}", StringComparison.Ordinal);
-        Assert.That(await SendAsync(HttpMethod.Put, path + "/idle/status", labelled), Is.Empty);
-    }
 
     [Test]
     public async Task Any_OfADeprecatedKind_Warns() => Assert.That(
@@ -74,34 +49,6 @@ public sealed class WarningTests
         Assert.That(
             await SendAsync(HttpMethod.Post, $"{Core}/secrets", Secret),
             Does.Contain("tls: failed to find any PEM data in certificate input"));
-    }
-
-    [Test]
-    public async Task Create_OfASecretThatWaitsForAToken_TellsHowToGetOne()
-    {
-        const string Secret = """
-            {"metadata":{"name":"robot","annotations":{"kubernetes.io/service-account.name":"default"}},
-              "type":"kubernetes.io/service-account-token"
-            """;
-        Assert.That(
-            await SendAsync(HttpMethod.Post, $"{Core}/secrets", Secret + "}"), Does.Contain("kubectl create token"));
-        string full = Secret + ""","data":{"token":"YQ=="}}""";
-        Assert.That(await SendAsync(HttpMethod.Put, $"{Core}/secrets/robot", full), Is.Empty);
-    }
-
-    [TestCase("kubernetes.io/kube-apiserver-client", true)]
-    [TestCase("example.com/own", false)]
-    public async Task Create_OfACertificateRequest_WarnsIfNobodySigns(string signer, bool warns)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        string pem = new CertificateRequest("CN=ann", key, HashAlgorithmName.SHA256).CreateSigningRequestPem();
-        string request = $$$"""
-            {"metadata":{"generateName":"ann-"},"spec":{"signerName":"{{{signer}}}","usages":["client auth"],
-              "request":"{{{Convert.ToBase64String(Encoding.ASCII.GetBytes(pem))}}}"}}
-            """;
-        string warnings =
-            await SendAsync(HttpMethod.Post, "/apis/certificates.k8s.io/v1/certificatesigningrequests", request);
-        Assert.That(warnings, warns ? Does.Contain($"signs certificates for {signer}") : Is.Empty);
     }
 
     [Test]

@@ -71,6 +71,16 @@ internal sealed class TestServer : IAsyncDisposable
     /// <summary>An administrator's plain requests over the network.</summary>
     public HttpMessageInvoker ConnectPlainlyOverHttps() => new(new SocketsHttpHandler { SslOptions = CreateTls() });
 
+    /// <summary>A client over the network with other credentials than the administrator's.</summary>
+    public ApiClient ConnectWith(string? token, X509Certificate2? certificate)
+    {
+        SslClientAuthenticationOptions tls = CreateTls();
+        tls.ClientCertificates = certificate is null ? null : [certificate];
+        var client = new HttpClient(new SocketsHttpHandler { SslOptions = tls });
+        client.DefaultRequestHeaders.Authorization = token is null ? null : new("Bearer", token);
+        return new ApiClient(new HttpConnection(client, new Uri(_node.Address), "keelson-tests"));
+    }
+
     private SslClientAuthenticationOptions CreateTls()
     {
         return new SslClientAuthenticationOptions

@@ -5,6 +5,7 @@ using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.PolicyV1;
 using Keelson.Objects.RbacV1;
 
 namespace Keelson.Controllers.Tests;
@@ -22,6 +23,28 @@ public sealed class ControllerHostTests
 
     [OneTimeTearDown]
     public async Task StopAsync() => await _cluster.DisposeAsync();
+
+    [Test]
+    public async Task BudgetAndQuota_FollowTheirPods()
+    {
+        const string Space = "limited";
+        await _cluster.CreateAsync(Samples.Deployment(3), Space);
+        await _cluster.CreateAsync(
+            Samples.Read<PodDisruptionBudget>("b", "'spec':{'selector':{},'maxUnavailable':'50%'}"), Space);
+        await _cluster.CreateAsync(
+            Samples.Read<ResourceQuota>("q", "'spec':{'hard':{'pods':'3','count/configmaps':'3'}}"), Space);
+        await TestCluster.UntilAsync("two of three may go", async () =>
+            (await _cluster.RunPodsAsync(Space)).Count == 3
+            && (await _cluster.Client.GetAsync<PodDisruptionBudget>(Space, "b")).Status.DisruptionsAllowed == 2);
+        await UntilUsedAsync(3);
+
+        await _cluster.Client.DeleteAsync<Deployment>(Space, "web");
+        await UntilUsedAsync(0);
+
+        Task UntilUsedAsync(int pods) => TestCluster.UntilAsync($"{pods} pods and the root certificate", async () =>
+            (await _cluster.Client.GetAsync<ResourceQuota>(Space, "q")).Status.Used is { } used
+            && used["pods"].Value == pods && used["count/configmaps"].Value == 1);
+    }
 
     [Test]
     public async Task Deployment_IsRolledOut_AndUpdated()

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 
@@ -48,6 +49,13 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
         ReliesOnMemory = true;
         Require(key, expected);
     }
+
+    /// <summary>The refusal of a plugin.</summary>
+    public StatusError Forbid(string why) => StatusErrors.Forbidden(
+        write.Asked.Group,
+        write.Asked.Plural,
+        Value.Metadata.Name.Length > 0 ? Value.Metadata.Name : Value.Metadata.GenerateName,
+        why);
 
     /// <summary>Adds a write of another kind's object to the transaction: both succeed or none.</summary>
     public void Add(ObjectWrite further) => _further.Add(further);

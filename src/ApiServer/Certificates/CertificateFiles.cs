@@ -38,7 +38,7 @@ public sealed class CertificateFiles : IDisposable
     }
 
     /// <summary>Signs the tokens of service accounts. RSA, because every client library can verify that.</summary>
-    internal RSA LoadTokenKey()
+    public RSA LoadTokenKey()
     {
         string path = PathOf("service-accounts", "key");
         var key = RSA.Create(TokenKeyBits);
@@ -55,10 +55,10 @@ public sealed class CertificateFiles : IDisposable
     }
 
     /// <summary>Signs the server's certificate; clients trust it.</summary>
-    internal Authority Servers { get; }
+    public Authority Servers { get; }
 
     /// <summary>Signs client certificates; the server trusts it.</summary>
-    internal Authority Clients { get; }
+    public Authority Clients { get; }
 
     /// <summary>
     /// Signs certificates for clients of the store. Whoever can write to the store controls the cluster.

@@ -45,7 +45,7 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
     public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
     {
         var after = (CertificateSigningRequest)base.PrepareStatus(value, before);
-        List<CertificateSigningRequestCondition> conditions = after.Status.Conditions ??= [];
+        List<CertificateSigningRequestCondition> conditions = after.Status.Conditions ?? [];
         List<CertificateSigningRequestCondition> old = ConditionsOf(before);
         for (int index = 0; index < conditions.Count; index++)
         {
@@ -91,13 +91,6 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
 
         return faults.All;
     }
-
-    /// <summary>The signers of Kubernetes itself; others are programs of their own.</summary>
-    public override IEnumerable<string> Warn(KubernetesObject value) =>
-        value is CertificateSigningRequest { Spec: { } spec, Status.Certificate: null or [] }
-        && spec.SignerName.StartsWith("kubernetes.io/", StringComparison.Ordinal)
-            ? [$"Keelson has no controller yet that signs certificates for {spec.SignerName}"]
-            : [];
 
     private static List<CertificateSigningRequestCondition> ConditionsOf(KubernetesObject value) =>
         ((CertificateSigningRequest)value).Status.Conditions ?? [];

@@ -78,22 +78,10 @@ internal sealed class DisruptionBudgets(
             : null;
         return status.ObservedGeneration < budget.Metadata.Generation ? Undecided(name)
             : fault is not null ? StatusErrors.Forbidden("policy", "poddisruptionbudget", name, fault)
-            : status.DisruptionsAllowed == 0 ? Refuse(Explain(budget))
+            : status.DisruptionsAllowed == 0 ? Refuse(
+                $"The disruption budget {name} needs {status.DesiredHealthy} healthy pods and has "
+                + $"{status.CurrentHealthy} currently")
             : null;
-    }
-
-    private static string Explain(PodDisruptionBudget budget)
-    {
-        PodDisruptionBudgetStatus status = budget.Status;
-        string refusal = $"The disruption budget {budget.Metadata.Name} does not allow evicting pods currently";
-        Condition? condition = status.Conditions?.Find(
-            static one => one is { Type: Allowed, Status: "False", Message.Length: > 0 });
-        return condition is { Reason: "SyncFailed" } ? $"{refusal} because it failed sync: {condition.Message}"
-            : status.CurrentHealthy <= status.DesiredHealthy
-                ? $"The disruption budget {budget.Metadata.Name} needs {status.DesiredHealthy} healthy pods and has "
-                    + $"{status.CurrentHealthy} currently"
-            : condition is not null ? $"{refusal} ({condition.Reason}): {condition.Message}"
-            : refusal;
     }
 
     private ApiResult<KubernetesObject> Take(PodDisruptionBudget before, string pod)

@@ -129,8 +129,6 @@ internal static class KindTable
             FaultsOfName = Names.FaultsOfPathSegment,
             HasGeneration = true,
             AllowsUnconditionalUpdate = false,
-            Missing = "disruption budgets are stored, but Keelson has no controller yet that counts their pods: "
-                + "evictions of these pods, as by kubectl drain, are refused",
         }),
     ];
 

@@ -8,7 +8,6 @@ internal sealed class LimitRangeStrategy : ObjectStrategy
     public LimitRangeStrategy()
     {
         CreatesOnUpdate = true;
-        Missing = "limit ranges are stored, but this server does not enforce them yet";
     }
 
     /// <summary>A generated name suffices.</summary>

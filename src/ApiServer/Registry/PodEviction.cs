@@ -129,11 +129,14 @@ internal sealed class PodEviction(
         return (await writer.DeleteAsync(exact, request)).Error?.AfterAPart;
     }
 
-    private Pod Mark(Pod before, string? version, string uid)
+    private ApiResult<KubernetesObject> Mark(Pod before, string? version, string uid)
     {
+        if (Deletion.Check(before, new Preconditions { Uid = uid, ResourceVersion = version }) is { } conflict)
+        {
+            return conflict;
+        }
+
         Pod pod = before.Clone();
-        pod.Metadata.Uid = uid;
-        pod.Metadata.ResourceVersion = version ?? "";
         var condition = new PodCondition
         {
             Type = "DisruptionTarget",

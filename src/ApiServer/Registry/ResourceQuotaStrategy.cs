@@ -9,6 +9,5 @@ internal sealed class ResourceQuotaStrategy : StatusStrategy<ResourceQuota>
         : base(static (to, from) => to.Status = from.Status)
     {
         ReturnsDeleted = true;
-        Missing = "resource quotas are stored, but this server does not enforce them yet";
     }
 }

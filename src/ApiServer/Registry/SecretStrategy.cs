@@ -24,12 +24,5 @@ internal sealed class SecretStrategy : ObjectStrategy
         {
             yield return fault;
         }
-
-        if (value is Secret { Type: "kubernetes.io/service-account-token" } secret
-            && secret.Data?.ContainsKey("token") != true)
-        {
-            yield return "Keelson has no controller yet that puts a token into this secret; "
-                + "kubectl create token makes one";
-        }
     }
 }

@@ -2,13 +2,14 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Credentials;
 using Keelson.Objects.SchedulingV1;
 
 namespace Keelson.ApiServer.Registry;
 
 /// <summary>
-/// Creates the objects that every cluster has (kubernetes, pkg/controlplane/controller/systemnamespaces and
-/// pkg/registry/scheduling/rest).
+/// Creates the objects that every cluster has (kubernetes, pkg/controlplane/controller: systemnamespaces and
+/// legacytokentracking; pkg/registry/scheduling/rest).
 /// </summary>
 internal static class SystemObjects
 {
@@ -22,7 +23,7 @@ internal static class SystemObjects
         using var limit = new CancellationTokenSource(StartMax, time);
         async Task CreateOneAsync(KubernetesObject value)
         {
-            var request = new WriteRequest(kinds.Find(value.Kind), "", "")
+            var request = new WriteRequest(kinds.Find(value.Kind), value.Metadata.Namespace, "")
             {
                 User = UserInfo.Server,
                 Cancellation = limit.Token,
@@ -35,7 +36,7 @@ internal static class SystemObjects
 
         try
         {
-            foreach (KubernetesObject value in List())
+            foreach (KubernetesObject value in List(time.GetUtcNow()))
             {
                 await CreateOneAsync(value);
             }
@@ -48,7 +49,7 @@ internal static class SystemObjects
         }
     }
 
-    private static IEnumerable<KubernetesObject> List() =>
+    private static IEnumerable<KubernetesObject> List(DateTimeOffset now) =>
     [
         Named(new Namespace(), "default"),
         Named(new Namespace(), "kube-node-lease"),
@@ -60,6 +61,11 @@ internal static class SystemObjects
         Named(
             new PriorityClass { Value = 2_000_001_000, Description = "For pods that their node needs." },
             "system-node-critical"),
+        new ConfigMap
+        {
+            Metadata = new() { Namespace = TokenSecrets.TrackingSpace, Name = TokenSecrets.TrackingName },
+            Data = new() { [TokenSecrets.TrackingKey] = TokenSecrets.WriteDay(now) },
+        },
     ];
 
     /// <summary>
@@ -94,10 +100,10 @@ internal static class SystemObjects
         return value;
     }
 
-    /// <summary>False if the creation should be retried.</summary>
+    /// <summary>False if the creation should be retried. A quota that is used up must not keep a server down.</summary>
     private static async Task<bool> TryCreateAsync(ObjectWriter writer, KubernetesObject value, WriteRequest request)
     {
         ApiResult<WriteResult> created = await writer.CreateAsync(value, request);
-        return created.IsOK || created.Error.Reason == "AlreadyExists";
+        return created.IsOK || created.Error.Reason is "AlreadyExists" or "Forbidden";
     }
 }

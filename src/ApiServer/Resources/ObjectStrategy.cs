@@ -37,11 +37,6 @@ internal class ObjectStrategy
     /// <summary>What the names of these objects are used for, if that restricts them further; else null.</summary>
     public string? NameUse { get; init; }
 
-    /// <summary>
-    /// What is not done yet for these objects, which users learn when they store one; null if nothing is missing.
-    /// </summary>
-    public string? Missing { get; init; }
-
     /// <summary>Checks a name; empty if it is valid.</summary>
     public Func<string, IReadOnlyList<string>> FaultsOfName { get; init; } = Names.FaultsOfSubdomain;
 

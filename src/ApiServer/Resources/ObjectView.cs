@@ -13,7 +13,7 @@ internal abstract class ObjectView
     protected ObjectView(KindDescription shown, ServedKind? stored = null)
     {
         Stored = stored;
-        Shown = new ServedKind(shown, new ObjectStrategy { Missing = stored?.Strategy.Missing }, this);
+        Shown = new ServedKind(shown, ObjectStrategy.Default, this);
         if (stored is not null)
         {
             stored.Form.Other = this;

@@ -1,7 +1,9 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Keelson.ApiServer.Requests;
+using Keelson.Objects.Credentials;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
@@ -14,6 +16,8 @@ internal sealed class TokenSigner : IDisposable
     public const string Issuer = "https://kubernetes.default.svc";
 
     private const string Algorithm = SecurityAlgorithms.RsaSha256;
+
+    private static readonly byte[] OfSecrets = Encoding.UTF8.GetBytes($"\"{TokenSecrets.Issuer}\"");
 
     private readonly RSA _key;
     private readonly TimeProvider _time;
@@ -85,6 +89,36 @@ internal sealed class TokenSigner : IDisposable
         return read.TryGetPayloadValue(TokenClaims.Name, out JsonElement claim)
             && TokenClaims.Read(claim) is { } claims
             ? new VerifiedToken(claims, read.Id, [.. read.Audiences])
+            : null;
+    }
+
+    /// <summary>The same for a token from a secret, which has other claims and neither audience nor end.</summary>
+    /// <returns>Claims that are bound to the secret by its name; null if it is no such token of ours.</returns>
+    public async ValueTask<TokenClaims?> VerifyOfSecretAsync(string token)
+    {
+        // Most tokens are others, and are not worth a calculation.
+        if (token.Split('.') is not [_, var payload, _] || !Base64Url.IsValid(payload)
+            || Base64Url.DecodeFromChars(payload).AsSpan().IndexOf(OfSecrets) < 0)
+        {
+            return null;
+        }
+
+        TokenValidationResult result = await _handler.ValidateTokenAsync(token, new TokenValidationParameters
+        {
+            ValidIssuer = TokenSecrets.Issuer,
+            ValidAlgorithms = [Algorithm],
+            AudienceValidator = static (audiences, _, _) => !audiences.Any(),
+            RequireAudience = false,
+            IssuerSigningKey = _verifying,
+            LifetimeValidator = static (notBefore, expires, _, _) => notBefore is null && expires is null,
+        });
+        return result is { IsValid: true, SecurityToken: JsonWebToken read }
+            && read.TryGetPayloadValue(TokenSecrets.SpaceClaim, out string space)
+            && read.TryGetPayloadValue(TokenSecrets.SecretClaim, out string secret)
+            && read.TryGetPayloadValue(TokenSecrets.AccountClaim, out string account)
+            && read.TryGetPayloadValue(TokenSecrets.UidClaim, out string uid)
+            && read.Subject == ServiceAccountName.Of(space, account)
+            ? new TokenClaims { Namespace = space, Account = new(account, uid), Bound = new() { Name = secret } }
             : null;
     }
 

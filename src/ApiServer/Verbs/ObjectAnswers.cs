@@ -29,7 +29,6 @@ internal static class ObjectAnswers
             ObjectStrategy strategy = written.Value.Stored.Kind.Strategy;
             Warnings.Add(call.Http, written.Value.Created ? strategy.WarnOfNew(written.Value.Value) : []);
             Warnings.Add(call.Http, written.Value.SpecChanged ? KindWarnings.Of(written.Value.Value) : []);
-            Warnings.Add(call.Http, written.Value.SpecChanged && strategy.Missing is { } missing ? [missing] : []);
             Warnings.Add(call.Http, strategy.Warn(written.Value.Value));
         }
 

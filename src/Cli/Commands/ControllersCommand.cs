@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Security.Cryptography;
 using Keelson.Cli.Cloud;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
@@ -8,6 +9,7 @@ using Keelson.Client.Caches;
 using Keelson.Controllers;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
+using Keelson.Controllers.Certificates;
 using Keelson.Controllers.NodeLifecycle;
 
 namespace Keelson.Cli.Commands;
@@ -26,6 +28,7 @@ internal static class ControllersCommand
     {
         var options = new ClusterOptions();
         var evictions = new EvictionOptions();
+        var signing = new SigningFlags();
         var roots = new Option<string?>("--root-ca-file")
         {
             Description = "Certificates, in PEM form, by which pods recognise the API server.",
@@ -46,6 +49,7 @@ internal static class ControllersCommand
         options.AddTo(command);
         evictions.AddTo(command);
         AutoscalerFlags.AddTo(command);
+        signing.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Controllers", options, flags, async (session, stop) =>
         {
             string certificates = flags.GetValue(roots) is { } file ? await File.ReadAllTextAsync(file, stop) : "";
@@ -56,7 +60,9 @@ internal static class ControllersCommand
                     Autoscalers = AutoscalerFlags.Read(flags),
                     CloudConfig = flags.GetValue(CloudFlags.Config),
                 };
-            await session.LeadAsync(Lease, client => term => WorkAsync(session, client, settings, term), stop);
+            using RSA? tokenKey = signing.ReadTokenKey(flags);
+            var keys = new Keys(signing.ReadSigners(flags), tokenKey, signing.ReadUnusedTokenLife(flags));
+            await session.LeadAsync(Lease, client => term => WorkAsync(session, client, settings, keys, term), stop);
         }));
         return command;
     }
@@ -65,7 +71,7 @@ internal static class ControllersCommand
     /// Others may have led before, and old caches may not show yet what they have written: each term has its own.
     /// </summary>
     private static async Task WorkAsync(
-        ClusterSession session, ApiClient client, Settings settings, CancellationToken term)
+        ClusterSession session, ApiClient client, Settings settings, Keys keys, CancellationToken term)
     {
         await using var informers = new SharedInformers(session.Client, TimeProvider.System, session.Logger);
         await using LocalCloud? cloud = settings.CloudConfig is { } file ? new LocalCloud(file, session.Logger) : null;
@@ -76,6 +82,9 @@ internal static class ControllersCommand
             RootCertificates = settings.Certificates,
             Cloud = cloud,
             Autoscalers = settings.Autoscalers,
+            Signers = keys.Signers,
+            TokenKey = keys.OfTokens,
+            UnusedTokenLife = keys.UnusedTokenLife,
             Evictions = settings.Evictions,
             ClusterCidr = settings.Ranges.Primary(),
             SecondaryClusterCidr = settings.Ranges.Secondary(),
@@ -85,6 +94,8 @@ internal static class ControllersCommand
         });
         await controllers.RunAsync(term);
     }
+
+    private sealed record Keys(SigningAuthorities Signers, RSA? OfTokens, TimeSpan UnusedTokenLife);
 
     private sealed record Settings(
         string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges, BalancerAddresses? Pool)

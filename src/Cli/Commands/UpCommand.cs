@@ -186,6 +186,7 @@ internal static class UpCommand
                 ControlPlaneOptions plane = settings.ControlPlane with
                 {
                     DataDirectory = settings.Directory,
+                    Certificates = certificates,
                     NodeServer = address => NodePort.At(
                         new IPEndPoint(address, 0), NodeCertificates.Of(certificates, address, TimeProvider.System)),
                 };

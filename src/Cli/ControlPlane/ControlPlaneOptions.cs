@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.ApiServer.Certificates;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
 using Keelson.NodeAgent;
@@ -9,6 +10,11 @@ namespace Keelson.Cli.ControlPlane;
 internal sealed record ControlPlaneOptions
 {
     public bool HasControllers { get; init; } = true;
+
+    /// <summary>
+    /// The API server's, with which the controllers sign certificates and tokens; null if they do not.
+    /// </summary>
+    public CertificateFiles? Certificates { get; init; }
 
     public bool HasScheduler { get; init; } = true;
 

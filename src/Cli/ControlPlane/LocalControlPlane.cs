@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer;
 using Keelson.Cli.Cloud;
 using Keelson.Cli.Tools;
@@ -5,6 +7,7 @@ using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Connections;
 using Keelson.Controllers;
+using Keelson.Controllers.Certificates;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Simulated;
 using Keelson.Objects.CoreV1;
@@ -28,6 +31,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     private readonly List<IAsyncDisposable> _nodes = [];
     private ControllerHost? _controllers;
     private LocalCloud? _cloud;
+    private RSA? _tokenKey;
 
     private LocalControlPlane(ApiServerNode server, ILogger logger)
     {
@@ -79,6 +83,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
 
         await (_cloud?.DisposeAsync() ?? default);
         await _informers.DisposeAsync();
+        _tokenKey?.Dispose();
         _stop.Dispose();
     }
 
@@ -88,11 +93,21 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     private void StartControllers(ControlPlaneOptions options)
     {
         _cloud = options.CloudConfig is { } file ? new LocalCloud(file, _logger) : null;
+        _tokenKey = options.Certificates?.LoadTokenKey();
+        X509Certificate2? clients = options.Certificates?.Clients.Certificate;
         _controllers = new ControllerHost(new ControllerHostOptions
         {
             ClientOf = name => ClientOf($"system:serviceaccount:kube-system:{name}"),
             Informers = _informers,
             RootCertificates = _server.RootCertificates,
+            Signers = new SigningAuthorities
+            {
+                ApiServerClients = clients,
+                NodeClients = clients,
+                NodeServers = options.Certificates?.Servers.Certificate,
+                Legacy = clients,
+            },
+            TokenKey = _tokenKey,
             ClusterCidr = options.PodRanges.Primary(),
             SecondaryClusterCidr = options.PodRanges.Secondary(),
             Cloud = _cloud,

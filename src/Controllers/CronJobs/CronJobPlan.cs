@@ -102,7 +102,7 @@ internal sealed class CronJobPlan
 
         try
         {
-            return ScheduleReader.Read(text, zone);
+            return Schedule.Read(text, zone);
         }
         catch (FormatException fault)
         {

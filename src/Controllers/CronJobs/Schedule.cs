@@ -1,8 +1,22 @@
+using Keelson.Objects.Schedules;
+
 namespace Keelson.Controllers.CronJobs;
 
 /// <summary>The times at which a CronJob is due, as github.com/robfig/cron/v3 finds them for Kubernetes.</summary>
 internal abstract record Schedule
 {
+    /// <param name="text">As in a CronJob.</param>
+    /// <param name="zone">Counts unless the text names one.</param>
+    /// <exception cref="FormatException">The text is no schedule.</exception>
+    public static Schedule Read(string text, TimeZoneInfo zone)
+    {
+        var read = ScheduleText.Read(text);
+        TimeZoneInfo? named = null;
+        return read.Zone is { } name && !TimeZoneInfo.TryFindSystemTimeZoneById(name, out named)
+            ? throw new FormatException($"provided bad location {name}: unknown time zone {name}")
+            : read.Fields.Count == 0 ? new Every(read.Seconds) : new Calendar(read.Fields, named ?? zone);
+    }
+
     /// <summary>The first time after the given one; null if none comes within five years.</summary>
     public abstract DateTimeOffset? Next(DateTimeOffset after);
 
@@ -29,8 +43,7 @@ internal abstract record Schedule
     /// <param name="Zone">Whose clocks count.</param>
     public sealed record Calendar(IReadOnlyList<ulong> Fields, TimeZoneInfo Zone) : Schedule
     {
-        /// <summary>The bit of a field that was written as a star.</summary>
-        public const int Star = 63;
+        private const int Star = ScheduleText.Star;
 
         public override DateTimeOffset? Next(DateTimeOffset after)
         {

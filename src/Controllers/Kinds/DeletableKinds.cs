@@ -1,11 +1,13 @@
 using Keelson.Controllers.Loop;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
+using Keelson.Objects.CertificatesV1;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.PolicyV1;
 using Keelson.Objects.RbacV1;
+using ResourceClaim = Keelson.Objects.ResourceV1.ResourceClaim;
 
 namespace Keelson.Controllers.Kinds;
 
@@ -23,6 +25,7 @@ internal sealed class DeletableKinds : IKindFollower
     private static readonly Dictionary<string, Action<Watches, IKindVisitor>> Whole =
         new(StringComparer.Ordinal)
         {
+            [NameOf<CertificateSigningRequest>()] = Visit<CertificateSigningRequest>,
             [NameOf<ClusterRole>()] = Visit<ClusterRole>,
             [NameOf<Deployment>()] = Visit<Deployment>,
             [NameOf<Endpoints>()] = Visit<Endpoints>,
@@ -31,11 +34,15 @@ internal sealed class DeletableKinds : IKindFollower
             [NameOf<Lease>()] = Visit<Lease>,
             [NameOf<Namespace>()] = Visit<Namespace>,
             [NameOf<Node>()] = Visit<Node>,
+            [NameOf<PersistentVolumeClaim>()] = Visit<PersistentVolumeClaim>,
             [NameOf<Pod>()] = Visit<Pod>,
             [NameOf<PodDisruptionBudget>()] = Visit<PodDisruptionBudget>,
             [NameOf<ReplicaSet>()] = Visit<ReplicaSet>,
             [NameOf<ReplicationController>()] = Visit<ReplicationController>,
+            [NameOf<ResourceClaim>()] = Visit<ResourceClaim>,
+            [NameOf<ResourceQuota>()] = Visit<ResourceQuota>,
             [NameOf<Service>()] = Visit<Service>,
+            [NameOf<ServiceAccount>()] = Visit<ServiceAccount>,
             [NameOf<StatefulSet>()] = Visit<StatefulSet>,
         };
 

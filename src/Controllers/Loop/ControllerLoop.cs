@@ -24,6 +24,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private readonly IController _controller;
     private readonly ApiClient _client;
     private readonly PlanClock _clock;
+    private readonly Questions _questions;
     private readonly PlanExecutor _executor;
     private readonly EventRecorder _recorder;
     private readonly ControllerServices _services;
@@ -43,6 +44,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
         ApiClient client = _client = services.ClientOf(name);
         _recorder = new EventRecorder(
             client, new EventSource { Component = _controller.EventSource ?? name }, services.Time, services.Logger);
+        _questions = new Questions(client);
         _executor = new PlanExecutor(client, _recorder);
     }
 
@@ -109,7 +111,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private async Task PlanAsync(ObjectKey key, CancellationToken stop)
     {
         await _controller.MeasureAsync(key, _client, stop);
-        Plan plan = _clock.Ask(_controller, key);
+        Plan plan = await _questions.AnswerAsync(_clock.Ask(_controller, key), stop);
         List<(Write Write, long Version)> written = [];
         Outcome outcome;
         try

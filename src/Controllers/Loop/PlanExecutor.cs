@@ -101,7 +101,8 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
                 Write.Create => Answer.Of(await client.CreateAsync(write.Target, cancellation)),
                 Write.Update => Answer.Of(await client.UpdateAsync(write.Target, cancellation)),
                 Write.UpdateStatus => Answer.Of(await client.UpdateStatusAsync(write.Target, cancellation)),
-                Write.UpdateFinalizers => Answer.Of(await UpdateFinalizersAsync(write.Target, cancellation)),
+                Write.UpdateFinalizers => Answer.Of(await UpdatePartAsync(write.Target, "finalize", cancellation)),
+                Write.UpdateApproval => Answer.Of(await UpdatePartAsync(write.Target, "approval", cancellation)),
                 Write.Scale scale => Answer.Of(await client.ScaleAsync(write.Target, scale.Replicas, cancellation)),
                 Write.Patch patch => Answer.Of(await PatchAsync(patch, cancellation)),
                 Write.Delete delete => await DeleteAsync(delete, cancellation),
@@ -150,10 +151,10 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         return (KubernetesObject)await client.Connection.SendAsync(request, cancellation);
     }
 
-    private async Task<KubernetesObject> UpdateFinalizersAsync(
-        KubernetesObject value, CancellationToken cancellation) =>
+    private async Task<KubernetesObject> UpdatePartAsync(
+        KubernetesObject value, string part, CancellationToken cancellation) =>
         (KubernetesObject)await client.Connection.SendAsync(
-            At(ApiVerb.Update, value) with { Subresource = "finalize", Body = value }, cancellation);
+            At(ApiVerb.Update, value) with { Subresource = part, Body = value }, cancellation);
 
     private async Task<Answer> DeleteAllAsync(KubernetesObject target, CancellationToken cancellation)
     {

@@ -14,6 +14,9 @@ internal sealed record Plan
     /// <summary>When to plan again although no object has changed; null for never.</summary>
     public TimeSpan? Again { get; init; }
 
-    /// <summary>What to do if the server refuses a write: usually a condition that says why.</summary>
+    /// <summary>If there is one, the plan that follows from its answer takes the place of this one.</summary>
+    public Question? Question { get; init; }
+
+    /// <summary>What to do if the server refuses a write or the question: usually a condition that says why.</summary>
     public Func<ApiException, Plan>? WhenRefused { get; init; }
 }

@@ -21,6 +21,9 @@ internal abstract record Write(KubernetesObject Target)
     /// <summary>Writes the finalizers in the spec of a namespace, which an update leaves alone.</summary>
     public sealed record UpdateFinalizers(KubernetesObject Target) : Write(Target);
 
+    /// <summary>Writes the decision about a request for a certificate, which its status may not change.</summary>
+    public sealed record UpdateApproval(KubernetesObject Target) : Write(Target);
+
     /// <summary>Sets the number of replicas of an object of any kind that has one, whatever the rest is.</summary>
     public sealed record Scale(KubernetesObject Target, int Replicas) : Write(Target);
 

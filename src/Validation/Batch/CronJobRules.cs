@@ -1,5 +1,6 @@
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Schedules;
 
 namespace Keelson.Validation.Batch;
 

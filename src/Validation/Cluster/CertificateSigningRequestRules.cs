@@ -40,7 +40,7 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
         if (spec.SignerName == "kubernetes.io/legacy-unknown")
         {
             faults.Invalid(
-                Spec.Child("signerName"), spec.SignerName, $"{spec.SignerName} is not allowed via this API version");
+                Spec.Child("signerName"), spec.SignerName, "the legacy signerName is not allowed via this API version");
         }
         else
         {

@@ -18,7 +18,7 @@ internal static class FloorLaw
     [
         new("Keelson.ApiServer",
             ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"], ["Admission", "Tokens"],
-            ["Hub", "Registry", "Representations"], ["Addresses", "Discovery", "Verbs"],
+            ["Hub", "Registry", "Representations"], ["Addresses", "Discovery", "Quotas", "Verbs"],
             ["Access", "Aggregation", "OpenApi", "Usage"], ["Metrics"], ["Edge"], [Floors.Top]),
         new("Keelson.Controllers",
             ["Plans"], ["Ownership"], ["Loop", "Pods"], ["History", "Kinds", "Services", "Storage"],
@@ -26,7 +26,7 @@ internal static class FloorLaw
             ["Balancers", "CronJobs", "DaemonSets", "Deployments", "EndpointObjects", "EndpointSlices", "FinishedJobs",
                 "GarbageCollection", "Jobs", "Namespaces", "NodeLifecycle", "NodeSettings", "PodGarbage", "ReplicaSets",
                 "RoleAggregation", "RootCertificates", "ServiceAccounts", "ServiceRanges", "StatefulSets",
-                "TaintEviction"],
+                "Certificates", "Disruptions", "Quotas", "TaintEviction", "Tokens"],
             [Floors.Top]),
         new("Keelson.NodeAgent",
             ["CloudMembership.cs", "MachineSupport.cs", "NodeCaller.cs", "NodeDescription.cs",

@@ -19,7 +19,7 @@ public sealed class ScheduleTests
     [TestCase("@weekly", "2030-01-06 00:00")]
     [TestCase("@every 1.5h10m", "2030-01-01 13:40")]
     public void Next_IsTheFirstAfterNow(string text, string? next) =>
-        Assert.That(Text(ScheduleReader.Read(text, TimeZoneInfo.Utc).Next(Samples.Now)), Is.EqualTo(next));
+        Assert.That(Text(Schedule.Read(text, TimeZoneInfo.Utc).Next(Samples.Now)), Is.EqualTo(next));
 
     [TestCase("* * * * *", "2030-01-01 12:00")]
     [TestCase("30 6-7 * * 1", "2029-12-31 07:30")]
@@ -27,7 +27,7 @@ public sealed class ScheduleTests
     [TestCase("0 0 30 2 *", null)]
     [TestCase("@every 7h", "2030-01-01 10:00")]
     public void Last_OfSomeYears_IsFound(string text, string? last) => Assert.That(
-        Text(ScheduleReader.Read(text, TimeZoneInfo.Utc).Last(Samples.Now.AddHours(-24_005), Samples.Now)),
+        Text(Schedule.Read(text, TimeZoneInfo.Utc).Last(Samples.Now.AddHours(-24_005), Samples.Now)),
         Is.EqualTo(last));
 
     // Berlin's clocks skip 02:30 on 31 March, and show it twice on 27 October. Times here are in UTC.
@@ -42,7 +42,7 @@ public sealed class ScheduleTests
             Assert.Ignore("the tz database is not installed");
         }
 
-        Schedule schedule = ScheduleReader.Read($"CRON_TZ=Europe/Berlin {text}", TimeZoneInfo.Utc);
+        Schedule schedule = Schedule.Read($"CRON_TZ=Europe/Berlin {text}", TimeZoneInfo.Utc);
         Assert.That(
             Text(schedule.Next(DateTimeOffset.Parse($"{after}Z", CultureInfo.InvariantCulture))), Is.EqualTo(next));
     }
@@ -53,7 +53,7 @@ public sealed class ScheduleTests
     [TestCase("x * * * *")]
     [TestCase("TZ=Nowhere/Land * * * * *")]
     public void Read_NoSchedule_Throws(string text) =>
-        Assert.That(() => ScheduleReader.Read(text, TimeZoneInfo.Utc), Throws.TypeOf<FormatException>());
+        Assert.That(() => Schedule.Read(text, TimeZoneInfo.Utc), Throws.TypeOf<FormatException>());
 
     private static string? Text(DateTimeOffset? time) =>
         time?.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);

@@ -1,3 +1,4 @@
+using System.Text;
 using Keelson.Controllers.Ownership;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
@@ -83,5 +84,14 @@ internal static class Samples
         pod.Status.Phase = "Running";
         pod.Status.Conditions = [new PodCondition { Type = "Ready", Status = "True", LastTransitionTime = since }];
         return pod;
+    }
+
+    /// <summary>An object by the fields of its JSON, in which apostrophes stand for quotes.</summary>
+    public static T Read<T>(string name, string fields)
+        where T : KubernetesObject, IDescribedKind
+    {
+        var value = (T)ObjectJson.Read(T.Definition, Encoding.UTF8.GetBytes($"{{{fields.Replace('\'', '"')}}}"));
+        value.Metadata = Meta(name);
+        return value;
     }
 }

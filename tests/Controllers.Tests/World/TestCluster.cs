@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Keelson.Client.Caches;
 using Keelson.Client.Tests;
 using Keelson.Controllers.Balancers;
@@ -29,6 +30,7 @@ internal sealed class TestCluster : IAsyncDisposable
         _server = server;
         Client = server.Connect();
         _informers = new SharedInformers(Client, TimeProvider.System, NullLogger.Instance);
+        X509Certificate2 clients = server.Certificates.Clients.Certificate;
         _manager = new ControllerHost(new ControllerHostOptions
         {
             ClientOf = name => server.Connect(
@@ -38,6 +40,8 @@ internal sealed class TestCluster : IAsyncDisposable
             ClusterCidr = IPNetwork.Parse("10.244.0.0/16"),
             BalancerPool = BalancerAddresses.Parse(BalancerAddress),
             Cloud = cloud,
+            Signers = new() { ApiServerClients = clients, NodeClients = clients },
+            TokenKey = server.Certificates.LoadTokenKey(),
             Time = time,
         });
         _running = _manager.RunAsync(_stop.Token);
@@ -45,6 +49,9 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>An administrator's.</summary>
     public ApiClient Client { get; }
+
+    /// <summary>Where clients with credentials of their own connect.</summary>
+    public TestServer Server => _server;
 
     public static async Task<TestCluster> StartAsync(TimeProvider? time = null, ICloudProvider? cloud = null) =>
         new(await TestServer.StartAsync(), time ?? TimeProvider.System, cloud);

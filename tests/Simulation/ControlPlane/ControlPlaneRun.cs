@@ -80,6 +80,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         [
             rollouts, new JobScenario(NewUser(), verdict), new NamespaceScenario(NewUser(), verdict), new OwnerCheck(),
             new VolumeScenario(NewUser(), verdict), new SetScenario(NewUser(), verdict),
+            new QuotaScenario(NewUser(), verdict), new BudgetScenario(NewUser(), verdict),
         ];
         _store.OnChange = change => See(ObjectChange.Of(change), scenarios);
         for (int copy = 0; copy < 2; copy++)

@@ -16,4 +16,7 @@ public enum ControllerFault
 
     /// <summary>They write a status over whatever is there by now, also when others lead.</summary>
     StaleStatus,
+
+    /// <summary>They do not see which pods a disruption budget says were evicted.</summary>
+    EvictionsOverlooked,
 }

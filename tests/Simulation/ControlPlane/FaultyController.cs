@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Keelson.Client;
 using Keelson.Objects;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.PolicyV1;
 
 namespace Keelson.Simulation.ControlPlane;
 
@@ -58,6 +59,11 @@ internal sealed class FaultyController(IApiConnection connection, ControllerFaul
     private void Confuse(KindDescription kind, KubernetesObject value)
     {
         ObjectMeta metadata = value.Metadata;
+        if (fault == ControllerFault.EvictionsOverlooked && value is PodDisruptionBudget budget)
+        {
+            budget.Status.DisruptedPods = null;
+        }
+
         if (fault != ControllerFault.OwnerNotCompared)
         {
             return;

@@ -1,0 +1,33 @@
+using System.Security.Cryptography;
+using System.Text;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Tokens;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Credentials;
+
+namespace Keelson.ApiServer.Access;
+
+/// <summary>
+/// Accepts the tokens with which nodes join, as long as their secrets exist and have not expired (kubernetes,
+/// plugin/pkg/auth/authenticator/token/bootstrap).
+/// </summary>
+internal sealed class BootstrapAuthenticator(ObjectReader objects, TimeProvider time) : IAuthenticator
+{
+    public async ValueTask<TokenAnswer?> FindAsync(
+        string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
+    {
+        if (BootstrapToken.IdOf(token) is not { } id || !audiences.Contains(TokenSigner.Issuer))
+        {
+            return null;
+        }
+
+        ApiResult<KubernetesObject> found = await objects.ReadAsync(
+            Secret.Definition, BootstrapToken.Space, BootstrapToken.NamePrefix + id, cancellation);
+        BootstrapToken? known = found.IsOK ? new BootstrapToken((Secret)found.Value) : null;
+        return known is { Groups: { } groups } && known.IsGoodFor("authentication", time.GetUtcNow())
+            && CryptographicOperations.FixedTimeEquals(
+                Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes($"{id}.{known.Key}"))
+            ? new TokenAnswer(KnownUser.Of($"system:bootstrap:{id}", groups).User) { Audiences = [TokenSigner.Issuer] }
+            : null;
+    }
+}

@@ -1,0 +1,84 @@
+using System.Security.Cryptography;
+using System.Text;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Tokens;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Credentials;
+
+namespace Keelson.ApiServer.Access;
+
+/// <summary>
+/// Accepts tokens that lie in secrets, as long as they do and their account exists. They never expire, so both are read
+/// for each request (kubernetes, pkg/serviceaccount/legacy.go).
+/// </summary>
+/// <param name="objects">Has secrets and accounts.</param>
+/// <param name="signer">Verifies tokens.</param>
+/// <param name="writer">Notes in the secret on which day its token was last used.</param>
+/// <param name="secrets">Their kind.</param>
+/// <param name="time">The clock.</param>
+internal sealed class TokenSecretAuthenticator(
+    ObjectReader objects, TokenSigner signer, ObjectWriter writer, ServedKind secrets, TimeProvider time)
+    : IAuthenticator
+{
+    public async ValueTask<TokenAnswer?> FindAsync(
+        string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
+    {
+        if (!audiences.Contains(TokenSigner.Issuer)
+            || await signer.VerifyOfSecretAsync(token) is not { Bound: { } bound, Namespace: var space } claims)
+        {
+            return null;
+        }
+
+        if (await FindAsync(Secret.Definition, space, bound.Name, cancellation) is not Secret secret)
+        {
+            return Refuse("Token has been invalidated");
+        }
+
+        if (!CryptographicOperations.FixedTimeEquals(
+            Encoding.UTF8.GetBytes(token), secret.Data?.GetValueOrDefault(TokenSecrets.TokenKey)))
+        {
+            return Refuse("Token does not match server's copy");
+        }
+
+        (string name, string uid) = claims.Account;
+        if ((await FindAsync(ServiceAccount.Definition, space, name, cancellation))?.Metadata.Uid != uid)
+        {
+            return Refuse($"ServiceAccount {space}/{name} has been deleted");
+        }
+
+        await NoteUseAsync(secret, cancellation);
+        UserInfo user = KnownUser.Of(ServiceAccountName.Of(space, name), []).User with { Uid = uid };
+        return secret.Metadata.Labels?.GetValueOrDefault(TokenSecrets.InvalidSinceLabel) is { Length: > 0 }
+            ? Refuse($"the token in secret {space}/{bound.Name} for service account {space}/{name} has been marked "
+                + $"invalid. Use another token, or remove the '{TokenSecrets.InvalidSinceLabel}' label from the secret")
+            : new TokenAnswer(user) { Audiences = [TokenSigner.Issuer] };
+    }
+
+    private static TokenAnswer Refuse(string why) => new(User: null) { Fault = why };
+
+    private async ValueTask<KubernetesObject?> FindAsync(
+        KindDescription kind, string space, string name, CancellationToken cancellation) =>
+        (await objects.ReadAsync(kind, space, name, cancellation)).Value is { Metadata.DeletionTimestamp: null } found
+            ? found
+            : null;
+
+    /// <summary>A failure is left to the next request. The clock of another server may be at the next day.</summary>
+    private async ValueTask NoteUseAsync(Secret secret, CancellationToken cancellation)
+    {
+        DateTimeOffset now = time.GetUtcNow();
+        string? noted = secret.Metadata.Labels?.GetValueOrDefault(TokenSecrets.LastUsedLabel);
+        if (noted != TokenSecrets.WriteDay(now) && noted != TokenSecrets.WriteDay(now.AddDays(1)))
+        {
+            Secret used = secret.Clone();
+            (used.Metadata.Labels ??= [])[TokenSecrets.LastUsedLabel] = TokenSecrets.WriteDay(now);
+            var request = new WriteRequest(secrets, used.Metadata.Namespace, used.Metadata.Name)
+            {
+                User = UserInfo.Server,
+                Cancellation = cancellation,
+            };
+            await writer.ReplaceAsync(used, request);
+        }
+    }
+}

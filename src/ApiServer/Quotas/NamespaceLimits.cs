@@ -1,0 +1,22 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Hub;
+using Keelson.ApiServer.Storage;
+using Keelson.Objects.CoreV1;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Quotas;
+
+/// <summary>The parts that enforce limit ranges and resource quotas, for the server's wiring.</summary>
+internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, ILogger logger)
+{
+    private readonly NamespaceRules<LimitRange> _ranges = new(storage, time, logger);
+    private readonly NamespaceRules<ResourceQuota> _quotas = new(storage, time, logger);
+
+    public IObjectFollower Follower => new ObjectFollowers(_ranges, _quotas);
+
+    /// <summary>They come early in the chain: other plugins see the defaults of containers.</summary>
+    public IReadOnlyList<IAdmissionPlugin> Plugins => [new LimitRanger(_ranges), _ranges, _quotas];
+
+    /// <summary>Quotas have the last word, when nothing changes the object any more.</summary>
+    public IClaimWriter Before(IClaimWriter next) => new QuotaWriter(storage, _quotas, next);
+}

@@ -1,0 +1,111 @@
+using System.Text;
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Quotas;
+
+namespace Keelson.ApiServer.Quotas;
+
+/// <summary>
+/// Stores an object in one transaction with what it uses of the quotas of its namespace. So none is exceeded, and none
+/// charged for an object that was not stored, however many servers write and wherever one fails.
+/// </summary>
+/// <param name="storage">Has the quotas.</param>
+/// <param name="known">Says where there are any.</param>
+/// <param name="next">Does the write.</param>
+internal sealed class QuotaWriter(ObjectStorage storage, NamespaceRules<ResourceQuota> known, IClaimWriter next)
+    : IClaimWriter
+{
+    private readonly PendingQuotas _pending = new(storage);
+
+    /// <summary>Of concurrent changes of a quota all but one would fail, so a server takes turns.</summary>
+    private readonly NamespaceTurns _turns = new();
+
+    public ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted) =>
+        admitted.Value is ResourceQuota || IsCharged(admitted)
+            ? WriteInTurnAsync(write, admitted)
+            : next.WriteAsync(write, admitted);
+
+    /// <summary>The spec counts too: clients may read a new status before the hub has it.</summary>
+    private bool IsCharged(AdmissionRequest admitted) =>
+        known.In(admitted.Value.Metadata.Namespace) is { Count: > 0 } quotas
+        && QuotaCharge.IsPossible(admitted)
+        && Limit(quotas, admitted.Value.Kind);
+
+    private static bool Limit(IEnumerable<ResourceQuota> quotas, KindDescription kind) => quotas
+        .SelectMany(static quota => (quota.Spec.Hard ?? []).Concat(quota.Status.Hard ?? []))
+        .Any(limit => QuotaUsage.Counts(kind, limit.Key));
+
+    private async ValueTask<ApiResult<WriteOutcome>> WriteInTurnAsync(ObjectWrite write, AdmissionRequest admitted)
+    {
+        string space = admitted.Value.Metadata.Namespace;
+        await _turns.EnterAsync(space);
+        try
+        {
+            // Something is pending only if another server is at work, or one has failed; the first attempt shows it.
+            if (admitted.IsRetry && await _pending.FinishAsync(space, admitted.Write.Cancellation) is { } error)
+            {
+                return error;
+            }
+
+            ApiResult<List<ResourceQuota>> charged = await ChargeAsync(space, admitted);
+            return charged.IsOK ? await WriteAsync(write, admitted, charged.Value)
+                : admitted is { ReliesOnMemory: true, IsCreate: true } ? new WriteOutcome(false, default, null)
+                : charged.Error;
+        }
+        finally
+        {
+            _turns.Leave(space);
+        }
+    }
+
+    private async ValueTask<ApiResult<List<ResourceQuota>>> ChargeAsync(string space, AdmissionRequest admitted)
+    {
+        if (!QuotaCharge.IsPossible(admitted))
+        {
+            return new List<ResourceQuota>();
+        }
+
+        var all = new RangeCommand(KeyBounds.Prefix(ObjectKeys.All(ResourceQuota.Definition, space)));
+        ApiResult<RangeReply> read = await storage.ReadAsync(all, admitted.Write.Cancellation);
+        if (!read.IsOK)
+        {
+            return read.Error;
+        }
+
+        using RangeReply found = read.Value;
+        return QuotaCharge.Of(admitted, found.Values.SelectMany(
+            stored => known.Decode(stored.Value, stored.ModRevision, Encoding.UTF8.GetString(stored.Key.Span))));
+    }
+
+    private async ValueTask<ApiResult<WriteOutcome>> WriteAsync(
+        ObjectWrite write, AdmissionRequest admitted, List<ResourceQuota> charged)
+    {
+        string space = admitted.Value.Metadata.Namespace;
+        ObjectWrite[] changes = [.. charged.Select(PendingQuotas.WriteOf)];
+        ObjectWrite[] later = admitted.Value is ResourceQuota ? changes : [.. changes.Skip(1)];
+        write = write with
+        {
+            Guards =
+            [
+                .. write.Guards, (PendingQuotas.KeyOf(space), default),
+                .. later.Select(static change => (change.Key, change.Expected)),
+            ],
+            Further =
+            [
+                .. write.Further, .. changes[..^later.Length],
+                .. later.Length > 0 ? [PendingQuotas.Postpone(space, later)] : Array.Empty<ObjectWrite>(),
+            ],
+        };
+        ApiResult<WriteOutcome> outcome = await next.WriteAsync(write, admitted);
+        if (outcome is { IsOK: true, Value.Happened: true } && later.Length > 0 && !write.IsDryRun)
+        {
+            // The object is stored whatever comes of this.
+            _ = await _pending.FinishAsync(space, admitted.Write.Cancellation);
+        }
+
+        return outcome;
+    }
+}

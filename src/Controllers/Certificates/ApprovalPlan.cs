@@ -1,0 +1,68 @@
+using Keelson.Controllers.Plans;
+using Keelson.Objects.AuthorizationV1;
+using Keelson.Objects.CertificatesV1;
+using Keelson.Objects.Credentials;
+
+namespace Keelson.Controllers.Certificates;
+
+/// <summary>
+/// Approves the client certificates of nodes, if their authors have the right to such a one (kubernetes,
+/// pkg/controller/certificates/approver).
+/// </summary>
+internal static class ApprovalPlan
+{
+    private const double PauseSecondsMax = 300;
+
+    public static Plan Of(CertificateSigningRequest value, Moment now)
+    {
+        if (value.Spec.SignerName != SignerDemands.NodeClient || value.Status.Certificate is { Length: > 0 }
+            || value.Status.Conditions?.Exists(static one => one.Type is "Approved" or "Denied") == true
+            || SigningRequest.Read(value.Spec.Request) is not { } request
+            || SignerDemands.FindFault(value.Spec, request) is not null)
+        {
+            return Plan.Nothing;
+        }
+
+        // The right may be given later, which changes no request. The longer it waits, the more rarely it is asked for.
+        double waited = now.Since(value.Metadata.CreationTimestamp ?? now).TotalSeconds;
+        var later = new Plan { Again = TimeSpan.FromSeconds(Math.Clamp(waited, 1, PauseSecondsMax)) };
+        Plan ofAny = Ask(value, "nodeclient", "kubelet", later);
+        return request.CommonName == value.Spec.Username ? Ask(value, "selfnodeclient", "self kubelet", ofAny) : ofAny;
+    }
+
+    private static Plan Ask(CertificateSigningRequest value, string right, string whose, Plan otherwise)
+    {
+        var review = new SubjectAccessReviewSpec
+        {
+            User = value.Spec.Username,
+            Uid = value.Spec.Uid,
+            Groups = value.Spec.Groups,
+            Extra = value.Spec.Extra,
+            ResourceAttributes = new ResourceAttributes
+            {
+                Verb = "create",
+                Group = value.Kind.Group,
+                Version = "*",
+                Resource = value.Kind.Plural,
+                Subresource = right,
+            },
+        };
+        return new Plan
+        {
+            Question = new Question.Access(review, isAllowed => isAllowed ? Approve(value, whose) : otherwise),
+        };
+    }
+
+    private static Plan Approve(CertificateSigningRequest value, string whose)
+    {
+        CertificateSigningRequest next = value.Clone();
+        (next.Status.Conditions ??= []).Add(new CertificateSigningRequestCondition
+        {
+            Type = "Approved",
+            Status = "True",
+            Reason = "AutoApproved",
+            Message = $"Auto approving {whose} client certificate after SubjectAccessReview.",
+        });
+        return new Plan { Writes = [new Write.UpdateApproval(next)] };
+    }
+}

@@ -1,0 +1,60 @@
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CertificatesV1;
+using Keelson.Objects.Credentials;
+
+namespace Keelson.Controllers.Certificates;
+
+/// <summary>Signs approved requests (kubernetes, pkg/controller/certificates/signer).</summary>
+internal static class SigningPlan
+{
+    /// <summary>Tolerates differences between clocks.</summary>
+    private static readonly TimeSpan Backdating = TimeSpan.FromMinutes(5);
+
+    /// <summary>Certificates with shorter lives get the backdating on top.</summary>
+    private static readonly TimeSpan Short = TimeSpan.FromHours(8);
+
+    public static Plan Of(CertificateSigningRequest value, SigningAuthorities authorities, DateTimeOffset now)
+    {
+        List<CertificateSigningRequestCondition> conditions = value.Status.Conditions ?? [];
+        if (value.Status.Certificate is { Length: > 0 } || authorities.Find(value.Spec.SignerName) is not { } authority
+            || !conditions.Exists(static one => one.Type == "Approved")
+            || conditions.Exists(static one => one.Type is "Denied" or "Failed"))
+        {
+            return Plan.Nothing;
+        }
+
+        var end = new DateTimeOffset(authority.NotAfter);
+        if (end <= now)
+        {
+            string message = $"the authority of {value.Spec.SignerName} has expired: give the controllers a new one";
+            return new Plan { Reports = [Report.Warning(value, "SignerExpired", message)] };
+        }
+
+        CertificateSigningRequest next = value.Clone();
+        SigningRequest? request = SigningRequest.Read(value.Spec.Request);
+        string? fault = request is null
+            ? "spec.request is no certificate request in PEM form"
+            : SignerDemands.FindFault(value.Spec, request) ?? request.FindSignatureFault();
+        if (fault is null)
+        {
+            TimeSpan life = LifeOf(value.Spec, authorities.Life);
+            next.Status.Certificate = IssuedCertificates.Sign(
+                request!, value.Spec.Usages ?? [], authority, now - Backdating, life < end - now ? now + life : end);
+        }
+        else
+        {
+            next.Status.Conditions!.Add(
+                new() { Type = "Failed", Status = "True", Reason = "SignerValidationFailure", Message = fault });
+        }
+
+        return new Plan { Writes = [new Write.UpdateStatus(next)] };
+    }
+
+    private static TimeSpan LifeOf(CertificateSigningRequestSpec spec, TimeSpan longest)
+    {
+        TimeSpan life = spec.ExpirationSeconds is { } seconds && seconds < longest.TotalSeconds
+            ? TimeSpan.FromSeconds(seconds)
+            : longest;
+        return life < Short ? life : life - Backdating;
+    }
+}

@@ -1,0 +1,75 @@
+using System.Collections.Concurrent;
+using Keelson.Client.Caches;
+using Keelson.Controllers.Kinds;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.PolicyV1;
+using Keelson.Objects.Selection;
+
+namespace Keelson.Controllers.Disruptions;
+
+/// <summary>Looks after budgets by <see cref="BudgetPlan"/>, and pods by <see cref="SparedPodPlan"/>.</summary>
+internal sealed class DisruptionController : IController
+{
+    private readonly Watches _watches;
+    private readonly ILister<PodDisruptionBudget> _budgets;
+    private readonly ILister<Pod> _pods;
+    private readonly ConcurrentDictionary<ObjectKey, PodDisruptionBudget> _evicted = new();
+
+    public DisruptionController(Watches watches)
+    {
+        _watches = watches;
+        _budgets = watches.Follow<PodDisruptionBudget>(static budget => [KindKeys.Of(budget)]);
+        _pods = watches.Follow<Pod>(pod => BudgetsOf(pod, pod.Metadata)
+            .Concat(SparedPodPlan.FindMark(pod) is null ? [] : [KindKeys.Of(pod)]));
+        watches.Follow<Deployment>(owner => BudgetsOf(owner, owner.Spec.Template.Metadata));
+        watches.Follow<ReplicaSet>(owner => BudgetsOf(owner, owner.Spec.Template.Metadata));
+        watches.Follow<StatefulSet>(owner => BudgetsOf(owner, owner.Spec.Template.Metadata));
+        watches.Follow<ReplicationController>(owner => BudgetsOf(owner, owner.Spec.Template?.Metadata));
+    }
+
+    public string EventSource => "controllermanager";
+
+    public Plan PlanFor(ObjectKey key, Moment now)
+    {
+        (string resource, (string space, string name)) = KindKeys.Read(key);
+        if (resource == Pod.Definition.Plural)
+        {
+            return _pods.Find(space, name) is { } pod ? SparedPodPlan.Of(pod, now) : Plan.Nothing;
+        }
+
+        if (_budgets.Find(space, name) is not { } budget)
+        {
+            _evicted.TryRemove(key, out _);
+            return Plan.Nothing;
+        }
+
+        // The version is asked for before the pods, which can only be newer then.
+        bool hasSeenEvictions = _watches.Find(Pod.Definition)!.HasReached(NoteEvictions(key, budget));
+        var owners = new OwnerScales((kind, owner) => _watches.Find(kind)?.Find(space, owner), _watches.Kinds.All);
+        return BudgetPlan.Of(budget, _pods.List(space), hasSeenEvictions, owners, now);
+    }
+
+    /// <summary>
+    /// The version of the budget that first showed all its evicted pods. Each eviction goes on to change its pod, so
+    /// the cache of pods reaches that version; it may never reach that of a later status.
+    /// </summary>
+    private long NoteEvictions(ObjectKey key, PodDisruptionBudget budget)
+    {
+        _evicted.TryRemove(key, out PodDisruptionBudget? first);
+        if (budget.Status.DisruptedPods is not { Count: > 0 } evicted)
+        {
+            return 0;
+        }
+
+        _evicted[key] = first = first is null || evicted.Except(first.Status.DisruptedPods!).Any() ? budget : first;
+        return long.Parse(first.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
+    }
+
+    private IEnumerable<ObjectKey> BudgetsOf(KubernetesObject value, ObjectMeta? pods) => _budgets
+        .List(value.Metadata.Namespace)
+        .Where(budget => LabelSelectors.Matches(budget.Spec.Selector, pods?.Labels)).Select(KindKeys.Of);
+}

@@ -1,0 +1,95 @@
+using System.Collections.Concurrent;
+using Keelson.Client.Caches;
+using Keelson.Controllers.Kinds;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Quotas;
+
+namespace Keelson.Controllers.Quotas;
+
+/// <summary>Looks after resource quotas by <see cref="QuotaPlan"/>, for all kinds that the server has.</summary>
+internal sealed class QuotaController : IController, IKindVisitor
+{
+    /// <summary>Caches agree again much sooner. It also limits how often a quota has its objects listed.</summary>
+    private static readonly TimeSpan DoubtMax = TimeSpan.FromMilliseconds(500);
+
+    private readonly Watches _watches;
+    private readonly ILister<ResourceQuota> _quotas;
+    private readonly KindCaches _caches = new();
+
+    /// <summary>By <see cref="Moment.Elapsed"/>.</summary>
+    private readonly ConcurrentDictionary<ObjectKey, TimeSpan> _inDoubtSince = new();
+
+    public QuotaController(Watches watches)
+    {
+        _watches = watches;
+        _quotas = watches.Follow<ResourceQuota>();
+        DeletableKinds.Follow(watches, this);
+    }
+
+    public void Visit<T>(SharedInformer<T> informer, IWatchedCache cache)
+        where T : KubernetesObject
+    {
+        if (cache.Kind.IsNamespaced)
+        {
+            _caches.Add(cache);
+            informer.AddHandler(new UsageChanges<T>(this, cache.Kind));
+            Wake("", cache.Kind, static _ => true);
+        }
+    }
+
+    public void Leave(IWatchedCache cache) => _caches.Remove(cache);
+
+    public Plan PlanFor(ObjectKey key, Moment now)
+    {
+        TimeSpan since = _inDoubtSince.TryRemove(key, out TimeSpan known) ? known : now.Elapsed;
+        if (_quotas.Find(key.Namespace, key.Name) is not { } quota)
+        {
+            return Plan.Nothing;
+        }
+
+        long version = long.Parse(quota.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
+        ILookup<bool, IWatchedCache> isFilled =
+            _caches.All.Where(cache => Counts(quota, cache.Kind)).ToLookup(static cache => cache.HasReached(1));
+        // The version is asked for before the objects, which can only be newer then.
+        IEnumerable<CountedKind> kinds = isFilled[true]
+            .Select(cache => new CountedKind(cache.Kind, cache.HasReached(version), cache.List(key.Namespace)));
+        var count = new QuotaPlan(quota, kinds, now);
+        TimeSpan patience = DoubtMax - (now.Elapsed - since);
+        if (count.IsInDoubt && patience > TimeSpan.Zero)
+        {
+            _inDoubtSince[key] = since;
+        }
+
+        Plan plan = count.Decide(patience);
+        return isFilled.Contains(false) ? plan with { Again = DoubtMax } : plan;
+    }
+
+    private static bool Counts(ResourceQuota quota, KindDescription kind) =>
+        quota.Spec.Hard?.Keys.Any(resource => QuotaUsage.Counts(kind, resource)) == true;
+
+    private void Wake(string space, KindDescription kind, Func<ResourceQuotaSpec, bool> isConcerned)
+    {
+        foreach (ResourceQuota quota in _quotas.List(space))
+        {
+            if (Counts(quota, kind) && isConcerned(quota.Spec))
+            {
+                _watches.Add(ObjectKey.Of(quota));
+            }
+        }
+    }
+
+    /// <summary>Most changes are of a status, and are not worth counting a namespace again.</summary>
+    private sealed class UsageChanges<T>(QuotaController controller, KindDescription kind) : IObjectHandler<T>
+        where T : KubernetesObject
+    {
+        public void Added(T value) => controller.Wake(value.Metadata.Namespace, kind, static _ => true);
+
+        public void Updated(T before, T after) => controller.Wake(after.Metadata.Namespace, kind, quota =>
+            before.Metadata.DeletionTimestamp != after.Metadata.DeletionTimestamp
+            || !QuotaPlan.AreEqual(QuotaUsage.Of(before, quota), QuotaUsage.Of(after, quota)));
+
+        public void Deleted(T last) => Added(last);
+    }
+}

@@ -1,0 +1,32 @@
+using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Credentials;
+
+namespace Keelson.Controllers.Tokens;
+
+/// <summary>
+/// Deletes bootstrap tokens that have expired (kubernetes, pkg/controller/bootstrap/tokencleaner.go).
+/// </summary>
+internal sealed class BootstrapTokenCleaner(Watches watches) : IController
+{
+    /// <summary>Tokens go by the date, and timers do not notice when that is set.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
+
+    private readonly ILister<Secret> _tokens = watches.FollowSelected<Secret>(
+        BootstrapToken.Space, $"type={BootstrapToken.Type}", static secret => [ObjectKey.Of(secret)]);
+
+    public Plan PlanFor(ObjectKey key, Moment now) =>
+        _tokens.Find(key.Namespace, key.Name) is { Metadata.DeletionTimestamp: null } secret
+            ? Of(secret, now)
+            : Plan.Nothing;
+
+    /// <summary>The time may have been put off meanwhile, so that a change must prevent the deletion.</summary>
+    public static Plan Of(Secret secret, DateTimeOffset now) => new BootstrapToken(secret).End is var end && end <= now
+        ? new Plan { Writes = [new Write.Delete(secret) { IsOfThisVersion = true }] }
+        : new Plan { Again = PauseUntil(end, now) };
+
+    public static TimeSpan? PauseUntil(DateTimeOffset? end, DateTimeOffset now) =>
+        end - now > LongestPause ? LongestPause : end - now;
+}

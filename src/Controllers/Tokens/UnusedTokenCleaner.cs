@@ -1,0 +1,70 @@
+using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Credentials;
+
+namespace Keelson.Controllers.Tokens;
+
+/// <summary>
+/// Marks tokens as invalid that earlier versions of Kubernetes made for each account and nobody uses, and deletes them
+/// after the same time again. Those that users have asked for stay (kubernetes,
+/// pkg/controller/serviceaccount/legacy_serviceaccount_token_cleaner.go).
+/// </summary>
+internal sealed class UnusedTokenCleaner : IController
+{
+    private static readonly Plan Tomorrow = new() { Again = TimeSpan.FromDays(1) };
+
+    private readonly TokenSecretCaches _caches;
+    private readonly ILister<ConfigMap> _tracking;
+    private readonly ILister<Pod> _pods;
+    private readonly TimeSpan _period;
+
+    /// <param name="watches">What concerns the controller.</param>
+    /// <param name="period">How long a token has to be unused.</param>
+    public UnusedTokenCleaner(Watches watches, TimeSpan period)
+    {
+        _period = period;
+        _caches = new TokenSecretCaches(watches);
+        _pods = watches.Read<Pod>().Lister;
+        _tracking = watches.FollowSelected<ConfigMap>(
+            TokenSecrets.TrackingSpace, $"metadata.name={TokenSecrets.TrackingName}", _ => _caches.Keys);
+    }
+
+    public Plan PlanFor(ObjectKey key, Moment now) =>
+        _caches.Find(key) is (var name, { Metadata.DeletionTimestamp: null } secret, var account)
+        && TokenSecretPlan.BelongsTo(secret, account) && account.Secrets?.Exists(one => one.Name == name) == true
+        && _tracking.Find(TokenSecrets.TrackingSpace, TokenSecrets.TrackingName) is { } tracking
+            ? Of(secret, _pods.List(key.Namespace), tracking, _period, now)
+            : Plan.Nothing;
+
+    /// <param name="secret">Its account lists it.</param>
+    /// <param name="pods">Of its namespace.</param>
+    /// <param name="tracking">Says since when the use of tokens is noted.</param>
+    /// <param name="period">How long a token has to be unused.</param>
+    /// <param name="now">The current time.</param>
+    public static Plan Of(Secret secret, IEnumerable<Pod> pods, ConfigMap tracking, TimeSpan period, DateTimeOffset now)
+    {
+        Dictionary<string, string> labels = secret.Metadata.Labels ?? [];
+        bool isUnused = IsLongAgo(tracking.Data?.GetValueOrDefault(TokenSecrets.TrackingKey))
+            && now - secret.Metadata.CreationTimestamp > period
+            && (!labels.TryGetValue(TokenSecrets.LastUsedLabel, out string? used) || IsLongAgo(used))
+            && !pods.Any(pod => PodObjects.SecretsOf(pod.Spec).Contains(secret.Metadata.Name));
+        string? invalid = labels.GetValueOrDefault(TokenSecrets.InvalidSinceLabel);
+        if (isUnused && TokenSecrets.ReadDay(invalid) is null)
+        {
+            string patch = $$"""
+                {"metadata":{"resourceVersion":"{{secret.Metadata.ResourceVersion}}",
+                "labels":{"{{TokenSecrets.InvalidSinceLabel}}":"{{TokenSecrets.WriteDay(now)}}"} } }
+                """;
+            return Tomorrow with { Writes = [new Write.Patch(secret, patch)] };
+        }
+
+        return isUnused && IsLongAgo(invalid)
+            ? new Plan { Writes = [new Write.Delete(secret) { IsOfThisVersion = true }] }
+            : Tomorrow;
+
+        // A day counts from its end.
+        bool IsLongAgo(string? day) => now - TokenSecrets.ReadDay(day) - TimeSpan.FromDays(1) >= period;
+    }
+}

@@ -1,0 +1,94 @@
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Objects.Quotas;
+
+/// <summary>What pods use of resource quotas (kubernetes, pkg/quota/v1/evaluator/core/pods.go).</summary>
+internal static class PodUsage
+{
+    private const string Requests = "requests.";
+    private const string Limits = "limits.";
+    private const string HugePages = "hugepages-";
+
+    public static bool Counts(string resource) => resource == "pods" || IsCompute(resource) || IsHugePages(resource)
+        || (After(Limits, resource) is { } limit && IsCompute(limit))
+        || (After(Requests, resource) is { } asked && (IsCompute(asked) || IsHugePages(asked) || IsExtended(asked)));
+
+    public static IEnumerable<(string, Quantity)> Of(Pod pod)
+    {
+        if (pod.Status.Phase is "Succeeded" or "Failed")
+        {
+            return [];
+        }
+
+        PodSpec spec = InEffect(pod);
+        return Name(PodResources.SumRequests(spec), PodResources.SumLimits(spec)).Append(("pods", Quantity.Of(1)));
+    }
+
+    /// <summary>
+    /// The containers that would escape a quota on CPU or memory because they name no amount, as "cpu for: a,b".
+    /// </summary>
+    public static IEnumerable<string> FindUnbounded(PodSpec spec, IEnumerable<string> resources) =>
+        from resource in resources.Order(StringComparer.Ordinal)
+        where (After(Requests, resource) ?? After(Limits, resource) ?? resource) is "cpu" or "memory"
+        where spec.Resources is not ({ Requests.Count: > 0 } or { Limits.Count: > 0 })
+        let names = (spec.Containers ?? []).Concat(spec.InitContainers ?? [])
+            .Where(one => Name(one.Resources.Requests, one.Resources.Limits).All(part => part.Resource != resource))
+            .Select(static one => one.Name).Order(StringComparer.Ordinal).ToArray()
+        where names.Length > 0
+        select $"{resource} for: {string.Join(',', names)}";
+
+    private static bool IsCompute(string name) => name is "cpu" or "memory" or "ephemeral-storage";
+
+    private static bool IsHugePages(string name) => name.StartsWith(HugePages, StringComparison.Ordinal);
+
+    private static bool IsExtended(string name) =>
+        name.Contains('/', StringComparison.Ordinal) && !name.Contains("kubernetes.io/", StringComparison.Ordinal);
+
+    private static string? After(string prefix, string name) =>
+        name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : null;
+
+    /// <summary>Amounts under the names that quotas have for them.</summary>
+    private static IEnumerable<(string Resource, Quantity Amount)> Name(
+        Dictionary<string, Quantity>? requests, Dictionary<string, Quantity>? limits) => (requests ?? [])
+        .SelectMany(static one => new[] { (one.Key, one.Value), (Requests + one.Key, one.Value) })
+        .Concat((limits ?? []).Select(static one => (Limits + one.Key, one.Value)))
+        .Where(static part => Counts(part.Item1));
+
+    /// <summary>
+    /// While a pod is resized, the larger of what it has and what it wants counts; only the former if its node has
+    /// refused for good (component-helpers, resource/helpers.go: determineContainerReqs).
+    /// </summary>
+    private static PodSpec InEffect(Pod pod)
+    {
+        bool isRefused = pod.Status.Conditions?.Exists(
+            static one => one is { Type: "PodResizePending", Reason: "Infeasible" }) == true;
+        return new PodSpec
+        {
+            Resources = pod.Spec.Resources,
+            Overhead = pod.Spec.Overhead,
+            Containers = pod.Spec.Containers?.ConvertAll(one => Resize(one, pod.Status.ContainerStatuses)),
+            InitContainers = pod.Spec.InitContainers?.ConvertAll(
+                one => one.RestartPolicy == "Always" ? Resize(one, pod.Status.InitContainerStatuses) : one),
+        };
+
+        Container Resize(Container container, List<ContainerStatus>? all)
+        {
+            if (all?.Find(one => one.Name == container.Name) is not { Resources: { } had } status)
+            {
+                return container;
+            }
+
+            ResourceRequirements? wanted = isRefused ? null : container.Resources;
+            var most = new ResourceRequirements
+            {
+                Requests = Largest(wanted?.Requests, had.Requests, status.AllocatedResources),
+                Limits = Largest(wanted?.Limits, had.Limits),
+            };
+            return new Container { RestartPolicy = container.RestartPolicy, Resources = most };
+        }
+    }
+
+    private static Dictionary<string, Quantity> Largest(params Dictionary<string, Quantity>?[] all) => all
+        .SelectMany(static amounts => amounts ?? []).GroupBy(static one => one.Key, static one => one.Value)
+        .ToDictionary(static amounts => amounts.Key, static amounts => amounts.Max());
+}

@@ -1,0 +1,164 @@
+using System.Buffers;
+using Keelson.Objects.Rules;
+
+namespace Keelson.Objects.Schedules;
+
+/// <summary>
+/// A cron schedule: <c>*/5 8-18 * * mon-fri</c>. Grammar and messages are those of the parser that Kubernetes uses
+/// (github.com/robfig/cron/v3, parser.go).
+/// </summary>
+/// <param name="Fields">
+/// Minutes, hours, days, months and days of the week, with a bit for each value; empty for <c>@every</c>.
+/// </param>
+/// <param name="Seconds">The interval of <c>@every</c>.</param>
+/// <param name="Zone">Old objects may name one before the rest; otherwise null.</param>
+internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, string? Zone)
+{
+    /// <summary>The bit of a field that was written as a star.</summary>
+    public const int Star = 63;
+
+    private const string Every = "@every ";
+
+    private static readonly string[] Months =
+        ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+
+    private static readonly string[] Days = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
+
+    private static readonly Part[] Parts =
+        [new(0, 59, []), new(0, 23, []), new(1, 31, []), new(1, 12, Months), new(0, 6, Days)];
+
+    private static readonly SearchValues<char> Decimals = SearchValues.Create("0123456789.");
+
+    /// <summary>Null if it is a schedule.</summary>
+    public static string? FaultOf(string schedule)
+    {
+        try
+        {
+            Read(schedule);
+            return null;
+        }
+        catch (FormatException fault)
+        {
+            return fault.Message;
+        }
+    }
+
+    /// <exception cref="FormatException">The text is no schedule.</exception>
+    public static ScheduleText Read(string text)
+    {
+        string? zone = null;
+        if (text.Split('=', 2) is ["TZ" or "CRON_TZ", var rest])
+        {
+            string[] parts = rest.Split(' ', 2);
+            (zone, text) = (parts[0], parts.ElementAtOrDefault(1)?.Trim() ?? "");
+        }
+
+        if (text.StartsWith(Every, StringComparison.Ordinal))
+        {
+            string duration = text[Every.Length..];
+            double seconds = SecondsOf(duration) ?? throw new FormatException(
+                $"failed to parse duration {text}: time: invalid duration {GoStrings.Quote(duration)}");
+            return new ScheduleText([], (long)Math.Clamp(seconds, 1, int.MaxValue), zone);
+        }
+
+        string[] fields = Expand(text).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        return fields.Length == Parts.Length
+            ? new ScheduleText([.. fields.Zip(Parts, ReadField)], 0, zone)
+            : throw new FormatException(
+                $"expected exactly {Parts.Length} fields, found {fields.Length}: [{string.Join(' ', fields)}]");
+    }
+
+    private static string Expand(string text) => text switch
+    {
+        "@yearly" or "@annually" => "0 0 1 1 *",
+        "@monthly" => "0 0 1 * *",
+        "@weekly" => "0 0 * * 0",
+        "@daily" or "@midnight" => "0 0 * * *",
+        "@hourly" => "0 * * * *",
+        ['@', ..] => throw new FormatException($"unrecognized descriptor: {text}"),
+        _ => text,
+    };
+
+    /// <summary>Of a Go duration, <c>1h30m</c>; null if it is none.</summary>
+    private static double? SecondsOf(ReadOnlySpan<char> text)
+    {
+        int sign = text is ['-', ..] ? -1 : 1;
+        text = text is ['-' or '+', ..] ? text[1..] : text;
+        if (text is "" or "0")
+        {
+            return text.IsEmpty ? null : 0;
+        }
+
+        double? sum = 0;
+        while (!text.IsEmpty)
+        {
+            int digits = text.IndexOfAnyExcept(Decimals);
+            if (digits <= 0 || !double.TryParse(text[..digits], CultureInfo.InvariantCulture, out double number))
+            {
+                return null;
+            }
+
+            text = text[digits..];
+            int letters = text.IndexOfAny(Decimals) is >= 0 and int next ? next : text.Length;
+            sum += number * SecondsIn(text[..letters]);
+            text = text[letters..];
+        }
+
+        return sign * sum;
+    }
+
+    private static double? SecondsIn(ReadOnlySpan<char> unit) => unit switch
+    {
+        "h" => 3600,
+        "m" => 60,
+        "s" => 1,
+        "ms" => 1e-3,
+        "us" or "µs" or "μs" => 1e-6,
+        "ns" => 1e-9,
+        _ => null,
+    };
+
+    private static ulong ReadField(string field, Part part) => field.Split(',', StringSplitOptions.RemoveEmptyEntries)
+        .Aggregate(0UL, (bits, range) => bits | ReadRange(range, part));
+
+    private static ulong ReadRange(string range, Part part)
+    {
+        string[] steps = range.Split('/');
+        string[] ends = steps[0].Split('-');
+        bool isAll = ends[0] is "*" or "?";
+        int first = isAll ? part.Lowest : ReadNumber(ends[0], part);
+        int last = isAll || (ends.Length == 1 && steps.Length == 2) ? part.Highest
+            : ends.Length <= 2 ? ReadNumber(ends[^1], part)
+            : throw new FormatException($"too many hyphens: {range}");
+        int step = steps.Length == 2 ? ReadNumber(steps[1], part with { Names = [] }) : 1;
+        string? fault = steps.Length > 2 ? "too many slashes"
+            : first < part.Lowest ? $"beginning of range ({first}) below minimum ({part.Lowest})"
+            : last > part.Highest ? $"end of range ({last}) above maximum ({part.Highest})"
+            : first > last ? $"beginning of range ({first}) beyond end of range ({last})"
+            : step == 0 ? "step of range should be a positive number"
+            : null;
+        if (fault is not null)
+        {
+            throw new FormatException($"{fault}: {range}");
+        }
+
+        ulong bits = isAll && step == 1 ? 1UL << Star : 0;
+        for (long value = first; value <= last; value += step)
+        {
+            bits |= 1UL << (int)value;
+        }
+
+        return bits;
+    }
+
+    private static int ReadNumber(string text, Part part) =>
+        Array.IndexOf(part.Names, text.ToLowerInvariant()) is >= 0 and int index ? part.Lowest + index
+        : !int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number)
+            ? throw new FormatException(
+                $"failed to parse int from {text}: strconv.Atoi: parsing {GoStrings.Quote(text)}: invalid syntax")
+        : number < 0 ? throw new FormatException($"negative number ({number}) not allowed: {text}")
+        : number;
+
+    /// <summary>Range and names of a field.</summary>
+    private readonly record struct Part(int Lowest, int Highest, string[] Names);
+}
