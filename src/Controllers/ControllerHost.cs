@@ -1,3 +1,4 @@
+using Keelson.Controllers.Attachments;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
 using Keelson.Controllers.Certificates;
@@ -133,6 +134,8 @@ public sealed class ControllerHost : IAsyncDisposable
         ["ttl-controller"] = new("ttl-controller", static (watches, _) => new NodeTtlController(watches)),
         ["taint-eviction-controller"] = new(
             "node-controller", static (watches, _) => new TaintEvictionController(watches)),
+        ["persistentvolume-attach-detach-controller"] = new(
+            "attachdetach-controller", static (watches, _) => new AttachmentController(watches)),
         ["pod-garbage-collector-controller"] = new(
             "pod-garbage-collector", static (watches, _) => new PodGarbageCollector(watches)),
     };

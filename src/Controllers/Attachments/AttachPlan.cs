@@ -1,0 +1,123 @@
+using Keelson.Controllers.Plans;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.Controllers.Attachments;
+
+/// <summary>
+/// Asks the driver of one volume, by a VolumeAttachment, to attach it to the nodes of its pods. A volume that only one
+/// node may have waits until its last attachment is gone (kubernetes,
+/// pkg/controller/volume/attachdetach/reconciler/reconciler.go: attachDesiredVolumes).
+/// </summary>
+internal static class AttachPlan
+{
+    private const string Failed = "FailedAttachVolume";
+
+    /// <summary>After that the pods hear that the driver does not answer. It is still waited for.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    /// <param name="uses">All of the volume.</param>
+    /// <param name="attachments">All of the volume.</param>
+    /// <param name="told">What the last plan for the volume gave back.</param>
+    /// <param name="now">The current time.</param>
+    /// <returns>The plan, and what the waiting pods have been told, by their uids.</returns>
+    public static (Plan Plan, Dictionary<string, string> Told) Of(
+        IReadOnlyList<VolumeUse> uses,
+        IReadOnlyList<VolumeAttachment> attachments,
+        IReadOnlyDictionary<string, string> told,
+        Moment now)
+    {
+        List<Write> writes = [];
+        List<Report> reports = [];
+        List<string> holders = [.. attachments.Select(static one => one.Spec.NodeName)];
+        TimeSpan? again = null;
+        // The pod that has waited longest comes first.
+        foreach (VolumeUse use in uses.OrderBy(static one => one.Pod.Metadata.CreationTimestamp)
+            .ThenBy(static one => one.Node, StringComparer.Ordinal))
+        {
+            if (attachments.FirstOrDefault(one => one.Spec.NodeName == use.Node) is { } attachment)
+            {
+                TimeSpan left = attachment.Status.Attached ? TimeSpan.Zero
+                    : Patience - now.Since(attachment.Metadata.CreationTimestamp ?? now);
+                again = left > TimeSpan.Zero && !(again < left) ? left : again;
+                reports.AddRange(ProgressOf(use, attachment, isLate: left <= TimeSpan.Zero));
+            }
+            else if (holders.Contains(use.Node))
+            {
+                // This plan asks for it already.
+            }
+            else if (holders.Count == 0 || IsForManyNodes(use.Volume))
+            {
+                holders.Add(use.Node);
+                writes.Add(new Write.Create(AttachmentFor(use)) { Refused = Failure(use, Report.Detail) });
+            }
+            else
+            {
+                reports.Add(Conflict(use, [.. uses.Where(one => holders.Contains(one.Node))]));
+            }
+        }
+
+        Report[] all = [.. reports.DistinctBy(static one => one.Subject.Metadata.Uid)];
+        Report[] news = Array.FindAll(all, one => told.GetValueOrDefault(one.Subject.Metadata.Uid) != one.Message);
+        return (
+            new Plan { Writes = writes, Reports = news, Again = again },
+            all.ToDictionary(static one => one.Subject.Metadata.Uid, static one => one.Message));
+    }
+
+    private static bool IsForManyNodes(PersistentVolume volume) =>
+        volume.Spec.AccessModes?.Exists(static one => one is "ReadWriteMany" or "ReadOnlyMany") != false;
+
+    private static VolumeAttachment AttachmentFor(VolumeUse use) => new()
+    {
+        Metadata = { Name = use.AttachmentName },
+        Spec =
+        {
+            Attacher = use.Volume.Spec.Csi!.Driver,
+            NodeName = use.Node,
+            Source = { PersistentVolumeName = use.Volume.Metadata.Name },
+        },
+    };
+
+    /// <summary>Pods that run have heard of it, if only from an earlier controller.</summary>
+    private static Report[] ProgressOf(VolumeUse use, VolumeAttachment attachment, bool isLate) => attachment switch
+    {
+        _ when use.Pod.Status.Phase == "Running" => [],
+        { Metadata.DeletionTimestamp: not null } => [Failure(use, "volume attachment is being deleted")],
+        { Status.Attached: true } =>
+        [
+            Report.Normal(
+                use.Pod,
+                "SuccessfulAttachVolume",
+                $"AttachVolume.Attach succeeded for volume \"{use.Volume.Metadata.Name}\" "),
+        ],
+        { Status.AttachError: { } error } => [Failure(use, error.Message)],
+        _ when isLate =>
+        [
+            Failure(use, $"timed out waiting for external-attacher of {attachment.Spec.Attacher} CSI driver to "
+                + $"attach volume {use.Volume.Spec.Csi!.VolumeHandle}"),
+        ],
+        _ => [],
+    };
+
+    private static Report Failure(VolumeUse use, string why) => Report.Warning(
+        use.Pod, Failed, $"AttachVolume.Attach failed for volume \"{use.Volume.Metadata.Name}\" : {why}");
+
+    /// <summary>The names of pods in other namespaces are not for the owner of this one.</summary>
+    private static Report Conflict(VolumeUse use, VolumeUse[] others)
+    {
+        string[] near =
+        [
+            .. others.Where(one => one.Pod.Metadata.Namespace == use.Pod.Metadata.Namespace)
+                .Select(static one => one.Pod.Metadata.Name).Order(StringComparer.Ordinal),
+        ];
+        int far = others.Length - near.Length;
+        string[] users =
+        [
+            .. near.Length > 0 ? [$"pod(s) {string.Join(", ", near)}"] : Array.Empty<string>(),
+            .. far > 0 ? [$"{far} pod(s) in different namespaces"] : Array.Empty<string>(),
+        ];
+        string why = users.Length > 0 ? $"Volume is already used by {string.Join(" and ", users)}"
+            : "Volume is already exclusively attached to one node and can't be attached to another";
+        return Report.Warning(use.Pod, Failed, $"Multi-Attach error for volume \"{use.Volume.Metadata.Name}\" {why}");
+    }
+}

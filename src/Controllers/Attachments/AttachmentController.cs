@@ -1,0 +1,158 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
+using Keelson.Controllers.Plans;
+using Keelson.Controllers.Pods;
+using Keelson.Controllers.Storage;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.Controllers.Attachments;
+
+/// <summary>
+/// Attaches CSI volumes to the nodes of their pods. A key is a volume, for <see cref="AttachPlan"/>, or a node, for
+/// <see cref="DetachPlan"/>: so one plan at a time decides who gets a volume, and one writes a node's list.
+/// </summary>
+internal sealed class AttachmentController : IController
+{
+    /// <summary>In the place of a key's namespace.</summary>
+    private const string OfVolume = "volume";
+
+    private const string ByVolume = "csi-volume";
+    private const string ByDriver = "csi-driver";
+    private const string ByNode = "node";
+
+    private readonly ILister<Node> _nodes;
+    private readonly ILister<Pod> _pods;
+    private readonly ILister<PersistentVolumeClaim> _claims;
+    private readonly ILister<PersistentVolume> _volumes;
+    private readonly ILister<CSIDriver> _drivers;
+    private readonly ILister<VolumeAttachment> _attachments;
+    private readonly Func<PersistentVolumeClaim, IReadOnlyList<Pod>> _podsOf;
+
+    /// <summary>By volume: what its waiting pods have been told.</summary>
+    private readonly ConcurrentDictionary<string, Dictionary<string, string>> _told = new(StringComparer.Ordinal);
+
+    /// <summary>By node: since when its volumes are no longer needed.</summary>
+    private readonly ConcurrentDictionary<string, Dictionary<string, TimeSpan>> _since = new(StringComparer.Ordinal);
+
+    public AttachmentController(Watches watches)
+    {
+        _nodes = watches.Read<Node>().Lister;
+        _pods = watches.ReadBy<Pod>(PodsByNode.Name, PodsByNode.ValuesOf);
+        _podsOf = PodsByClaim.Read(watches);
+        _claims = watches.Read<PersistentVolumeClaim>().Lister;
+        _drivers = watches.Read<CSIDriver>().Lister;
+        _volumes = watches.ReadBy<PersistentVolume>(ByVolume, NamesOf);
+        watches.ReadBy<PersistentVolume>(ByDriver, DriversOf);
+        _attachments = watches.ReadBy<VolumeAttachment>(ByNode, NodesOf);
+        watches.ReadBy<VolumeAttachment>(ByVolume, VolumesOf);
+
+        watches.Follow<Pod>(KeysOf);
+        watches.Follow<PersistentVolume>(KeysOf);
+        watches.Follow<PersistentVolumeClaim>(claim => KeysOf(_volumes.Find("", claim.Spec.VolumeName)));
+        watches.Follow<CSIDriver>(driver => _volumes.ByIndex(ByDriver, driver.Metadata.Name).SelectMany(KeysOf));
+        watches.Follow<VolumeAttachment>(attachment =>
+            [new ObjectKey("", attachment.Spec.NodeName), .. VolumeKeysOf(VolumeOf(attachment))]);
+        watches.Follow<Node>(node =>
+            [ObjectKey.Of(node), .. _pods.ByIndex(PodsByNode.Name, node.Metadata.Name).SelectMany(KeysOf)]);
+    }
+
+    public Plan PlanFor(ObjectKey key, Moment now) =>
+        key.Namespace == OfVolume ? PlanVolume(key.Name, now) : PlanNode(key.Name, now);
+
+    private static IEnumerable<string> NamesOf(PersistentVolume? volume) =>
+        VolumeUse.NameOf(volume) is { } name ? [name] : [];
+
+    private static IEnumerable<string> DriversOf(PersistentVolume volume) =>
+        volume.Spec.Csi is { } source ? [source.Driver] : [];
+
+    private static IEnumerable<string> NodesOf(VolumeAttachment attachment) => [attachment.Spec.NodeName];
+
+    private static IEnumerable<string> VolumesOf(VolumeAttachment attachment) =>
+        attachment.Spec.Source.PersistentVolumeName is { } name ? [name] : [];
+
+    private static IEnumerable<ObjectKey> VolumeKeysOf(PersistentVolume? volume) =>
+        NamesOf(volume).Select(static name => new ObjectKey(OfVolume, name));
+
+    private static Plan Keep<T>(ConcurrentDictionary<string, T> memory, string key, (Plan Plan, T Memory) made)
+        where T : ICollection
+    {
+        if (made.Memory.Count > 0)
+        {
+            memory[key] = made.Memory;
+        }
+        else
+        {
+            memory.TryRemove(key, out _);
+        }
+
+        return made.Plan;
+    }
+
+    private Plan PlanVolume(string name, Moment now)
+    {
+        // Several persistent volumes may name one volume of a driver.
+        IReadOnlyList<PersistentVolume> volumes = _volumes.ByIndex(ByVolume, name);
+        VolumeAttachment[] attachments =
+        [
+            .. volumes.SelectMany(volume => _attachments.ByIndex(ByVolume, volume.Metadata.Name))
+                .Where(one => one.Metadata.Name == VolumeUse.AttachmentOf(name, one.Spec.NodeName)),
+        ];
+        VolumeUse[] uses = [.. volumes.SelectMany(UsesOf)];
+        return Keep(_told, name, AttachPlan.Of(uses, attachments, _told.GetValueOrDefault(name) ?? [], now));
+    }
+
+    /// <summary>Attachments that are not named as this controller names them are left alone.</summary>
+    private Plan PlanNode(string name, Moment now)
+    {
+        Node? node = _nodes.Find("", name);
+        Dictionary<string, VolumeAttachment> attachments = new(StringComparer.Ordinal);
+        HashSet<string> needed = new(StringComparer.Ordinal);
+        foreach (VolumeAttachment one in _attachments.ByIndex(ByNode, name))
+        {
+            // The persistent volume may be gone.
+            string? volume = NamesOf(VolumeOf(one)).Concat(node?.Status.VolumesInUse ?? [])
+                .Concat((node?.Status.VolumesAttached ?? []).Select(static listed => listed.Name))
+                .FirstOrDefault(known => VolumeUse.AttachmentOf(known, name) == one.Metadata.Name);
+            if (volume is not null)
+            {
+                attachments[volume] = one;
+                needed.UnionWith(_volumes.ByIndex(ByVolume, volume).SelectMany(UsesOf)
+                    .Where(use => use.Node == name).Select(static use => use.VolumeName));
+            }
+        }
+
+        var volumes = new NodeVolumes(node, attachments, needed);
+        return Keep(_since, name, DetachPlan.Of(volumes, _since.GetValueOrDefault(name) ?? [], now));
+    }
+
+    private PersistentVolume? VolumeOf(VolumeAttachment attachment) =>
+        _volumes.Find("", attachment.Spec.Source.PersistentVolumeName ?? "");
+
+    private IEnumerable<VolumeUse> UsesOf(PersistentVolume volume)
+    {
+        if (volume.Spec.ClaimRef is not { } reference
+            || _claims.Find(reference.Namespace, reference.Name) is not { } claim
+            || claim.Spec.VolumeName != volume.Metadata.Name)
+        {
+            return [];
+        }
+
+        CSIDriver? driver = _drivers.Find("", volume.Spec.Csi!.Driver);
+        return _podsOf(claim)
+            .Select(pod => VolumeUse.Of(pod, claim, volume, driver, _nodes.Find("", pod.Spec.NodeName)))
+            .OfType<VolumeUse>();
+    }
+
+    private IEnumerable<ObjectKey> KeysOf(Pod pod) => pod.Spec.NodeName.Length == 0 ? []
+        : PodsByClaim.ClaimsOf(pod).Select(claim => _claims.Find(claim.Namespace, claim.Name)?.Spec.VolumeName)
+            .SelectMany(volume => KeysOf(_volumes.Find("", volume ?? "")));
+
+    /// <summary>The volume, and the nodes that it is attached to.</summary>
+    private IEnumerable<ObjectKey> KeysOf(PersistentVolume? volume) => VolumeUse.NameOf(volume) is not { } name ? []
+        : _volumes.ByIndex(ByVolume, name).Append(volume!)
+            .SelectMany(one => _attachments.ByIndex(ByVolume, one.Metadata.Name))
+            .Select(static one => new ObjectKey("", one.Spec.NodeName)).Append(new ObjectKey(OfVolume, name));
+}
