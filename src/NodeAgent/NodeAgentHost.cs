@@ -13,6 +13,7 @@ using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Serving;
 using Keelson.NodeAgent.Static;
 using Keelson.NodeAgent.Volumes;
+using Keelson.NodeAgent.Volumes.Drivers;
 using Keelson.NodeAgent.Workers;
 
 namespace Keelson.NodeAgent;
@@ -101,6 +102,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await _stop.CancelAsync();
         await _loops;
         await _workers.DisposeAsync();
+        await _agent.Drivers.Upkeep.StopAllAsync();
         await _events.DisposeAsync();
         _stop.Dispose();
     }
@@ -118,7 +120,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             return;
         }
 
-        MountPoints.UnmountBelow(settings.DataDirectory);
+        MountPoints.UnmountVolumes(settings.DataDirectory);
         foreach (string uid in PodFolder.All(settings.DataDirectory).Select(static one => one.Uid))
         {
             new LogFiles(settings).Remove(uid);
@@ -175,6 +177,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             UntilStoppedAsync(removals.RunAsync),
             UntilStoppedAsync(FollowRuntimeAsync),
             UntilStoppedAsync(pods.RunAsync),
+            UntilStoppedAsync(new PluginWatcher(_agent).RunAsync),
             UntilStoppedAsync(new LogRotation(_agent, _workers.Find).RunAsync));
     }
 
@@ -186,6 +189,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         }
 
         Directory.CreateDirectory(_options.Settings.DataDirectory);
+        new KubeletPaths(_options.Settings.DataDirectory).Create();
         if (!Environment.IsPrivilegedProcess)
         {
             _agent.Logger.SecretsOnDisk(_options.Settings.DataDirectory);

@@ -27,6 +27,9 @@ public sealed record NodeSettings
     /// <summary>How old the contents of ConfigMaps, Secrets and others may get in volumes.</summary>
     public TimeSpan VolumeRefreshPeriod { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long a call to a CSI driver, or the wait for an attachment, may take.</summary>
+    public TimeSpan DriverTimeout { get; init; } = TimeSpan.FromMinutes(2);
+
     /// <summary>Where logs of containers go, a folder for each pod; empty for no logs.</summary>
     public string LogDirectory { get; init; } = "";
 

@@ -21,7 +21,8 @@ internal static class NodeTokenRules
     /// <param name="node">The node that asks.</param>
     /// <param name="request">It names the pod.</param>
     /// <param name="pod">The pod of that name.</param>
-    public static string? FaultOf(string node, TokenRequest request, Pod pod)
+    /// <param name="ofDrivers">The audiences that the drivers of its volumes ask for.</param>
+    public static string? FaultOf(string node, TokenRequest request, Pod pod, IEnumerable<string> ofDrivers)
     {
         string uid = request.Spec.BoundObjectRef!.Uid;
         string audience = request.Spec.Audiences is [var first, ..] ? first : "";
@@ -30,7 +31,7 @@ internal static class NodeTokenRules
                     + "have been deleted and then recreated"
             : pod.Spec.NodeName != node ? "node requested token bound to a pod scheduled on a different node"
             : request.Spec.Audiences is { Count: > 1 } ? "node may only request 0 or 1 audiences"
-            : !AudiencesOf(pod).Contains(audience)
+            : !AudiencesOf(pod).Concat(ofDrivers).Contains(audience)
                 ? $"audience \"{audience}\" not found in pod spec volume, system:node:{node} is not authorized to "
                     + "request tokens for this audience"
             : null;

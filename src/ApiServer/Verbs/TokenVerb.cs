@@ -46,7 +46,9 @@ internal sealed class TokenVerb(TokenIssuer issuer, ObjectReader objects) : IRes
                 return pod.Error;
             }
 
-            fault = NodeTokenRules.FaultOf(node, request, (Pod)pod.Value);
+            var bound = (Pod)pod.Value;
+            fault = NodeTokenRules.FaultOf(node, request, bound, []) is null ? null : NodeTokenRules.FaultOf(
+                node, request, bound, await new DriverAudiences(objects).ReadAsync(bound, call.Cancellation));
         }
 
         return fault is null ? null

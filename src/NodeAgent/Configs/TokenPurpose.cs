@@ -5,7 +5,7 @@ namespace Keelson.NodeAgent.Configs;
 /// <param name="Seconds">How long it is valid.</param>
 internal readonly record struct TokenPurpose(string Audience, long Seconds)
 {
-    private const long DefaultSeconds = 3600;
+    public const long DefaultSeconds = 3600;
 
     public static TokenPurpose Of(ServiceAccountTokenProjection projection) =>
         new(projection.Audience, projection.ExpirationSeconds ?? DefaultSeconds);

@@ -1,6 +1,7 @@
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Csi;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
@@ -44,6 +45,8 @@ internal sealed record AgentContext
     public ILister<Service>? Services { get; init; }
 
     public required PodEvents Events { get; init; }
+
+    public CsiDrivers Drivers { get; } = new();
 
     public required NodePressure Pressure { get; init; }
 

@@ -29,6 +29,13 @@ internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
     public void OfNode(string node, string reason, string message) => recorder.Record(
         new ObjectReference { Kind = "Node", ApiVersion = "v1", Name = node, Uid = node }, "Warning", reason, message);
 
+    /// <summary>About a pod and the claim of one of its volumes alike.</summary>
+    public void OfClaim(Pod pod, PersistentVolumeClaim claim, string type, string reason, string message)
+    {
+        recorder.Record(EventRecorder.ReferenceTo(pod), type, reason, message);
+        recorder.Record(EventRecorder.ReferenceTo(claim), type, reason, message);
+    }
+
     /// <summary>Tells of what is new in a status and has had no event: a missed deadline, and pauses.</summary>
     public void Changes(Pod pod, PodStatus after)
     {

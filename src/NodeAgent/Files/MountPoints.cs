@@ -3,6 +3,8 @@ namespace Keelson.NodeAgent.Files;
 /// <summary>What is mounted on the machine, and folders that may have mounts in them.</summary>
 internal static class MountPoints
 {
+    private static readonly Lock Sharing = new();
+
     /// <summary>Removes a folder with all in it. What is mounted there is taken off, and keeps its files.</summary>
     /// <exception cref="IOException">Something cannot be removed.</exception>
     public static void RemoveTree(string path)
@@ -26,27 +28,76 @@ internal static class MountPoints
         }
     }
 
-    /// <summary>Takes off all that is mounted below a folder, and removes nothing.</summary>
-    public static void UnmountBelow(string folder)
+    /// <summary>Takes off the volumes in a node's folder, and what <see cref="Share"/> mounted.</summary>
+    public static void UnmountVolumes(string folder)
     {
-        string start = $"{NativeFiles.Resolve(folder) ?? folder}/";
-        foreach (string place in List().Select(static one => one.Place).Reverse()
-            .Where(one => one.StartsWith(start, StringComparison.Ordinal)))
+        folder = NativeFiles.Resolve(folder) ?? folder;
+        foreach (string place in PlacesBelow(folder))
         {
             NativeFiles.Unmount(place);
+        }
+
+        MountEntry[] all = MountEntry.ReadAll();
+        if (Array.FindLast(all, one => one.Place == folder) is { } own
+            && MountEntry.Around(folder, all.Where(one => one.Place != folder)) is { } outer
+            && own.Device == outer.Device
+            && own.Root == Path.Join(outer.Root, Path.GetRelativePath(outer.Place, folder)))
+        {
+            NativeFiles.Unmount(folder);
         }
     }
 
     /// <summary>Something is mounted there. Asks nothing of that file system, whose server may not answer.</summary>
     public static bool IsListed(string place) =>
         NativeFiles.Resolve(Path.GetDirectoryName(place)!) is { } folder
-        && Path.Join(folder, Path.GetFileName(place)) is var path && Array.Exists(List(), one => one.Place == path);
+        && Path.Join(folder, Path.GetFileName(place)) is var path
+        && Array.Exists(MountEntry.ReadAll(), one => one.Place == path);
 
-    /// <summary>The fields of a line are those of proc_pid_mountinfo(5).</summary>
-    private static (string Place, bool IsShared)[] List() =>
-    [
-        .. File.ReadAllLines("/proc/self/mountinfo").Select(static line => line.Split(' ')).Select(static fields => (
-            fields[4].Replace(@"\040", " ").Replace(@"\011", "\t").Replace(@"\012", "\n").Replace(@"\134", @"\"),
-            fields[6].StartsWith("shared:", StringComparison.Ordinal))),
-    ];
+    /// <summary>
+    /// Lets mounts pass between a node's folder and containers that have it. Where systemd runs they do already;
+    /// elsewhere the folder is mounted on itself (kubernetes, pkg/volume/util/hostutil: DoMakeRShared).
+    /// </summary>
+    public static void Share(string folder)
+    {
+        folder = NativeFiles.Resolve(folder) ?? folder;
+        lock (Sharing)
+        {
+            MountEntry? around = MountEntry.Around(folder, MountEntry.ReadAll());
+            if (around?.IsShared == true)
+            {
+                return;
+            }
+
+            if (around?.Place != folder)
+            {
+                MountOnItself(folder);
+            }
+
+            NativeFiles.ShareAll(folder);
+        }
+    }
+
+    /// <summary>The mounts that are covered now would keep their places from being removed, so they go.</summary>
+    private static void MountOnItself(string folder)
+    {
+        int covered = NativeFiles.OpenName(folder);
+        try
+        {
+            NativeFiles.MountBindAll(folder, folder);
+            foreach (string place in PlacesBelow(folder))
+            {
+                NativeFiles.Unmount(NativeFiles.PathOf(covered) + place[folder.Length..]);
+            }
+        }
+        finally
+        {
+            _ = NativeFiles.Close(covered);
+        }
+    }
+
+    /// <summary>Other mounts in a node's folder are the administrator's, such as a disk for claims.</summary>
+    private static IEnumerable<string> PlacesBelow(string folder) => MountEntry.ReadAll()
+        .Select(static one => one.Place).Reverse()
+        .Where(one => one.StartsWith($"{folder}/pods/", StringComparison.Ordinal)
+            || one.StartsWith($"{folder}/plugins/", StringComparison.Ordinal));
 }

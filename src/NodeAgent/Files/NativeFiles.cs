@@ -11,6 +11,8 @@ internal static class NativeFiles
     private const string Library = "libc";
     private const int Detach = 2;
     private const int Bind = 4096;
+    private const int Recursive = 1 << 14;
+    private const int Shared = 1 << 20;
     private const int Exists = 17;
     private const int Busy = 16;
     private const int NotEmpty = 39;
@@ -66,6 +68,16 @@ internal static class NativeFiles
     /// <summary>Lets a file or folder appear at another place too.</summary>
     public static void MountBind(string source, string target) => Check(
         Mount(ref Text(source)[0], ref Text(target)[0], ref Text("")[0], Bind, ref Text("")[0]), $"bind {target}");
+
+    /// <summary>The same with all that is mounted below the folder.</summary>
+    public static void MountBindAll(string source, string target) => Check(
+        Mount(ref Text(source)[0], ref Text(target)[0], ref Text("")[0], Bind | Recursive, ref Text("")[0]),
+        $"bind {target}");
+
+    /// <summary>What is mounted below a mount from now on appears in its copies too (mount_namespaces(7)).</summary>
+    public static void ShareAll(string path) => Check(
+        Mount(ref Text("")[0], ref Text(path)[0], ref Text("")[0], Shared | Recursive, ref Text("")[0]),
+        $"share {path}");
 
     /// <summary>False if nothing is mounted there.</summary>
     public static bool Unmount(string path) => Unmount(ref Text(path)[0], Detach | NoFollow) == 0;

@@ -14,6 +14,9 @@ namespace Keelson.NodeAgent.Files;
 /// </remarks>
 internal sealed class PodFolder(string data, string uid)
 {
+    /// <summary>The node's folder.</summary>
+    public string Data => data;
+
     public string Uid => uid;
 
     public string Root { get; } = Path.Combine(data, "pods", uid);
@@ -58,6 +61,16 @@ internal sealed class PodFolder(string data, string uid)
 
     public void RemoveMarks() => MountPoints.RemoveTree(Path.Combine(Root, "claims"));
 
-    private static string[] EntriesOf(string folder) =>
-        Directory.Exists(folder) ? Directory.GetFileSystemEntries(folder) : [];
+    private static string[] EntriesOf(string folder)
+    {
+        try
+        {
+            return Directory.Exists(folder) ? Directory.GetFileSystemEntries(folder) : [];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // Its pod's worker has just removed it.
+            return [];
+        }
+    }
 }

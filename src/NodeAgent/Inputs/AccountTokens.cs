@@ -27,12 +27,18 @@ internal sealed class AccountTokens(AgentContext agent)
             {
                 TokenRequest answer = await AskAsync(pod, one, cancellation);
                 TimeSpan use = ((answer.Status.ExpirationTimestamp ?? now) - now) * 0.8;
-                _tokens[one] = new Token(answer.Status.Token, now + use, agent.Clock.Now + use);
+                _tokens[one] = new Token(answer.Status.Token, now + use, agent.Clock.Now + use)
+                {
+                    End = answer.Status.ExpirationTimestamp ?? now,
+                };
             }
         }
 
         return _tokens.ToDictionary(static one => one.Key, static one => one.Value.Text);
     }
+
+    /// <summary>When a token that was read is no longer valid.</summary>
+    public DateTimeOffset EndOf(TokenPurpose purpose) => _tokens[purpose].End;
 
     private async Task<TokenRequest> AskAsync(Pod pod, TokenPurpose purpose, CancellationToken cancellation)
     {
@@ -69,5 +75,8 @@ internal sealed class AccountTokens(AgentContext agent)
         }
     }
 
-    private sealed record Token(string Text, DateTimeOffset RenewAt, DateTimeOffset SteadyRenewAt);
+    private sealed record Token(string Text, DateTimeOffset RenewAt, DateTimeOffset SteadyRenewAt)
+    {
+        public DateTimeOffset End { get; init; }
+    }
 }

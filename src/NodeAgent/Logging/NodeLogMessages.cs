@@ -40,4 +40,10 @@ internal static partial class NodeLogMessages
 
     [LoggerMessage(4030, LogLevel.Warning, "the directory of a deleted volume could not be removed; trying again")]
     public static partial void DirectoryStays(this ILogger logger, string volume, string reason);
+
+    [LoggerMessage(4020, LogLevel.Warning, "a plugin could not be registered, or not be removed; trying again")]
+    public static partial void PluginFailed(this ILogger logger, string socket, string reason);
+
+    [LoggerMessage(4021, LogLevel.Information, "a CSI driver is registered")]
+    public static partial void DriverRegistered(this ILogger logger, string driver, string socket);
 }

@@ -1,6 +1,7 @@
 using Keelson.Base.Codec;
 using Keelson.Client;
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Csi;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
 
@@ -135,6 +136,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         NodeStatus status = NodeObjects.StatusOf(
             node, description, fault, agent.Pressure.Conditions, agent.Time.GetUtcNow());
         NodeObjects.AddRuntime(status, agent.RuntimeSupport, _images);
+        status.VolumesInUse = agent.Settings.KeepsFiles ? CsiRecord.InUse(agent.Settings.DataDirectory) : null;
         return status;
     }
 

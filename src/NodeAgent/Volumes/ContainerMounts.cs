@@ -63,6 +63,11 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         VolumeRoot root = now.Memory.Volumes!.Roots[volume.Name];
         string part = mount.SubPathExpr.Length > 0 ? Expand(mount.SubPathExpr) : mount.SubPath;
         string path = part.Length == 0 ? root.Path : PartOf(volume, root.Path, part, index);
+        if (mount.MountPropagation is not (null or "None") && new KubeletPaths(folder.Data).IsOwn(path))
+        {
+            MountPoints.Share(folder.Data);
+        }
+
         return new ContainerMount(path, mount.MountPath)
         {
             IsReadOnly = mount.ReadOnly || root.IsReadOnly,

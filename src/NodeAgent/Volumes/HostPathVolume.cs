@@ -29,7 +29,8 @@ internal sealed class HostPathVolume : IVolumeType
         return Task.CompletedTask;
     }
 
-    public VolumeRoot RootOf(PodVolume volume) => new(SourceOf(volume)!.Path) { IsReadOnly = volume.IsReadOnly };
+    public VolumeRoot RootOf(PodVolume volume) =>
+        new(new KubeletPaths(volume.Folder.Data).ToMachine(SourceOf(volume)!.Path)) { IsReadOnly = volume.IsReadOnly };
 
     public Task RemoveAsync(PodFolder folder, CancellationToken cancellation) => Task.CompletedTask;
 

@@ -158,10 +158,8 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
         catch (Exception exception)
             when (exception is ConfigException or IOException or UnauthorizedAccessException or ApiException)
         {
-            string step = (exception as VolumeException)?.Step ?? "SetUp";
-            string message = $"failed for volume \"{volume.Name}\" : {exception.Message}";
-            agent.Events.Warning(volume.Pod, "", volume.IsBlock ? "FailedMapVolume" : Failed,
-                $"{(volume.IsBlock ? "MapVolume" : "MountVolume")}.{step} {message}");
+            string reason = volume.IsBlock ? "FailedMapVolume" : Failed;
+            agent.Events.Warning(volume.Pod, "", reason, VolumeException.TextOf(volume, exception));
             return null;
         }
     }

@@ -6,4 +6,9 @@ namespace Keelson.NodeAgent.Volumes;
 internal sealed class VolumeException(string step, string message) : IOException(message)
 {
     public string Step => step;
+
+    /// <summary>For an event about any failure of a volume.</summary>
+    public static string TextOf(PodVolume volume, Exception exception) =>
+        $"{(volume.IsBlock ? "MapVolume" : "MountVolume")}.{(exception as VolumeException)?.Step ?? "SetUp"} "
+        + $"failed for volume \"{volume.Name}\" : {exception.Message}";
 }

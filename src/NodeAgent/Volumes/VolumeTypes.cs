@@ -14,5 +14,6 @@ internal static class VolumeTypes
         new HostPathVolume(),
         new LocalVolume(agent),
         new NfsVolume(agent),
+        new CsiVolume(agent),
     ];
 }

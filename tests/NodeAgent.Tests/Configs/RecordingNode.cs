@@ -48,7 +48,7 @@ internal sealed class RecordingNode : IAsyncDisposable
     {
         await _events.DisposeAsync();
         await _cluster.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        MountPoints.RemoveTree(_folder);
     }
 
     public async Task<string> DescribeAsync(Pod pod)

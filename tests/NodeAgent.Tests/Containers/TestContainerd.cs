@@ -109,6 +109,34 @@ internal sealed class TestContainerd : IAsyncDisposable
         throw new InvalidOperationException($"containerd did not start: {File.ReadAllText(log)}");
     }
 
+    /// <summary>
+    /// As when the power fails: it ends at once with its shims and their containers, and what was mounted in its folder
+    /// is no longer. <see cref="RunAsync"/> starts it again.
+    /// </summary>
+    public async Task CrashAsync()
+    {
+        _process!.Kill();
+        await _process.WaitForExitAsync();
+        HashSet<string> doomed = [];
+        foreach (string folder in Directory.GetDirectories($"{Folder}/state/io.containerd.runtime.v2.task/k8s.io"))
+        {
+            // The first process of a container or sandbox, and its parent, the shim.
+            string first = await File.ReadAllTextAsync(Path.Combine(folder, "init.pid"));
+            string? parent = !File.Exists($"/proc/{first}/status") ? null
+                : File.ReadLines($"/proc/{first}/status").First(static one => one.StartsWith("PPid:"))[5..].Trim();
+            bool isOwnShim = File.Exists($"/proc/{parent}/cmdline")
+                && (await File.ReadAllTextAsync($"/proc/{parent}/cmdline")).Contains(Socket);
+            doomed.UnionWith(isOwnShim ? [parent!, first] : []);
+        }
+
+        Run("kill", ["-KILL", .. doomed]);
+        foreach (string place in File.ReadAllLines("/proc/self/mounts").Select(static line => line.Split(' ')[1])
+            .Where(place => place.StartsWith($"{Folder}/")).Reverse())
+        {
+            Run("umount", "--lazy", place);
+        }
+    }
+
     /// <summary>Makes an image that runs the command.</summary>
     public void Import(string name, params string[] command)
     {

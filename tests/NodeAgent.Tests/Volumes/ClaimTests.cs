@@ -46,7 +46,7 @@ public sealed class ClaimTests
         File.Delete(_node.FolderOf(pod).MarkOf(name));
         if (isOfMachine)
         {
-            MountPoints.UnmountBelow(_node.Data);
+            MountPoints.UnmountVolumes(_node.Data);
         }
 
         await _node.StartAgentAsync();
@@ -84,6 +84,22 @@ public sealed class ClaimTests
         folder.Remove();
         Assert.That(folder.Root, Does.Not.Exist);
         Assert.That(Path.Combine(disk, "cargo"), Does.Exist);
+    }
+
+    [Test]
+    public void Release_OfANode_LeavesTheAdministratorsMounts()
+    {
+        string data = Path.Combine(_node.Folder, "third");
+        string[] places = [$"{data}/volumes", $"{data}/pods/uid/volumes/v"];
+        foreach (string place in places)
+        {
+            NativeFiles.MountMemory("tmpfs", Directory.CreateDirectory(place).FullName, "");
+        }
+
+        MountPoints.Share(data);
+        Assert.That(MountEntry.Around(data, MountEntry.ReadAll())!.IsShared);
+        MountPoints.UnmountVolumes(data);
+        Assert.That(places.Append(data).Where(MountPoints.IsListed), Is.EqualTo([places[0]]));
     }
 
     [TestCase("always", "Always", 77u)]

@@ -19,6 +19,9 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("keelson-volumes-").FullName;
 
+    /// <summary>For the next agent.</summary>
+    public TimeSpan DriverTimeout { get; set; } = TimeSpan.FromMinutes(2);
+
     public string Data => Path.Combine(Folder, "node");
 
     /// <summary>Skips the tests that call it where they could not mount.</summary>
@@ -44,7 +47,12 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
         Runtime = _runtime,
         Prober = _runtime,
         Node = MachineDescription.Read(["127.0.0.1"]),
-        Settings = new NodeSettings { DataDirectory = Data, VolumeRefreshPeriod = TimeSpan.FromMilliseconds(100) },
+        Settings = new NodeSettings
+        {
+            DataDirectory = Data,
+            VolumeRefreshPeriod = TimeSpan.FromMilliseconds(100),
+            DriverTimeout = DriverTimeout,
+        },
         Logger = NullLogger.Instance,
     });
 

@@ -1,0 +1,29 @@
+using System.Collections.Concurrent;
+
+namespace Keelson.NodeAgent.Csi;
+
+/// <summary>The CSI drivers of a node, and what its pods' workers share when they use them.</summary>
+internal sealed class CsiDrivers
+{
+    private readonly ConcurrentDictionary<string, DriverLink> _links = new(StringComparer.Ordinal);
+
+    /// <summary>Held for a volume while a driver is asked about it, and while it is counted who has it.</summary>
+    public NamedLocks Locks { get; } = new();
+
+    /// <summary>The staging folders for which a driver has said to this agent that the volume is there.</summary>
+    public ConcurrentDictionary<string, bool> Staged { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Publishes and grows volumes while their pods run.</summary>
+    public NamedLoops Upkeep { get; } = new();
+
+    /// <exception cref="IOException">It is not registered.</exception>
+    public DriverLink Get(string name) => _links.GetValueOrDefault(name)
+        ?? throw new IOException($"driver name {name} not found in the list of registered CSI drivers");
+
+    public void Add(DriverLink link) => _links[link.Name] = link;
+
+    /// <summary>False if a later driver of its name has taken its place.</summary>
+    public bool Remove(DriverLink link) => _links.TryRemove(KeyValuePair.Create(link.Name, link));
+
+    public bool Has(string name) => _links.ContainsKey(name);
+}

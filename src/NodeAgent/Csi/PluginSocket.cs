@@ -1,0 +1,72 @@
+using System.Net.Sockets;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Keelson.NodeAgent.Files;
+
+namespace Keelson.NodeAgent.Csi;
+
+/// <summary>
+/// Calls to a plugin over its Unix socket. Each has a connection of its own, as the kubelet's have: calls are rare, and
+/// plugins come and go.
+/// </summary>
+/// <param name="path">The socket.</param>
+/// <param name="timeout">For each call.</param>
+/// <param name="time">The clock.</param>
+internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider time)
+{
+    /// <exception cref="DriverException">It has failed, or has not answered in time.</exception>
+    public async Task<TAnswer> CallAsync<TAnswer>(
+        Func<ChannelBase, CallOptions, AsyncUnaryCall<TAnswer>> call, CancellationToken cancellation)
+    {
+        using var channel = GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
+        {
+            HttpHandler = new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false },
+            DisposeHttpClient = true,
+        });
+        using var patience = new CancellationTokenSource(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, patience.Token);
+        // Drivers pass the deadline on to what they call. gRPC compares it with the machine's clock.
+        var options = new CallOptions(
+            deadline: TimeProvider.System.GetUtcNow().UtcDateTime + timeout, cancellationToken: either.Token);
+        try
+        {
+            return await call(channel, options);
+        }
+        catch (RpcException exception)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw patience.IsCancellationRequested || exception.StatusCode == StatusCode.DeadlineExceeded
+                ? new DriverException(StatusCode.DeadlineExceeded, "context deadline exceeded")
+                // A connection that broke says nothing of what the driver has done.
+                : exception.Status.DebugException is { } cause
+                    ? new DriverException(StatusCode.Unavailable, cause.GetBaseException().Message)
+                : new DriverException(exception.StatusCode, exception.Status.Detail);
+        }
+    }
+
+    /// <summary>The address of a socket has 107 bytes, and the node's folder may take most of them.</summary>
+    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
+    {
+        int file = NativeFiles.OpenName(NativeFiles.Resolve(path) ?? path);
+        if (file < 0)
+        {
+            throw new IOException($"dial unix {path}: no such file or directory");
+        }
+
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(NativeFiles.PathOf(file)), cancellation);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+        finally
+        {
+            _ = NativeFiles.Close(file);
+        }
+    }
+}

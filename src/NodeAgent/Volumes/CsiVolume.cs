@@ -1,0 +1,137 @@
+using Keelson.Client;
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Csi;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Logging;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Volumes.Drivers;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.NodeAgent.Volumes;
+
+/// <summary>A volume of a CSI driver, in a pod's spec or in a persistent volume (kubernetes, pkg/volume/csi).</summary>
+internal sealed class CsiVolume(AgentContext agent) : IVolumeType
+{
+    public bool Serves(PodVolume volume) => volume.Source.Csi is not null || volume.Persistent?.Spec.Csi is not null;
+
+    public async Task PrepareAsync(PodVolume volume, CancellationToken cancellation)
+    {
+        var source = new CsiSource(volume, Settings: null);
+        CSIDriver? driver = await agent.Client.FindAsync<CSIDriver>("", source.Spec.Driver, cancellation);
+        source = source with { Settings = driver?.Spec };
+        CsiRecord record = source.Fault is { } fault ? throw new ConfigException(fault) : source.Record;
+        await LockedAsync(record, () => BeginAsync(record), cancellation);
+        var mount = new CsiMount(
+            agent, source, record.IsAttached ? await new NodeAttachments(agent).WaitAsync(record, cancellation) : []);
+        CsiExpansion? expansion = source.IsInline ? null : new CsiExpansion(agent, volume, mount);
+        await LockedAsync(record, () => mount.PublishAsync(!volume.IsInUse, cancellation), cancellation);
+        if (expansion is not null)
+        {
+            await LockedAsync(record, () => expansion.FollowAsync(volume.Persistent!, cancellation), cancellation);
+        }
+
+        if (expansion is not null || source.Settings?.RequiresRepublish == true)
+        {
+            agent.Drivers.Upkeep.Start(record.Place, stop => KeepAsync(source, mount, expansion, stop));
+        }
+    }
+
+    public VolumeRoot RootOf(PodVolume volume)
+    {
+        var source = new CsiSource(volume, Settings: null);
+        return new VolumeRoot(source.Record.Target)
+        {
+            IsReadOnly = source.IsReadOnly,
+            // The label of one pod would lock out the pods of other nodes.
+            MayBeRelabelled = volume.Persistent?.Spec.AccessModes?.Contains("ReadWriteMany") != true,
+        };
+    }
+
+    public async Task RemoveAsync(PodFolder folder, CancellationToken cancellation)
+    {
+        CsiRecord[] records = [.. CsiRecord.AllOf(folder)];
+        await Task.WhenAll(records.Select(one => agent.Drivers.Upkeep.StopAsync(one.Place)));
+        await Task.WhenAll(records.Select(one => RemoveAsync(one, cancellation)));
+        if (Array.Exists(records, static one => one.IsAttached))
+        {
+            await ReportAsync(cancellation);
+        }
+    }
+
+    private static Task BeginAsync(CsiRecord record)
+    {
+        CsiRecord? found = record.Find();
+        if (found?.IsAttached != record.IsAttached)
+        {
+            (record with { MayBePublished = found?.MayBePublished == true }).Write();
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private Task LockedAsync(CsiRecord record, Func<Task> work, CancellationToken cancellation) =>
+        agent.Drivers.Locks.RunAsync(record.UniqueName, work, cancellation);
+
+    private async Task RemoveAsync(CsiRecord record, CancellationToken cancellation)
+    {
+        try
+        {
+            await LockedAsync(record, () => new CsiRelease(agent, record).RunAsync(cancellation), cancellation);
+        }
+        catch (IOException exception)
+        {
+            throw new IOException($"volume \"{record.Name}\" : {exception.Message}", exception);
+        }
+    }
+
+    private async Task ReportAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await new NodeAttachments(agent).ReportAsync(cancellation);
+        }
+        catch (Exception exception) when (exception is ApiException or HttpRequestException)
+        {
+            // The node's next report says it.
+            agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
+        }
+    }
+
+    /// <summary>Runs beside the pod's worker, which a driver that hangs must not keep from its containers.</summary>
+    private async Task KeepAsync(CsiSource source, CsiMount mount, CsiExpansion? expansion, CancellationToken stop)
+    {
+        PodVolume volume = source.Volume;
+        while (true)
+        {
+            await Task.Delay(agent.Settings.VolumeRefreshPeriod, agent.Time, stop);
+            if (source.Settings?.RequiresRepublish == true && !volume.IsBlock)
+            {
+                await TryAsync(source, "FailedMount", () => mount.PublishAsync(changesGroup: true, stop), stop);
+            }
+
+            if (expansion is not null)
+            {
+                await TryAsync(source, "VolumeResizeFailed", async () => await expansion.FollowAsync(
+                    await agent.Client.GetAsync<PersistentVolume>("", volume.Name, stop), stop), stop);
+            }
+        }
+    }
+
+    private async Task TryAsync(CsiSource source, string reason, Func<Task> work, CancellationToken stop)
+    {
+        try
+        {
+            await LockedAsync(source.Record, work, stop);
+        }
+        catch (Exception exception) when (exception is IOException or ConfigException or UnauthorizedAccessException)
+        {
+            agent.Events.Warning(source.Volume.Pod, "", reason, VolumeException.TextOf(source.Volume, exception));
+        }
+        catch (Exception exception) when (exception is ApiException or HttpRequestException)
+        {
+            agent.Logger.PodSyncFailed(PodIdentity.Of(source.Volume.Pod).ToString(), exception.Message);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+using Keelson.Client;
+
+namespace Keelson.NodeAgent.Volumes.Drivers;
+
+/// <summary>For objects that others write too.</summary>
+internal static class Conflicts
+{
+    private const int TriesMax = 10;
+
+    /// <summary>Reads and writes again if somebody has written in between.</summary>
+    public static async Task RepeatAsync(Func<Task> readAndWrite)
+    {
+        for (int tries = 1; ; tries++)
+        {
+            try
+            {
+                await readAndWrite();
+                return;
+            }
+            catch (ApiException exception) when (exception.IsConflict && tries < TriesMax)
+            {
+                // The next round reads what the other has written.
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using Grpc.Core;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Csi;
+using Keelson.NodeAgent.Csi.Messages;
+using Keelson.NodeAgent.Files;
+
+namespace Keelson.NodeAgent.Volumes.Drivers;
+
+/// <summary>Gives a pod's CSI volume back by its record: unpublished, then unstaged if no other pod has it.</summary>
+internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
+{
+    /// <summary>The caller holds the volume's lock. A driver that was never asked for it is not needed.</summary>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        if (record.MayBePublished)
+        {
+            DriverLink driver = agent.Drivers.Get(record.Driver);
+            var request = new NodeUnpublishVolumeRequest
+            {
+                VolumeId = record.Handle,
+                TargetPath = driver.NameOf(record.Target),
+            };
+            await UnlessGoneAsync(driver.UnpublishAsync(request, cancellation));
+        }
+
+        // Files that a driver has left there may be the volume's: they stay, and so does the pod.
+        MountPoints.RemovePlace(record.Target);
+        if (record.MayBePublished)
+        {
+            (record with { MayBePublished = false }).Write();
+        }
+
+        if (!CsiRecord.AllOf(record.Folder.Data).Any(one => one.Staging == record.Staging && one.Place != record.Place))
+        {
+            await UnstageAsync(cancellation);
+        }
+
+        record.Remove();
+    }
+
+    /// <summary>A volume that the driver no longer knows must not keep its pod for ever.</summary>
+    private static async Task UnlessGoneAsync(Task call)
+    {
+        try
+        {
+            await call;
+        }
+        catch (DriverException exception) when (exception.Code == StatusCode.NotFound)
+        {
+            // The caller takes off what is still mounted.
+        }
+    }
+
+    private async Task UnstageAsync(CancellationToken cancellation)
+    {
+        agent.Drivers.Staged.TryRemove(record.Staging, out _);
+        // A file system whose server is gone answers no question about itself.
+        if (MountPoints.IsListed(record.Staging) || Directory.Exists(record.Staging))
+        {
+            DriverLink driver = agent.Drivers.Get(record.Driver);
+            var request = new NodeUnstageVolumeRequest
+            {
+                VolumeId = record.Handle,
+                StagingTargetPath = driver.NameOf(record.Staging),
+            };
+            await UnlessGoneAsync(driver.UnstageAsync(request, cancellation));
+            MountPoints.RemovePlace(record.Staging);
+        }
+
+        _ = NativeFiles.TryRemove(Path.GetDirectoryName(record.IsBlock ? record.Target : record.Staging)!);
+    }
+}

@@ -1,0 +1,57 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Keelson.Client;
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Inputs;
+
+namespace Keelson.NodeAgent.Volumes.Drivers;
+
+/// <summary>The secrets and tokens that a driver gets with its calls for one pod.</summary>
+internal sealed class CsiSecrets(AgentContext agent)
+{
+    private readonly AccountTokens _tokens = new(agent);
+
+    /// <param name="field">Of the volume, for errors.</param>
+    /// <param name="reference">Null for none.</param>
+    /// <param name="cancellation">Gives the request up.</param>
+    public async Task<Dictionary<string, string>> ReadAsync(
+        string field, SecretReference? reference, CancellationToken cancellation)
+    {
+        try
+        {
+            Secret? secret = reference is null ? null
+                : await agent.Client.GetAsync<Secret>(reference.Namespace, reference.Name, cancellation);
+            return (secret?.Data ?? []).ToDictionary(
+                static one => one.Key, static one => Encoding.UTF8.GetString(one.Value));
+        }
+        catch (ApiException exception)
+        {
+            throw new IOException(
+                $"fetching {field} {reference!.Namespace}/{reference.Name} failed: {exception.Message}", exception);
+        }
+    }
+
+    /// <returns>As JSON, by audience; null if the driver asks for none.</returns>
+    public async Task<string?> ReadTokensAsync(CsiSource source, CancellationToken cancellation)
+    {
+        TokenPurpose[] wanted =
+        [
+            .. (source.Settings?.TokenRequests ?? []).Select(static one =>
+                new TokenPurpose(one.Audience, one.ExpirationSeconds ?? TokenPurpose.DefaultSeconds)),
+        ];
+        Dictionary<TokenPurpose, string> tokens = await _tokens.ReadAsync(source.Volume.Pod, wanted, cancellation);
+        var json = new JsonObject();
+        foreach (TokenPurpose one in wanted)
+        {
+            json[one.Audience] = new JsonObject
+            {
+                ["token"] = tokens[one],
+                ["expirationTimestamp"] =
+                    _tokens.EndOf(one).UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z",
+            };
+        }
+
+        return wanted.Length == 0 ? null : json.ToJsonString();
+    }
+}

@@ -1,0 +1,65 @@
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Csi;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.NodeAgent.Volumes.Drivers;
+
+/// <summary>
+/// The node's half of attaching. It says in its status that a volume is in use, and mounts it only if a status with
+/// that word in it also has the volume as attached. The controller takes a volume from that list only in a status
+/// without the word, so that nothing is detached while it is being mounted (kubernetes,
+/// pkg/volume/util/operationexecutor/operation_generator.go: GenerateVerifyControllerAttachedVolumeFunc).
+/// </summary>
+internal sealed class NodeAttachments(AgentContext agent)
+{
+    private const string Step = "WaitForAttach";
+
+    private static readonly TimeSpan PauseFirst = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
+
+    /// <returns>What the driver said when it attached the volume.</returns>
+    /// <exception cref="VolumeException">It is not attached in time.</exception>
+    public async Task<Dictionary<string, string>> WaitAsync(CsiRecord record, CancellationToken cancellation)
+    {
+        DateTimeOffset end = agent.Clock.Now + agent.Settings.DriverTimeout;
+        TimeSpan pause = PauseFirst;
+        while ((await ReportAsync(cancellation)).VolumesAttached?.Exists(one => one.Name == record.UniqueName) != true)
+        {
+            if (agent.Clock.Now >= end)
+            {
+                throw new VolumeException(Step, $"volume {record.Handle} is not attached according to node status");
+            }
+
+            await Task.Delay(pause, agent.Time, cancellation);
+            pause = pause * 2 < PauseMax ? pause * 2 : PauseMax;
+        }
+
+        string name = CsiNames.OfAttachment(record.Driver, record.Handle, agent.NodeName);
+        return await agent.Client.GetAsync<VolumeAttachment>("", name, cancellation) switch
+        {
+            { Metadata.DeletionTimestamp: not null } =>
+                throw new VolumeException(Step, "volume attachment is being deleted"),
+            { Status.Attached: true } attachment => attachment.Status.AttachmentMetadata ?? [],
+            var other => throw new VolumeException(Step, other.Status.AttachError?.Message ?? "it is not attached"),
+        };
+    }
+
+    /// <summary>Brings volumesInUse up to date without waiting for the node's next report.</summary>
+    public async Task<NodeStatus> ReportAsync(CancellationToken cancellation)
+    {
+        Node node = null!;
+        async Task WriteAsync()
+        {
+            node = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
+            List<string>? inUse = CsiRecord.InUse(agent.Settings.DataDirectory);
+            if (!(inUse ?? []).SequenceEqual(node.Status.VolumesInUse ?? []))
+            {
+                node.Status.VolumesInUse = inUse;
+                node = await agent.Client.UpdateStatusAsync(node, cancellation);
+            }
+        }
+
+        await agent.Drivers.Locks.RunAsync(Step, () => Conflicts.RepeatAsync(WriteAsync), cancellation);
+        return node.Status;
+    }
+}

@@ -1,0 +1,169 @@
+using System.Collections.Concurrent;
+using Keelson.Client;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Csi;
+using Keelson.NodeAgent.Csi.Messages;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Logging;
+using RegistrationClient = Keelson.NodeAgent.Csi.Messages.Registration.RegistrationClient;
+
+namespace Keelson.NodeAgent.Volumes.Drivers;
+
+/// <summary>
+/// Registers the CSI drivers whose sockets lie in plugins_registry, for as long as they do (kubernetes,
+/// pkg/kubelet/pluginmanager, and pkg/volume/csi/csi_plugin.go: RegistrationHandler).
+/// </summary>
+internal sealed class PluginWatcher(AgentContext agent)
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    private static readonly EnumerationOptions AllFiles = new()
+    {
+        RecurseSubdirectories = true,
+        AttributesToSkip = FileAttributes.Hidden | FileAttributes.ReparsePoint,
+    };
+
+    private readonly KubeletPaths _paths = new(agent.Settings.DataDirectory);
+    private readonly CsiNodeInfo _info = new(agent);
+
+    /// <summary>One for each socket, so that a plugin that hangs holds up no other.</summary>
+    private readonly NamedLoops _loops = new();
+
+    /// <summary>The drivers that the API server may still list for this node although their sockets are gone.</summary>
+    private readonly ConcurrentDictionary<string, bool> _gone = new(StringComparer.Ordinal);
+
+    /// <summary>The uid of the Node object for which the CSINode was made.</summary>
+    private string _node = "";
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            while (agent.Settings.KeepsFiles)
+            {
+                string? fault = await FaultOfAsync(() => CompareAsync(cancellation));
+                if (fault is not null)
+                {
+                    agent.Logger.PluginFailed(_paths.Registry, fault);
+                }
+
+                await Task.Delay(fault is null ? Period : RetryDelay, agent.Time, cancellation);
+            }
+        }
+        finally
+        {
+            await _loops.StopAllAsync();
+        }
+    }
+
+    /// <summary>Null for a plugin that this node can use.</summary>
+    private static string? FaultOf(PluginInfo info) =>
+        info.Type != "CSIPlugin" ? $"no handler registered for plugin type: {info.Type}"
+        : !info.SupportedVersions.Any(static one => one.TrimStart('v').Split('.')[0] == "1")
+            ? $"could not find a supported version among [{string.Join(' ', info.SupportedVersions)}]: 1.x is needed"
+        : null;
+
+    private async Task CompareAsync(CancellationToken cancellation)
+    {
+        if (agent.Node.Latest.Metadata.Uid is var node && node != _node)
+        {
+            // A node that was deleted has lost its labels and its CSINode.
+            await _loops.StopAllAsync();
+            await _info.CreateAsync(cancellation);
+            _node = node;
+        }
+
+        // A plugin that has started anew has a new socket at the old path.
+        Dictionary<string, string> sockets = Directory.EnumerateFiles(_paths.Registry, "*", AllFiles)
+            .Where(static path => NativeFiles.TypeOf(path) == FileType.Socket)
+            .ToDictionary(static path => $"{path} {File.GetLastWriteTimeUtc(path).Ticks}");
+        await Task.WhenAll(_loops.Names.Except(sockets.Keys).Select(_loops.StopAsync));
+        foreach (string name in _gone.Keys)
+        {
+            await _info.RemoveAsync(name, cancellation);
+            _gone.TryRemove(name, out _);
+        }
+
+        foreach ((string name, string path) in sockets)
+        {
+            _loops.Start(name, stop => ServeAsync(path, stop));
+        }
+    }
+
+    private async Task ServeAsync(string path, CancellationToken stop)
+    {
+        DriverLink? link = null;
+        void Forget()
+        {
+            if (link is not null && agent.Drivers.Remove(link))
+            {
+                _gone[link.Name] = true;
+            }
+        }
+
+        try
+        {
+            string told = "";
+            while (await FaultOfAsync(() => RegisterAsync(path, made => link = made, stop)) is { } fault)
+            {
+                Forget();
+                if (fault != told)
+                {
+                    agent.Logger.PluginFailed(path, told = fault);
+                }
+
+                await Task.Delay(RetryDelay, agent.Time, stop);
+            }
+
+            agent.Logger.DriverRegistered(link!.Name, path);
+            await Task.Delay(Timeout.InfiniteTimeSpan, agent.Time, stop);
+        }
+        finally
+        {
+            Forget();
+        }
+    }
+
+    private async Task RegisterAsync(string path, Action<DriverLink> made, CancellationToken cancellation)
+    {
+        var socket = new PluginSocket(path, agent.Settings.DriverTimeout, agent.Time);
+        PluginInfo info = await socket.CallAsync(
+            static (channel, options) => new RegistrationClient(channel).GetInfoAsync(new InfoRequest(), options),
+            cancellation);
+        string endpoint = info.Endpoint.Length > 0 ? info.Endpoint : path;
+        var link = new DriverLink(
+            info.Name,
+            new PluginSocket(_paths.ToMachine(endpoint), agent.Settings.DriverTimeout, agent.Time),
+            _paths.IsOwn(endpoint) ? null : _paths);
+        string? fault = FaultOf(info) ?? await FaultOfAsync(async () =>
+        {
+            NodeGetInfoResponse node = await link.DescribeNodeAsync(cancellation);
+            agent.Drivers.Add(link);
+            made(link);
+            await _info.AddAsync(link.Name, node, cancellation);
+        });
+        var status = new RegistrationStatus { PluginRegistered = fault is null, Error = fault ?? "" };
+        // A registrar ends when it hears of a failure, before it has answered.
+        string? unheard = await FaultOfAsync(() => socket.CallAsync(
+            (channel, options) => new RegistrationClient(channel).NotifyRegistrationStatusAsync(status, options),
+            cancellation));
+        if ((fault ?? unheard) is { } reason)
+        {
+            throw new IOException(reason);
+        }
+    }
+
+    private static async Task<string?> FaultOfAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+            return null;
+        }
+        catch (Exception exception) when (exception is IOException or ApiException or HttpRequestException)
+        {
+            return exception.Message;
+        }
+    }
+}

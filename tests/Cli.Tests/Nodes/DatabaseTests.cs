@@ -1,0 +1,165 @@
+using System.Text;
+using Keelson.Client;
+using Keelson.NodeAgent.Tests.Containers;
+using Keelson.NodeAgent.Tests.Network;
+using Keelson.Objects;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Cli.Tests.Nodes;
+
+/// <summary>
+/// Goal: a database keeps its data through the death of its pod, of the node's agent, and of all processes at once.
+/// Method: a StatefulSet as PostgreSQL's charts have it, whose container runs as a user of its own, and adds a
+/// line to its data at each start.
+/// </summary>
+[NonParallelizable]
+internal sealed class DatabaseTests
+{
+    private const string Script = "set -e; mkdir -p $PGDATA; chmod 0700 $PGDATA; cd $PGDATA; "
+        + "test -f PG_VERSION || { echo 17 >PG_VERSION; : >rows; }; echo row $(wc -l <rows) >>rows; sync rows; "
+        + "touch /tmp/ready; exec sleep 1000";
+
+    private NetworkNamespace _network = null!;
+    private TestContainerd _containerd = null!;
+    private KeelsonProcess _server = null!;
+    private KeelsonProcess _node = null!;
+    private ApiClient _client = null!;
+
+    private string Folder => _containerd.Folder;
+
+    [SetUp]
+    public async Task StartAsync()
+    {
+        if (TestContainerd.Fault is { } fault)
+        {
+            Assert.Ignore(fault);
+        }
+
+        _network = new NetworkNamespace();
+        _containerd = await TestContainerd.StartAsync(network: _network.Path);
+        // The runtime is ready when it has any network. The pod has that of its node.
+        await File.WriteAllTextAsync(
+            $"{Folder}/cni/1.conflist", """{"cniVersion":"0.4.0","name":"none","plugins":[{"type":"loopback"}]}""");
+        await StartServerAsync();
+        await StartNodeAsync();
+    }
+
+    [TearDown]
+    public async Task StopAsync()
+    {
+        if (_containerd is not null)
+        {
+            try
+            {
+                await _client.DeleteAsync(await _client.GetAsync<StatefulSet>("default", "db"));
+                await UntilAsync(() => Task.FromResult(Directory.GetDirectories($"{Folder}/n/node/pods").Length == 0));
+            }
+            finally
+            {
+                _node.Dispose();
+                _server.Dispose();
+                await _containerd.DisposeAsync();
+                _network.Dispose();
+            }
+        }
+    }
+
+    [Test]
+    public async Task Data_OutlivesItsPod_TheAgent_AndThePower()
+    {
+        await CreateAsync();
+        Pod first = await ReadyAsync(rows: 1);
+
+        await _client.DeleteAsync(first);
+        Pod second = await ReadyAsync(rows: 2);
+        Assert.That(second.Metadata.Uid, Is.Not.EqualTo(first.Metadata.Uid));
+
+        _node.Dispose();
+        await StartNodeAsync();
+        await _client.DeleteAsync(second);
+        Pod third = await ReadyAsync(rows: 3);
+
+        _node.Dispose();
+        _server.Dispose();
+        await _containerd.CrashAsync();
+        Assert.That(await File.ReadAllTextAsync("/proc/self/mounts"), Does.Not.Contain(Folder));
+        await _containerd.RunAsync();
+        await StartServerAsync();
+        await StartNodeAsync();
+        Pod last = await ReadyAsync(rows: 4, restarts: 1);
+        Assert.That(last.Metadata.Uid, Is.EqualTo(third.Metadata.Uid));
+        Assert.That(await ReadRowsAsync(), Is.EqualTo(["row 0", "row 1", "row 2", "row 3"]));
+    }
+
+    private static T Read<T>(string json)
+        where T : KubernetesObject, IDescribedKind =>
+        (T)ObjectJson.Read(T.Definition, Encoding.UTF8.GetBytes(json.Replace('\'', '"')));
+
+    private async Task CreateAsync()
+    {
+        await _client.CreateAsync(Read<StatefulSet>($$"""
+            {'metadata':{'name':'db','namespace':'default'},'spec':{'selector':{'matchLabels':{'app':'db'} },
+            'volumeClaimTemplates':[{'metadata':{'name':'data'},
+                'spec':{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'1Gi'} } } }],
+            'template':{'metadata':{'labels':{'app':'db'} },'spec':{
+                'hostNetwork':true,'terminationGracePeriodSeconds':1,
+                'securityContext':{'runAsUser':999,'fsGroup':999,'fsGroupChangePolicy':'OnRootMismatch'},
+                'volumes':[{'name':'shm','emptyDir':{'medium':'Memory'} }],
+                'containers':[{'name':'postgres','image':'{{TestContainerd.Image}}','command':['sh','-c','{{Script}}'],
+                    'env':[{'name':'PGDATA','value':'/var/lib/postgresql/data'}],
+                    'readinessProbe':{'exec':{'command':['test','-f','/tmp/ready']},'periodSeconds':1},
+                    'volumeMounts':[{'name':'data','mountPath':'/var/lib/postgresql','subPath':'postgres'},
+                        {'name':'shm','mountPath':'/dev/shm'}]}]} } } }
+            """));
+    }
+
+    private async Task<string[]> ReadRowsAsync()
+    {
+        PersistentVolume? volume = (await _client.ListAsync<PersistentVolume>("")).Items.SingleOrDefault();
+        string path = $"{volume?.Spec.Local?.Path ?? volume?.Spec.HostPath?.Path}/postgres/data/rows";
+        return File.Exists(path) ? await File.ReadAllLinesAsync(path) : [];
+    }
+
+    private async Task<Pod> ReadyAsync(int rows, int restarts = 0)
+    {
+        Pod? pod = null;
+        await UntilAsync(async () => (await ReadRowsAsync()).Length == rows
+            && (pod = await _client.FindAsync<Pod>("default", "db-0")) is
+            { Metadata.DeletionTimestamp: null, Status.ContainerStatuses: [{ Ready: true } container] }
+            && container.RestartCount == restarts);
+        return pod!;
+    }
+
+    private async Task UntilAsync(Func<Task<bool>> isSo)
+    {
+        for (int tries = 0; !await isSo(); tries++)
+        {
+            if (tries == 900)
+            {
+                IReadOnlyList<Event> events = (await _client.ListAsync<Event>("default")).Items;
+                Assert.Fail($"{string.Join('\n', events.Select(static one => one.Message))}\n{_node.Text}");
+            }
+
+            await Task.Delay(100);
+        }
+    }
+
+    private async Task StartServerAsync()
+    {
+        _server = KeelsonProcess.Start("up", "--data-dir", $"{Folder}/d", "--api-port", "0", "--simulated-nodes", "0");
+        await _server.WaitForLineAsync("ready");
+        _client = ApiClient.FromKubeconfig($"{Folder}/d/admin.kubeconfig");
+    }
+
+    private async Task StartNodeAsync()
+    {
+        _node = KeelsonProcess.Start(
+        [
+            "node", "--kubeconfig", $"{Folder}/d/admin.kubeconfig", "--container-runtime-endpoint", _containerd.Socket,
+            "--hostname-override", "annex", "--node-ip", "127.0.0.1", "--port", "0", "--root-dir", $"{Folder}/n",
+            "--client-ca-file", $"{Folder}/d/pki/node-ca.crt", .. KeelsonProcess.WithoutNetwork,
+        ]);
+        await _node.WaitForLineAsync("node annex is registered");
+    }
+}

@@ -1,0 +1,280 @@
+using Keelson.NodeAgent.Csi;
+using Keelson.NodeAgent.Csi.Messages;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Volumes.Drivers;
+using Keelson.Objects.StorageV1;
+using Keelson.Rpc;
+using Node = Keelson.Objects.CoreV1.Node;
+
+namespace Keelson.NodeAgent.Tests.Volumes;
+
+/// <summary>Goal: a node registers CSI drivers, and calls them as the kubelet does, whatever they answer.</summary>
+[Parallelizable(ParallelScope.Children)]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class DriverTests
+{
+    private const string Driver = "hold.example";
+    private const string NoAttach = "'attachRequired':false";
+
+    private VolumeNode _node = null!;
+    private TestDriver _driver = null!;
+
+    private TestCluster Cluster => _node.Cluster;
+
+    [SetUp]
+    public async Task StartAsync()
+    {
+        _node = await VolumeNode.StartAsync();
+        _driver = await new TestDriver(Driver, _node.Data).StartAsync();
+    }
+
+    [TearDown]
+    public async Task StopAsync()
+    {
+        await (_driver?.DisposeAsync() ?? default);
+        await (_node?.DisposeAsync() ?? default);
+    }
+
+    [Test]
+    public async Task Driver_IsListed_WhileItsSocketIsThere()
+    {
+        Assert.That((await RegisteredAsync(_driver)).PluginRegistered);
+        CSINodeDriver entry = (await ListedAsync()).Single();
+        Assert.That((entry.Name, entry.NodeID, entry.Allocatable!.Count), Is.EqualTo((Driver, "berth-1", 9)));
+        Assert.That(entry.TopologyKeys, Is.EqualTo(["hold.example/zone"]));
+        Node node = await NodeAsync();
+        Assert.That(node.Metadata.Labels!["hold.example/zone"], Is.EqualTo("north"));
+        Assert.That(node.Metadata.Annotations!["csi.volume.kubernetes.io/nodeid"], Does.Contain("\"berth-1\""));
+
+        await using TestDriver south = await new TestDriver("south", _node.Data) { Zone = "south" }.StartAsync();
+        await using TestDriver old = await new TestDriver("old", _node.Data) { Version = "0.3.0" }.StartAsync();
+        Assert.That((await RegisteredAsync(south)).Error, Does.StartWith("detected topology value collision"));
+        Assert.That((await RegisteredAsync(old)).Error, Does.StartWith("could not find a supported version"));
+
+        await _driver.DisposeAsync();
+        await TestClaims.UntilAsync(async () => await ListedAsync() is []);
+    }
+
+    [Test]
+    public async Task Volume_IsAwaited_StagedOnce_AndGivenBackByItsLastPod()
+    {
+        await RegisteredAsync(_driver);
+        await Cluster.Client.CreateAsync(TestClaims.Read<Secret>(
+            "{'metadata':{'name':'key','namespace':'kube-system'},'stringData':{'word':'ahoy'}}"));
+        await BindAsync(",'fsType':'ext4','nodeStageSecretRef':{'namespace':'kube-system','name':'key'}",
+            ",'mountOptions':['noatime']");
+        Pod first = await _node.RunAsync("data", spec: ",'securityContext':{'fsGroup':77}");
+        await TestClaims.UntilAsync(async () =>
+            (await NodeAsync()).Status.VolumesInUse is ["kubernetes.io/csi/hold.example^7"]);
+        Assert.That(_driver.Story, Is.Empty, "it is not attached");
+        await AttachAsync();
+        await _node.RunningAsync("data");
+        Pod second = await _node.RunAsync("second", "data");
+        await _node.RunningAsync("second");
+
+        NodeStageVolumeRequest stage = _driver.Requests<NodeStageVolumeRequest>().Single();
+        Assert.That((stage.Secrets["word"], stage.PublishContext["slot"]), Is.EqualTo(("ahoy", "3")));
+        Assert.That(stage.VolumeCapability.Mount.MountFlags, Is.EqualTo(["noatime"]));
+        Assert.That(NativeFiles.GroupOf(_driver.FolderOf("7")), Is.EqualTo(77));
+        await _node.DeleteAsync(first);
+        Assert.That(_driver.Story, Is.EqualTo("Stage Publish Publish Unpublish"));
+        await _node.DeleteAsync(second);
+        Assert.That(_driver.Story, Is.EqualTo("Stage Publish Publish Unpublish Unpublish Unstage"));
+        await TestClaims.UntilAsync(async () => (await NodeAsync()).Status.VolumesInUse is null or []);
+    }
+
+    [Test]
+    public async Task InlineVolume_GetsPodTokensAndSecret_AgainAndAgain()
+    {
+        const string Source = $"'csi':{{'driver':'{Driver}','readOnly':true,'nodePublishSecretRef':{{'name':'key'}}}}";
+        await Cluster.Client.CreateAsync(new ServiceAccount { Metadata = { Name = "cook", Namespace = "default" } });
+        await Cluster.Client.CreateAsync(TestClaims.Read<Secret>(
+            "{'metadata':{'name':'key','namespace':'default'},'stringData':{'word':'ahoy'}}"));
+        Pod pod = await _node.RunWithAsync("inline", Source, ",'serviceAccountName':'cook'");
+        await Cluster.EventAsync("inline", "FailedMount", "MountVolume.SetUp failed for volume \"v\" : volume mode "
+            + "\"Ephemeral\" not supported by driver hold.example (no CSIDriver object)");
+        await DescribeAsync("'volumeLifecycleModes':['Ephemeral'],'podInfoOnMount':true,'requiresRepublish':true,"
+            + "'tokenRequests':[{'audience':'vault'}]");
+        await TestClaims.UntilAsync(() => _driver.Story.StartsWith("Publish Publish"));
+
+        NodePublishVolumeRequest request = _driver.Requests<NodePublishVolumeRequest>()[1];
+        Assert.That((request.Readonly, request.Secrets["word"]), Is.EqualTo((true, "ahoy")));
+        Assert.That(request.VolumeContext["csi.storage.k8s.io/pod.uid"], Is.EqualTo(pod.Metadata.Uid));
+        Assert.That(request.VolumeContext["csi.storage.k8s.io/ephemeral"], Is.EqualTo("true"));
+        Assert.That(request.VolumeContext["csi.storage.k8s.io/serviceAccount.tokens"],
+            Does.Match("^{\"vault\":{\"token\":\"ey.*\",\"expirationTimestamp\":\"20.*Z\"}}$"));
+        await _node.DeleteAsync(pod);
+        Assert.That(_driver.Story, Does.EndWith("Publish Unpublish"));
+    }
+
+    [TestCase("'fsGroupPolicy':'File'", "", false, 77u)]
+    [TestCase("'fsGroupPolicy':'None'", ",'fsType':'ext4'", false, 0u)]
+    [TestCase("'fsGroupPolicy':'ReadWriteOnceWithFSType'", "", false, 0u)]
+    [TestCase("'fsGroupPolicy':'File'", "", true, 0u)]
+    public async Task Group_IsGiven_AsTheDriverWants(string policy, string source, bool isByDriver, uint group)
+    {
+        _driver.Abilities = isByDriver ? [NodeCall.VolumeMountGroup] : [];
+        await DescribeAsync($"{NoAttach},{policy}");
+        await BindAsync(source);
+        await _node.RunAsync("data", spec: ",'securityContext':{'fsGroup':77}");
+        await _node.RunningAsync("data");
+        Assert.That(NativeFiles.GroupOf(_driver.FolderOf("7")), Is.EqualTo(group));
+        Assert.That(_driver.Requests<NodePublishVolumeRequest>()[0].VolumeCapability.Mount.VolumeMountGroup,
+            Is.EqualTo(isByDriver ? "77" : ""));
+    }
+
+    [Test]
+    public async Task Driver_ThatHangs_HoldsUpNoOtherPod_AndIsAskedToUndo()
+    {
+        _driver.Faults["NodeStageVolume"] = StatusCode.DeadlineExceeded;
+        await DescribeAsync(NoAttach);
+        await BindAsync();
+        Pod pod = await _node.RunAsync("data");
+        await TestClaims.UntilAsync(() => _driver.Story == "Stage");
+        _driver.Faults.Clear();
+        await Cluster.BindAsync("other", $"'csi':{{'driver':'{Driver}','volumeHandle':'8'}}");
+        await _node.RunAsync("other");
+        await _node.RunningAsync("other");
+        await _node.DeleteAsync(pod);
+        Assert.That(_driver.Story, Is.EqualTo("Stage Stage Publish Unstage"));
+    }
+
+    [Test]
+    public async Task Driver_ThatHangsOrRefuses_IsTheReasonToWait()
+    {
+        await _node.StopAgentAsync();
+        _node.DriverTimeout = TimeSpan.FromSeconds(1);
+        await _node.StartAgentAsync();
+        _driver.Faults["NodeStageVolume"] = StatusCode.DeadlineExceeded;
+        _driver.Faults["NodePublishVolume"] = StatusCode.InvalidArgument;
+        await DescribeAsync(NoAttach);
+        await BindAsync();
+        await _node.RunAsync("data");
+        await Cluster.EventAsync("data", "FailedMount", "MountVolume.MountDevice failed for volume \"data\" : "
+            + "rpc error: code = DeadlineExceeded desc = context deadline exceeded");
+        _driver.Faults.TryRemove("NodeStageVolume", out _);
+        await Cluster.EventAsync("data", "FailedMount", "MountVolume.SetUp failed for volume \"data\" : "
+            + "rpc error: code = InvalidArgument desc = as the test wants");
+    }
+
+    [Test]
+    public async Task Pod_OfAMissingDriver_WaitsAndCanBeDeleted()
+    {
+        await Cluster.Client.CreateAsync(
+            TestClaims.Read<CSIDriver>($"{{'metadata':{{'name':'none'}},'spec':{{{NoAttach}}}}}"));
+        await Cluster.BindAsync("data", "'csi':{'driver':'none','volumeHandle':'7'}");
+        Pod pod = await _node.RunAsync("data");
+        await Cluster.EventAsync("data", "FailedMount", "MountVolume.MountDevice failed for volume \"data\" : "
+            + "driver name none not found in the list of registered CSI drivers");
+        await _node.DeleteAsync(pod);
+    }
+
+    [Test]
+    public async Task Pod_Stays_UntilTheDriverHasLetGo()
+    {
+        Pod pod = await RunAsync();
+        _driver.Faults["NodeUnpublishVolume"] = StatusCode.Internal;
+        await Cluster.Client.DeleteAsync(pod);
+        await Cluster.EventAsync("data", "FailedUnmount");
+        Assert.That(await Cluster.Client.FindAsync<Pod>("default", "data"), Is.Not.Null);
+        _driver.Faults.Clear();
+        await Cluster.UntilAsync("data", static pod => pod is null);
+    }
+
+    [Test]
+    public async Task Volume_IsFoundAgain_AfterARestart_AlsoOfAForgottenPod()
+    {
+        Pod pod = await RunAsync();
+        string target = CsiRecord.AllOf(_node.FolderOf(pod)).Single().Target;
+        await File.WriteAllTextAsync(Path.Combine(target, "cargo"), "tea");
+        await _node.StopAgentAsync();
+        MountPoints.UnmountVolumes(_node.Data);
+        await _node.StartAgentAsync();
+        await TestClaims.UntilAsync(() => File.Exists(Path.Combine(target, "cargo")));
+
+        await _node.StopAgentAsync();
+        await Cluster.Client.DeleteAsync(pod, new Objects.MetaV1.DeleteOptions { GracePeriodSeconds = 0 });
+        await _node.StartAgentAsync();
+        await TestClaims.UntilAsync(() => !Directory.Exists(_node.FolderOf(pod).Root));
+        Assert.That(_driver.Story, Is.EqualTo("Stage Publish Stage Publish Unpublish Unstage"));
+        Assert.That(Path.Combine(_driver.FolderOf("7"), "cargo"), Does.Exist);
+    }
+
+    [TestCase(StatusCode.OK, "2Gi", null)]
+    [TestCase(StatusCode.OutOfRange, "1Gi", "NodeResizeInfeasible")]
+    public async Task Volume_Grows_WhenTheResizerHasDoneItsPart(StatusCode answer, string size, string? state)
+    {
+        await RunAsync();
+        if (answer != StatusCode.OK)
+        {
+            _driver.Faults["NodeExpandVolume"] = answer;
+        }
+
+        PersistentVolume volume = await Cluster.Client.GetAsync<PersistentVolume>("", "data");
+        volume.Spec.Capacity!["storage"] = Quantity.Parse("2Gi");
+        PersistentVolumeClaim claim = await ClaimAsync();
+        claim.Status.AllocatedResources = volume.Spec.Capacity;
+        claim.Status.AllocatedResourceStatuses = new() { ["storage"] = "NodeResizePending" };
+        claim.Status.Conditions = [new() { Type = "FileSystemResizePending", Status = "True" }];
+        await Cluster.Client.UpdateStatusAsync(claim);
+        await Cluster.Client.UpdateAsync(volume);
+
+        await TestClaims.UntilAsync(async () =>
+            (claim = await ClaimAsync()).Status.AllocatedResourceStatuses?.GetValueOrDefault("storage") == state);
+        Assert.That(claim.Status.Capacity!["storage"].ToString(), Is.EqualTo(size));
+        Assert.That(claim.Status.Conditions ?? [], Has.Count.EqualTo(state is null ? 0 : 2));
+        Assert.That(_driver.Requests<NodeExpandVolumeRequest>().Single().CapacityRange.RequiredBytes,
+            Is.EqualTo(2L << 30));
+        await Cluster.EventAsync("data", state is null ? "FileSystemResizeSuccessful" : "VolumeResizeFailed");
+    }
+
+    private static async Task<RegistrationStatus> RegisteredAsync(TestDriver driver)
+    {
+        await TestClaims.UntilAsync(() => driver.Requests<RegistrationStatus>().Length > 0);
+        return driver.Requests<RegistrationStatus>()[0];
+    }
+
+    private Task<Node> NodeAsync() => Cluster.Client.GetAsync<Node>("", VolumeNode.Name);
+
+    private Task<PersistentVolumeClaim> ClaimAsync() =>
+        Cluster.Client.GetAsync<PersistentVolumeClaim>("default", "data");
+
+    private async Task<List<CSINodeDriver>> ListedAsync() =>
+        (await Cluster.Client.GetAsync<CSINode>("", VolumeNode.Name)).Spec.Drivers ?? [];
+
+    private async Task DescribeAsync(string spec)
+    {
+        await RegisteredAsync(_driver);
+        await Cluster.Client.CreateAsync(
+            TestClaims.Read<CSIDriver>($"{{'metadata':{{'name':'{Driver}'}},'spec':{{{spec}}}}}"));
+    }
+
+    private Task BindAsync(string source = "", string spec = "") =>
+        Cluster.BindAsync("data", $"'csi':{{'driver':'{Driver}','volumeHandle':'7'{source}}}{spec}");
+
+    private async Task<Pod> RunAsync()
+    {
+        await DescribeAsync(NoAttach);
+        await BindAsync();
+        await _node.RunAsync("data");
+        return await _node.RunningAsync("data");
+    }
+
+    /// <summary>As the controller and the driver's attacher do.</summary>
+    private async Task AttachAsync()
+    {
+        VolumeAttachment attachment = await Cluster.Client.CreateAsync(new VolumeAttachment
+        {
+            Metadata = { Name = CsiNames.OfAttachment(Driver, "7", VolumeNode.Name) },
+            Spec = { Attacher = Driver, NodeName = VolumeNode.Name, Source = { PersistentVolumeName = "data" } },
+        });
+        attachment.Status = new() { Attached = true, AttachmentMetadata = new() { ["slot"] = "3" } };
+        await Cluster.Client.UpdateStatusAsync(attachment);
+        await Conflicts.RepeatAsync(async () =>
+        {
+            Node node = await NodeAsync();
+            node.Status.VolumesAttached = [new AttachedVolume { Name = CsiNames.OfVolume(Driver, "7") }];
+            await Cluster.Client.UpdateStatusAsync(node);
+        });
+    }
+}
