@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Quotas;
 /// Gives containers the defaults of their namespace's limit ranges, and refuses pods and volume claims outside of their
 /// bounds (kubernetes, plugin/pkg/admission/limitranger).
 /// </summary>
-internal sealed class LimitRanger(NamespaceRules<LimitRange> ranges) : IAdmissionPlugin
+internal sealed class LimitRanger(NamespaceLimitsCache<LimitRange> ranges) : IAdmissionPlugin
 {
     private const string Annotation = "kubernetes.io/limit-ranger";
 

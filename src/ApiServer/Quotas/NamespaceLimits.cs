@@ -9,8 +9,8 @@ namespace Keelson.ApiServer.Quotas;
 /// <summary>The parts that enforce limit ranges and resource quotas, for the server's wiring.</summary>
 internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, ILogger logger)
 {
-    private readonly NamespaceRules<LimitRange> _ranges = new(storage, time, logger);
-    private readonly NamespaceRules<ResourceQuota> _quotas = new(storage, time, logger);
+    private readonly NamespaceLimitsCache<LimitRange> _ranges = new(storage, time, logger);
+    private readonly NamespaceLimitsCache<ResourceQuota> _quotas = new(storage, time, logger);
 
     public IObjectFollower Follower => new ObjectFollowers(_ranges, _quotas);
 

@@ -61,7 +61,7 @@ internal static class QuotaCharge
     private static string? FindUncountable(ResourceQuota quota, KubernetesObject value)
     {
         string[] resources = [.. LimitedBy(quota, value)];
-        string unbounded = value is Pod pod ? string.Join("; ", PodUsage.FindUnbounded(pod.Spec, resources)) : "";
+        string unbounded = value is Pod pod ? string.Join("; ", PodCharges.FindUnbounded(pod.Spec, resources)) : "";
         return unbounded.Length > 0 ? $"failed quota: {quota.Metadata.Name}: must specify {unbounded}"
             : Array.TrueForAll(resources, resource => quota.Status.Used?.ContainsKey(resource) == true) ? null
             : $"status unknown for quota: {quota.Metadata.Name}, resources: {string.Join(',', resources)}";

@@ -15,7 +15,7 @@ namespace Keelson.ApiServer.Quotas;
 /// <param name="storage">Has the quotas.</param>
 /// <param name="known">Says where there are any.</param>
 /// <param name="next">Does the write.</param>
-internal sealed class QuotaWriter(ObjectStorage storage, NamespaceRules<ResourceQuota> known, IClaimWriter next)
+internal sealed class QuotaWriter(ObjectStorage storage, NamespaceLimitsCache<ResourceQuota> known, IClaimWriter next)
     : IClaimWriter
 {
     private readonly PendingQuotas _pending = new(storage);

@@ -11,7 +11,7 @@ namespace Keelson.Controllers.Autoscalers;
 /// <param name="Name">For conditions and events.</param>
 /// <param name="Subject">Its name in the sum of all faults.</param>
 /// <param name="Status">For the autoscaler's status; empty after a fault.</param>
-internal sealed record MetricVerdict(Proposal Proposal, string Name, string Subject, MetricStatus Status)
+internal sealed record MetricVerdict(ReplicaProposal Proposal, string Name, string Subject, MetricStatus Status)
 {
     /// <summary>Of the event and condition that tell of a fault.</summary>
     public string Reason { get; private init; } = "";
@@ -25,7 +25,7 @@ internal sealed record MetricVerdict(Proposal Proposal, string Name, string Subj
             { Type: "Pods", Pods: { } one } => OfPods(one, reading, calculator),
             { Type: "Object", Object: { } one } => OfObject(one, reading, calculator),
             { Type: "External", External: { } one } => OfExternal(one, reading, calculator),
-            _ => new(Proposal.Failed($"unknown metric source type \"{spec.Type}\""), "", "unknown", new()),
+            _ => new(ReplicaProposal.Failed($"unknown metric source type \"{spec.Type}\""), "", "unknown", new()),
         };
         verdict.Status.Type = spec.Type;
         return verdict.Proposal.Fault is null
@@ -35,7 +35,7 @@ internal sealed record MetricVerdict(Proposal Proposal, string Name, string Subj
 
     private static MetricVerdict OfResource(ResourceMetricSource source, MetricReading reading, ReplicaCalculator by)
     {
-        Proposal found = Propose(source.Target, (source.Name, ""), reading, by);
+        ReplicaProposal found = Propose(source.Target, (source.Name, ""), reading, by);
         return new(found, NameOf(source.Target, source.Name, ""), $"{source.Name} resource", new()
         {
             Resource = new() { Name = source.Name, Current = found.Current },
@@ -45,7 +45,7 @@ internal sealed record MetricVerdict(Proposal Proposal, string Name, string Subj
     private static MetricVerdict OfContainer(
         ContainerResourceMetricSource source, MetricReading reading, ReplicaCalculator by)
     {
-        Proposal found = Propose(source.Target, (source.Name, source.Container), reading, by);
+        ReplicaProposal found = Propose(source.Target, (source.Name, source.Container), reading, by);
         return new(found, NameOf(source.Target, source.Name, " container"), $"{source.Container} container", new()
         {
             ContainerResource = new() { Name = source.Name, Container = source.Container, Current = found.Current },
@@ -56,10 +56,10 @@ internal sealed record MetricVerdict(Proposal Proposal, string Name, string Subj
         ? $"{resource}{of} resource utilization (percentage of request)"
         : $"{resource} resource";
 
-    private static Proposal Propose(
+    private static ReplicaProposal Propose(
         MetricTarget target, (string Resource, string Container) of, MetricReading reading, ReplicaCalculator by)
     {
-        Proposal? unread = Unread(reading, $"unable to get metrics for resource {of.Resource}");
+        ReplicaProposal? unread = Unread(reading, $"unable to get metrics for resource {of.Resource}");
         return target switch
         {
             { AverageValue: { } average } =>
@@ -67,14 +67,14 @@ internal sealed record MetricVerdict(Proposal Proposal, string Name, string Subj
             { AverageUtilization: { } percent } =>
                 (unread ?? by.ByUtilization(reading, percent, of.Resource, of.Container))
                     .Within($"failed to get {of.Resource} utilization"),
-            _ => Proposal.Failed("invalid resource metric source: neither an average utilization target nor an average "
-                + "value (usage) target was set"),
+            _ => ReplicaProposal.Failed("invalid resource metric source: neither an average utilization target nor an "
+                + "average value (usage) target was set"),
         };
     }
 
     private static MetricVerdict OfPods(PodsMetricSource source, MetricReading reading, ReplicaCalculator by)
     {
-        Proposal found = Unread(reading, $"unable to get metric {source.Metric.Name}")
+        ReplicaProposal found = Unread(reading, $"unable to get metric {source.Metric.Name}")
             ?? by.ByAverage(reading, source.Target.AverageValue.GetValueOrDefault(), "");
         return new(found, $"pods metric {source.Metric.Name}", "pods", new()
         {
@@ -85,8 +85,8 @@ internal sealed record MetricVerdict(Proposal Proposal, string Name, string Subj
     private static MetricVerdict OfObject(ObjectMetricSource source, MetricReading reading, ReplicaCalculator by)
     {
         (string name, CrossVersionObjectReference described) = (source.Metric.Name, source.DescribedObject);
-        Proposal? unread = Unread(reading, $"unable to get metric {name} on {described.Kind} {described.Name}");
-        Proposal found = source.Target switch
+        ReplicaProposal? unread = Unread(reading, $"unable to get metric {name} on {described.Kind} {described.Name}");
+        ReplicaProposal found = source.Target switch
         {
             { Type: "Value", Value: { } value } => unread ?? by.ByValue(reading.Milli, value),
             { Type: "AverageValue", AverageValue: { } share } =>
@@ -103,8 +103,8 @@ internal sealed record MetricVerdict(Proposal Proposal, string Name, string Subj
     private static MetricVerdict OfExternal(ExternalMetricSource source, MetricReading reading, ReplicaCalculator by)
     {
         string name = source.Metric.Name;
-        Proposal? unread = Unread(reading, $"unable to get external metric {name}");
-        Proposal found = source.Target switch
+        ReplicaProposal? unread = Unread(reading, $"unable to get external metric {name}");
+        ReplicaProposal found = source.Target switch
         {
             { AverageValue: { } share } => unread ?? by.ByShare(reading.Milli, share),
             { Value: { } value } => unread ?? by.ByValue(reading.Milli, value),
@@ -120,9 +120,10 @@ internal sealed record MetricVerdict(Proposal Proposal, string Name, string Subj
     private static string ExternalName(MetricIdentifier metric) =>
         $"external metric {metric.Name}({(metric.Selector is { } selector ? LabelSelectors.Write(selector) : "nil")})";
 
-    private static Proposal NoTarget(string type) =>
-        Proposal.Failed($"invalid {type} metric source: neither a value target nor an average value target was set");
+    private static ReplicaProposal NoTarget(string type) =>
+        ReplicaProposal.Failed(
+            $"invalid {type} metric source: neither a value target nor an average value target was set");
 
-    private static Proposal? Unread(MetricReading reading, string what) =>
-        reading.Fault is { } fault ? Proposal.Failed($"{what}: {fault}") : null;
+    private static ReplicaProposal? Unread(MetricReading reading, string what) =>
+        reading.Fault is { } fault ? ReplicaProposal.Failed($"{what}: {fault}") : null;
 }

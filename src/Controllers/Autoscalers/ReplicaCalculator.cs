@@ -28,19 +28,19 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     /// <param name="percent">The target.</param>
     /// <param name="resource">"cpu" or "memory".</param>
     /// <param name="container">Empty for the whole pod.</param>
-    public Proposal ByUtilization(MetricReading reading, int percent, string resource, string container)
+    public ReplicaProposal ByUtilization(MetricReading reading, int percent, string resource, string container)
     {
         Groups groups = Sort(reading, resource);
         Dictionary<string, long> requests = [];
-        if ((groups.Fault ?? PodRequests.Read(pods.All, resource, container, requests)) is { } fault)
+        if ((groups.Fault ?? RequestedAmounts.Read(pods.All, resource, container, requests)) is { } fault)
         {
-            return Proposal.Failed(fault);
+            return ReplicaProposal.Failed(fault);
         }
 
         Dictionary<string, long> known = groups.Values.Where(one => requests.ContainsKey(one.Key)).ToDictionary();
         if (known.Keys.All(name => requests[name] == 0))
         {
-            return Proposal.Failed("no metrics returned matched known pods");
+            return ReplicaProposal.Failed("no metrics returned matched known pods");
         }
 
         int Utilization(Dictionary<string, long> values) => int.CreateSaturating(
@@ -49,7 +49,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
             groups with { Values = known },
             values => (double)Utilization(values) / percent,
             name => long.CreateSaturating((Int128)requests[name] * Math.Max(100, percent) / 100));
-        return new Proposal(replicas, new MetricValueStatus
+        return new ReplicaProposal(replicas, new MetricValueStatus
         {
             AverageUtilization = Utilization(known),
             AverageValue = AmountOf(Average(known), resource),
@@ -60,32 +60,32 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     /// <param name="reading">Without a fault.</param>
     /// <param name="target">The average.</param>
     /// <param name="resource">Empty for a custom metric.</param>
-    public Proposal ByAverage(MetricReading reading, Quantity target, string resource)
+    public ReplicaProposal ByAverage(MetricReading reading, Quantity target, string resource)
     {
         Groups groups = Sort(reading, resource);
-        return groups.Fault is { } fault ? Proposal.Failed(fault) : new Proposal(
+        return groups.Fault is { } fault ? ReplicaProposal.Failed(fault) : new ReplicaProposal(
             Decide(groups, values => (double)Average(values) / target.MilliValue, _ => target.MilliValue),
             new MetricValueStatus { AverageValue = AmountOf(Average(groups.Values), resource) });
     }
 
     /// <summary>For one value, of which more pods make less.</summary>
-    public Proposal ByValue(long milli, Quantity target)
+    public ReplicaProposal ByValue(long milli, Quantity target)
     {
         double ratio = (double)milli / target.MilliValue;
         int ready = pods.All.Count(static pod => pod.Status.Phase == "Running" && PodStates.IsReady(pod));
         var current = new MetricValueStatus { Value = AmountOf(milli, "") };
-        return IsTolerated(ratio) ? new Proposal(Current, current)
-            : pods.All.Count == 0 ? Proposal.Failed($"unable to calculate ready pods: {NoPods}")
-            : new Proposal(RoundUp(ratio * ready), current);
+        return IsTolerated(ratio) ? new ReplicaProposal(Current, current)
+            : pods.All.Count == 0 ? ReplicaProposal.Failed($"unable to calculate ready pods: {NoPods}")
+            : new ReplicaProposal(RoundUp(ratio * ready), current);
     }
 
     /// <summary>For one value, of which each pod can take a share.</summary>
-    public Proposal ByShare(long milli, Quantity target)
+    public ReplicaProposal ByShare(long milli, Quantity target)
     {
         int present = pods.Scale.Status.Replicas;
         double needed = (double)milli / target.MilliValue;
         long share = long.CreateSaturating(Math.Ceiling((double)milli / Math.Max(1, present)));
-        return new Proposal(
+        return new ReplicaProposal(
             IsTolerated(needed / present) ? present : RoundUp(needed),
             new MetricValueStatus { AverageValue = AmountOf(share, "") });
     }

@@ -49,7 +49,7 @@ internal static class ApprovalPlan
         };
         return new Plan
         {
-            Question = new Question.Access(review, isAllowed => isAllowed ? Approve(value, whose) : otherwise),
+            Question = new ServerQuestion.Access(review, isAllowed => isAllowed ? Approve(value, whose) : otherwise),
         };
     }
 

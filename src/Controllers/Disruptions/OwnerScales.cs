@@ -90,7 +90,7 @@ internal sealed class OwnerScales(
         var key = new ObjectKey(pod.Metadata.Namespace, owner.Name);
         return new Plan
         {
-            Question = new Question.ScaleOf(kind, key, scale => scale?.Metadata.Uid == owner.Uid
+            Question = new ServerQuestion.ScaleOf(kind, key, scale => scale?.Metadata.Uid == owner.Uid
                 ? Ask(rest, sum + scale.Spec.Replicas, then, fail)
                 : fail($"found no controllers for pod \"{pod.Metadata.Name}\"")),
             WhenRefused = refusal => Retry(refusal.Message),

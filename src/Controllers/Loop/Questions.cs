@@ -18,9 +18,9 @@ internal sealed class Questions(ApiClient client)
             {
                 plan = question switch
                 {
-                    Question.ScaleOf scale => scale.Then(await FindScaleAsync(scale, cancellation)),
-                    Question.ObjectsOf objects => objects.Then(await ListAsync(objects, cancellation)),
-                    Question.Access access => access.Then(await ReviewAsync(access.Review, cancellation)),
+                    ServerQuestion.ScaleOf scale => scale.Then(await FindScaleAsync(scale, cancellation)),
+                    ServerQuestion.ObjectsOf objects => objects.Then(await ListAsync(objects, cancellation)),
+                    ServerQuestion.Access access => access.Then(await ReviewAsync(access.Review, cancellation)),
                     _ => throw new NotSupportedException(question.GetType().Name),
                 };
             }
@@ -33,7 +33,7 @@ internal sealed class Questions(ApiClient client)
         return plan;
     }
 
-    private async Task<Scale?> FindScaleAsync(Question.ScaleOf question, CancellationToken cancellation)
+    private async Task<Scale?> FindScaleAsync(ServerQuestion.ScaleOf question, CancellationToken cancellation)
     {
         var request = new ApiRequest(ApiVerb.Get, question.Kind)
         {
@@ -53,7 +53,7 @@ internal sealed class Questions(ApiClient client)
     }
 
     private async Task<IReadOnlyList<KubernetesObject>> ListAsync(
-        Question.ObjectsOf question, CancellationToken cancellation) => (await client.Connection.ListAsync(
+        ServerQuestion.ObjectsOf question, CancellationToken cancellation) => (await client.Connection.ListAsync(
         new ListRequest(question.Kind) { Namespace = question.Namespace }, cancellation)).Items;
 
     private async Task<bool> ReviewAsync(SubjectAccessReviewSpec review, CancellationToken cancellation)

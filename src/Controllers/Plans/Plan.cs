@@ -15,7 +15,7 @@ internal sealed record Plan
     public TimeSpan? Again { get; init; }
 
     /// <summary>If there is one, the plan that follows from its answer takes the place of this one.</summary>
-    public Question? Question { get; init; }
+    public ServerQuestion? Question { get; init; }
 
     /// <summary>What to do if the server refuses a write or the question: usually a condition that says why.</summary>
     public Func<ApiException, Plan>? WhenRefused { get; init; }

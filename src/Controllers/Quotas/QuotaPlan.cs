@@ -65,7 +65,7 @@ internal sealed class QuotaPlan
 
         return new Plan
         {
-            Question = new Question.ObjectsOf(kind, _quota.Metadata.Namespace, objects =>
+            Question = new ServerQuestion.ObjectsOf(kind, _quota.Metadata.Namespace, objects =>
             {
                 Count(new CountedKind(kind, IsCurrent: true, objects));
                 return Decide(patience);

@@ -26,7 +26,7 @@ internal static class QuotaUsage
         ("" or "events.k8s.io", "events") => false,
         _ when !kind.IsNamespaced => false,
         _ when resource == CountOf(kind) || resource == OldCountOf(kind) => true,
-        ("", "pods") => PodUsage.Counts(resource),
+        ("", "pods") => PodCharges.Counts(resource),
         ("", "services") => resource is "services.nodeports" or "services.loadbalancers",
         ("", Claims) => resource == Storage || resource.EndsWith(OfStorageClass + Storage, StringComparison.Ordinal)
             || resource.EndsWith(OfStorageClass + Claims, StringComparison.Ordinal),
@@ -72,7 +72,7 @@ internal static class QuotaUsage
         .. OldCountOf(value.Kind) is { } count ? [(count, One)] : Array.Empty<(string, Quantity)>(),
         .. value switch
         {
-            Pod pod => PodUsage.Of(pod),
+            Pod pod => PodCharges.Of(pod),
             Service service => PortsOf(service.Spec),
             PersistentVolumeClaim claim => StorageOf(claim),
             ResourceClaim claim => (claim.Spec.Devices.Requests ?? []).SelectMany(DevicesOf),

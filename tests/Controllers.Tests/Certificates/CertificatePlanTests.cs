@@ -114,7 +114,7 @@ public sealed class CertificatePlanTests
         request.Spec.Username = user;
         Plan plan = ApprovalPlan.Of(request, Samples.Now);
         bool hasAsked = plan.Question is not null;
-        while (plan.Question is Question.Access { Review: var review } question)
+        while (plan.Question is ServerQuestion.Access { Review: var review } question)
         {
             plan = question.Then(review.User == user && review.ResourceAttributes!.Subresource == right);
         }

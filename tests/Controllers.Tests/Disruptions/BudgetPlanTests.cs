@@ -52,7 +52,7 @@ public sealed class BudgetPlanTests
     {
         Plan plan = PlanOf(
             Budget("'maxUnavailable':1"), Samples.Pod("a", Alone), Samples.Pod("b", Samples.ReplicaSet(4, "late")));
-        var question = (Question.ScaleOf)plan.Question!;
+        var question = (ServerQuestion.ScaleOf)plan.Question!;
         Assert.That((question.Kind.Plural, question.Key.Name), Is.EqualTo(("replicasets", "late")));
         var scale = new Scale { Metadata = new ObjectMeta { Uid = uid }, Spec = new ScaleSpec { Replicas = 4 } };
         PodDisruptionBudgetStatus status = Written(question.Then(scale)).Status;

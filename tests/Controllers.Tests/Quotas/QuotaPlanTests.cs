@@ -103,9 +103,9 @@ public sealed class QuotaPlanTests
     public void DoubtThatLasts_IsSettled()
     {
         Assert.That(Used(Count(Quota("pods", 2), Stock, isCurrent: false), "pods"), Is.EqualTo("3"));
-        var question = (Question.ObjectsOf)Count(Quota("pods", 4), Stock, isCurrent: false).Question!;
+        var question = (ServerQuestion.ObjectsOf)Count(Quota("pods", 4), Stock, isCurrent: false).Question!;
         Assert.That(question.Then([.. Stock.OfType<Pod>(), Samples.Pod("new")]).Writes, Is.Empty);
-        question = (Question.ObjectsOf)Count(Quota("pods", 4), Stock, isCurrent: false).Question!;
+        question = (ServerQuestion.ObjectsOf)Count(Quota("pods", 4), Stock, isCurrent: false).Question!;
         Assert.That(Used(question.Then([Stock[0]]), "pods"), Is.EqualTo("1"));
     }
 
@@ -132,7 +132,7 @@ public sealed class QuotaPlanTests
         (quota.Spec.Hard, quota.Status.Hard, quota.Status.Used) = (Some(), Some(), Some());
         KubernetesObject[] objects = [.. Stock.Where(static one => one is not Pod), .. Stock[..random.Next(1, 5)]];
         Plan plan = Count(quota, objects, random.Next(2) == 0);
-        while (plan.Question is Question.ObjectsOf question)
+        while (plan.Question is ServerQuestion.ObjectsOf question)
         {
             plan = question.Then([.. objects.Where(one => one.Kind == question.Kind)]);
         }

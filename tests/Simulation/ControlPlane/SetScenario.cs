@@ -107,7 +107,10 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
             Metadata = ClusterUser.Meta(Space, "busy"),
             Spec =
             {
-                ScaleTargetRef = { ApiVersion = "apps/v1", Kind = "ReplicaSet", Name = "busy" }, MaxReplicas = _bound,
+                ScaleTargetRef = { ApiVersion = "apps/v1", Kind = "ReplicaSet", Name = "busy" },
+                MaxReplicas = _bound,
+                // The usual window would end, and change a condition, when everything should be at rest.
+                Behavior = new() { ScaleDown = new() { StabilizationWindowSeconds = 60 } },
             },
         });
     }

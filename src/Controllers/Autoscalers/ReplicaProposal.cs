@@ -6,10 +6,10 @@ namespace Keelson.Controllers.Autoscalers;
 /// <param name="Replicas">Before any limit.</param>
 /// <param name="Current">The metric's value, in the form of its target.</param>
 /// <param name="Fault">Why it asks for nothing; else null.</param>
-internal sealed record Proposal(int Replicas, MetricValueStatus Current, string? Fault = null)
+internal sealed record ReplicaProposal(int Replicas, MetricValueStatus Current, string? Fault = null)
 {
-    public static Proposal Failed(string why) => new(0, new MetricValueStatus(), why);
+    public static ReplicaProposal Failed(string why) => new(0, new MetricValueStatus(), why);
 
     /// <summary>Says in front of a fault where it happened.</summary>
-    public Proposal Within(string what) => Fault is null ? this : Failed($"{what}: {Fault}");
+    public ReplicaProposal Within(string what) => Fault is null ? this : Failed($"{what}: {Fault}");
 }

@@ -3,7 +3,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Objects.Quotas;
 
 /// <summary>What pods use of resource quotas (kubernetes, pkg/quota/v1/evaluator/core/pods.go).</summary>
-internal static class PodUsage
+internal static class PodCharges
 {
     private const string Requests = "requests.";
     private const string Limits = "limits.";

@@ -3,7 +3,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Autoscalers;
 
 /// <summary>What pods request, of which a utilization is a percentage.</summary>
-internal static class PodRequests
+internal static class RequestedAmounts
 {
     /// <param name="pods">All must request the resource.</param>
     /// <param name="resource">"cpu" or "memory".</param>

@@ -16,7 +16,7 @@ namespace Keelson.ApiServer.Quotas;
 /// The objects of a kind that set rules for their namespace, kept in memory by the hub: a write in a namespace without
 /// them reads nothing. As a plugin it waits until a new one is in effect.
 /// </summary>
-internal sealed class NamespaceRules<T>(ObjectStorage storage, TimeProvider time, ILogger logger)
+internal sealed class NamespaceLimitsCache<T>(ObjectStorage storage, TimeProvider time, ILogger logger)
     : IObjectFollower, IAdmissionPlugin
     where T : KubernetesObject, IDescribedKind
 {
