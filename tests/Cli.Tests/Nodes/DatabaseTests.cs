@@ -9,7 +9,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>
-/// Goal: a database keeps its data through the death of its pod, of the node's agent, and of all processes at once.
+/// Goal: a database keeps its data through the death of its pod, of the node's agent, and of the machine's power.
 /// Method: a StatefulSet as PostgreSQL's charts have it, whose container runs as a user of its own, and adds a
 /// line to its data at each start.
 /// </summary>
@@ -17,11 +17,12 @@ namespace Keelson.Cli.Tests.Nodes;
 internal sealed class DatabaseTests
 {
     private const string Script = "set -e; mkdir -p $PGDATA; chmod 0700 $PGDATA; cd $PGDATA; "
-        + "test -f PG_VERSION || { echo 17 >PG_VERSION; : >rows; }; echo row $(wc -l <rows) >>rows; sync rows; "
-        + "touch /tmp/ready; exec sleep 1000";
+        + "test -f PG_VERSION || { echo 17 >PG_VERSION; : >rows; }; echo $(cat /config/word) $(wc -l <rows) >>rows; "
+        + "sync rows PG_VERSION .; touch /tmp/ready; exec sleep 1000";
 
     private NetworkNamespace _network = null!;
     private TestContainerd _containerd = null!;
+    private PoweredDisk _disk = null!;
     private KeelsonProcess _server = null!;
     private KeelsonProcess _node = null!;
     private ApiClient _client = null!;
@@ -31,12 +32,13 @@ internal sealed class DatabaseTests
     [SetUp]
     public async Task StartAsync()
     {
-        if (TestContainerd.Fault is { } fault)
+        if ((TestContainerd.Fault ?? PoweredDisk.Fault) is { } fault)
         {
             Assert.Ignore(fault);
         }
 
         _network = new NetworkNamespace();
+        _disk = new PoweredDisk();
         _containerd = await TestContainerd.StartAsync(network: _network.Path);
         // The runtime is ready when it has any network. The pod has that of its node.
         await File.WriteAllTextAsync(
@@ -53,13 +55,15 @@ internal sealed class DatabaseTests
             try
             {
                 await _client.DeleteAsync(await _client.GetAsync<StatefulSet>("default", "db"));
-                await UntilAsync(() => Task.FromResult(Directory.GetDirectories($"{Folder}/n/node/pods").Length == 0));
+                await UntilAsync(
+                    () => Task.FromResult(Directory.GetDirectories($"{_disk.Folder}/n/node/pods").Length == 0));
             }
             finally
             {
                 _node.Dispose();
                 _server.Dispose();
                 await _containerd.DisposeAsync();
+                _disk.Dispose();
                 _network.Dispose();
             }
         }
@@ -80,10 +84,14 @@ internal sealed class DatabaseTests
         await _client.DeleteAsync(second);
         Pod third = await ReadyAsync(rows: 3);
 
+        await File.WriteAllTextAsync($"{_disk.Folder}/unsynced", "lost");
+        _disk.CutPower();
         _node.Dispose();
         _server.Dispose();
         await _containerd.CrashAsync();
-        Assert.That(await File.ReadAllTextAsync("/proc/self/mounts"), Does.Not.Contain(Folder));
+        _disk.Restart();
+        Assert.That(new FileInfo($"{_disk.Folder}/unsynced") is { Exists: true, Length: > 0 }, Is.False);
+        Assert.That(await File.ReadAllTextAsync("/proc/self/mounts"), Does.Not.Contain($"{_disk.Folder}/"));
         await _containerd.RunAsync();
         await StartServerAsync();
         await StartNodeAsync();
@@ -98,6 +106,8 @@ internal sealed class DatabaseTests
 
     private async Task CreateAsync()
     {
+        await _client.CreateAsync(
+            Read<ConfigMap>("{'metadata':{'name':'db','namespace':'default'},'data':{'word':'row'}}"));
         await _client.CreateAsync(Read<StatefulSet>($$"""
             {'metadata':{'name':'db','namespace':'default'},'spec':{'selector':{'matchLabels':{'app':'db'} },
             'volumeClaimTemplates':[{'metadata':{'name':'data'},
@@ -105,12 +115,12 @@ internal sealed class DatabaseTests
             'template':{'metadata':{'labels':{'app':'db'} },'spec':{
                 'hostNetwork':true,'terminationGracePeriodSeconds':1,
                 'securityContext':{'runAsUser':999,'fsGroup':999,'fsGroupChangePolicy':'OnRootMismatch'},
-                'volumes':[{'name':'shm','emptyDir':{'medium':'Memory'} }],
+                'volumes':[{'name':'shm','emptyDir':{'medium':'Memory'} },{'name':'config','configMap':{'name':'db'} }],
                 'containers':[{'name':'postgres','image':'{{TestContainerd.Image}}','command':['sh','-c','{{Script}}'],
                     'env':[{'name':'PGDATA','value':'/var/lib/postgresql/data'}],
                     'readinessProbe':{'exec':{'command':['test','-f','/tmp/ready']},'periodSeconds':1},
                     'volumeMounts':[{'name':'data','mountPath':'/var/lib/postgresql','subPath':'postgres'},
-                        {'name':'shm','mountPath':'/dev/shm'}]}]} } } }
+                        {'name':'shm','mountPath':'/dev/shm'},{'name':'config','mountPath':'/config'}]}]} } } }
             """));
     }
 
@@ -147,18 +157,20 @@ internal sealed class DatabaseTests
 
     private async Task StartServerAsync()
     {
-        _server = KeelsonProcess.Start("up", "--data-dir", $"{Folder}/d", "--api-port", "0", "--simulated-nodes", "0");
+        _server =
+            KeelsonProcess.Start("up", "--data-dir", $"{_disk.Folder}/d", "--api-port", "0", "--simulated-nodes", "0");
         await _server.WaitForLineAsync("ready");
-        _client = ApiClient.FromKubeconfig($"{Folder}/d/admin.kubeconfig");
+        _client = ApiClient.FromKubeconfig($"{_disk.Folder}/d/admin.kubeconfig");
     }
 
     private async Task StartNodeAsync()
     {
         _node = KeelsonProcess.Start(
         [
-            "node", "--kubeconfig", $"{Folder}/d/admin.kubeconfig", "--container-runtime-endpoint", _containerd.Socket,
-            "--hostname-override", "annex", "--node-ip", "127.0.0.1", "--port", "0", "--root-dir", $"{Folder}/n",
-            "--client-ca-file", $"{Folder}/d/pki/node-ca.crt", .. KeelsonProcess.WithoutNetwork,
+            "node", "--kubeconfig", $"{_disk.Folder}/d/admin.kubeconfig",
+            "--container-runtime-endpoint", _containerd.Socket,
+            "--hostname-override", "annex", "--node-ip", "127.0.0.1", "--port", "0", "--root-dir", $"{_disk.Folder}/n",
+            "--client-ca-file", $"{_disk.Folder}/d/pki/node-ca.crt", .. KeelsonProcess.WithoutNetwork,
         ]);
         await _node.WaitForLineAsync("node annex is registered");
     }
