@@ -27,7 +27,8 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
         Dictionary<string, Pod[]> byNode = pods
             .Where(static pod => !PodStates.HasEnded(pod) || pod.Metadata.DeletionTimestamp is null)
             .OrderBy(static pod => pod.Spec.NodeName.Length == 0).ThenBy(static pod => pod.Metadata.CreationTimestamp)
-            .ThenBy(static pod => pod.Metadata.Name, StringComparer.Ordinal)
+            // Times have whole seconds, and a rollout may begin within one.
+            .ThenBy(DaemonPods.GenerationOf).ThenBy(static pod => pod.Metadata.Name, StringComparer.Ordinal)
             .GroupBy(DaemonPods.NodeOf).Where(static group => group.Key.Length > 0)
             .ToDictionary(static group => group.Key, static group => group.ToArray());
         List<DaemonNode> all = [];
@@ -45,6 +46,23 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
         all.RemoveAll(static node => !node.IsWanted && node.Pods.Count == 0);
         all.Sort(static (one, other) => string.CompareOrdinal(one.Name, other.Name));
         return all;
+    }
+
+    /// <summary>
+    /// Whether a change of a node is a reason to plan. As upstream, a taint that only forbids scheduling is none: no pod
+    /// comes or goes for it, and the status shows it at the next occasion.
+    /// </summary>
+    public static bool IsConcerned(DaemonSet set, Node? before, Node? after)
+    {
+        if (before is null || after is null)
+        {
+            return true;
+        }
+
+        // With a pod, a node is listed whether it is wanted or not.
+        Pod[] own = [new() { Spec = { NodeName = after.Metadata.Name } }];
+        (DaemonNode was, DaemonNode now) = (AllOf(set, [before], own)[0], AllOf(set, [after], own)[0]);
+        return was.MayKeep != now.MayKeep || (now.IsWanted && !was.IsWanted);
     }
 
     private static bool Repels(Node node, string effect, List<Toleration> tolerations) =>

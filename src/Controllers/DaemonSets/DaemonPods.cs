@@ -35,6 +35,12 @@ internal sealed class DaemonPods(DaemonSet set, string hash)
             ? name
             : "";
 
+    /// <summary>Of the template that a pod was made from; 0 if it does not say.</summary>
+    public static long GenerationOf(Pod pod) => long.TryParse(
+        pod.Metadata.Labels?.GetValueOrDefault(GenerationLabel), CultureInfo.InvariantCulture, out long number)
+        ? number
+        : 0;
+
     public bool IsUpdated(Pod pod) => pod.Metadata.Labels is { } labels
         && (labels.GetValueOrDefault(RevisionHistory.PodLabel) == hash
             || (_generation is not null && labels.GetValueOrDefault(GenerationLabel) == _generation));

@@ -28,9 +28,9 @@ internal sealed class DaemonSetController : IController
         _pods = watches.FollowChildren<DaemonSet, Pod>(_sets, Selects);
         SharedInformer<Node> nodes = watches.Read<Node>();
         _nodes = nodes.Lister;
-        nodes.AddHandler(new NodeChanges(() =>
+        nodes.AddHandler(new NodeChanges((before, after) =>
         {
-            foreach (DaemonSet set in _sets.List())
+            foreach (DaemonSet set in _sets.List().Where(set => DaemonNode.IsConcerned(set, before, after)))
             {
                 watches.Add(ObjectKey.Of(set));
             }

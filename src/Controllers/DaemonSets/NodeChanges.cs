@@ -4,9 +4,10 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.DaemonSets;
 
 /// <summary>Tells when a node comes, goes, or changes its labels or taints. Its status concerns no DaemonSet.</summary>
-internal sealed class NodeChanges(Action changed) : IObjectHandler<Node>
+/// <param name="changed">Gets the node before and after; null where it does not exist.</param>
+internal sealed class NodeChanges(Action<Node?, Node?> changed) : IObjectHandler<Node>
 {
-    public void Added(Node value) => changed();
+    public void Added(Node value) => changed(null, value);
 
     public void Updated(Node before, Node after)
     {
@@ -14,9 +15,9 @@ internal sealed class NodeChanges(Action changed) : IObjectHandler<Node>
         Dictionary<string, string> others = after.Metadata.Labels ?? [];
         if (!before.Spec.DeepEquals(after.Spec) || labels.Count != others.Count || labels.Except(others).Any())
         {
-            changed();
+            changed(before, after);
         }
     }
 
-    public void Deleted(Node last) => changed();
+    public void Deleted(Node last) => changed(last, null);
 }

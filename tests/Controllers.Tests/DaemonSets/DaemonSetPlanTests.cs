@@ -57,6 +57,28 @@ public sealed class DaemonSetPlanTests
     public void Taint_OfAllNodes_Decides(string key, string effect, string state, string changes) =>
         Assert.That(Changes(PlanFor(Set(), state, new Taint { Key = key, Effect = effect })), Is.EqualTo(changes));
 
+    [TestCase("", "NoSchedule", false)]
+    [TestCase("", "NoExecute", true)]
+    [TestCase("NoSchedule", "", true)]
+    [TestCase("NoExecute", "NoSchedule", true)]
+    [TestCase("", "PreferNoSchedule", false)]
+    public void ChangedTaint_WakesTheSet_IfAPodMayComeOrGo(string before, string after, bool wakes)
+    {
+        static Node With(string effect) =>
+            new() { Metadata = { Name = "a" }, Spec = { Taints = [new() { Key = "other", Effect = effect }] } };
+        Assert.That(DaemonNode.IsConcerned(Set(), With(before), With(after)), Is.EqualTo(wakes));
+    }
+
+    [Test]
+    public void Pods_OfOneSecond_AreOrderedByTheirTemplates()
+    {
+        (Pod first, Pod second) = (Samples.Pod("z"), Samples.Pod("a"));
+        first.Metadata.Labels!["pod-template-generation"] = "9";
+        second.Metadata.Labels!["pod-template-generation"] = "10";
+        DaemonNode node = DaemonNode.AllOf(Set(), [new Node { Metadata = { Name = "node-1" } }], [second, first])[0];
+        Assert.That(node.Pods[0], Is.SameAs(first));
+    }
+
     [Test]
     public void Nodes_NoLongerSelected_LoseTheirPods()
     {
