@@ -36,7 +36,7 @@ public sealed class MetadataTests(bool isInProcess)
         IReadOnlyList<KindDescription> kinds = await _client.DiscoverAsync(_limit.Token);
         KindDescription deployments = kinds.Single(static kind => kind.Name == "Deployment");
         KindDescription scalers = kinds.Single(static kind => kind.Name == "HorizontalPodAutoscaler");
-        KindDescription nodes = kinds.Single(static kind => kind.Plural == "nodes");
+        KindDescription nodes = kinds.Single(static kind => kind.Name == "Node");
         Assert.Multiple(() =>
         {
             Assert.That(

@@ -14,8 +14,8 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Aggregation;
 
 /// <summary>
-/// Passes requests on to the servers that APIServices name. The versions of this server's own kinds stay its own, so
-/// no APIService can make a cluster unusable.
+/// Passes requests on to the servers that APIServices name. The versions of this server's own kinds stay its own, so no
+/// APIService can make a cluster unusable.
 /// </summary>
 internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisposable
 {

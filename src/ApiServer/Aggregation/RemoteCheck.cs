@@ -41,7 +41,8 @@ internal static class RemoteCheck
         return (
             route with
             {
-                Version = RemoteResources.Of(spec, good.List), Authorities = [.. route.Authorities.Except(failed)],
+                Version = RemoteResources.Of(spec, good.List),
+                Authorities = [.. route.Authorities.Except(failed)],
             },
             Availability.Passed);
     }

@@ -20,18 +20,19 @@ internal static class SignerDemands
     /// <summary>Null if the signer accepts the request.</summary>
     public static string? FindFault(CertificateSigningRequestSpec spec, SigningRequest request) =>
         spec.SignerName switch
-    {
-        ApiServerClient => OfClient(spec.Usages ?? []),
-        NodeClient => OfGroup(request)
-            ?? OfNames(request, SigningRequest.Dns, SigningRequest.Email, SigningRequest.Address, SigningRequest.Uri)
-            ?? OfUser(request) ?? OfUsages(spec, Client),
-        NodeServer => OfGroup(request)
-            ?? (request.HasNames(SigningRequest.Dns) || request.HasNames(SigningRequest.Address)
-                ? OfNames(request, SigningRequest.Email, SigningRequest.Uri)
-                : "DNS or IP subjectAltName is required")
-            ?? OfUsages(spec, "server auth") ?? OfUser(request),
-        _ => null,
-    };
+        {
+            ApiServerClient => OfClient(spec.Usages ?? []),
+            NodeClient => OfGroup(request)
+                ?? OfNames(
+                    request, SigningRequest.Dns, SigningRequest.Email, SigningRequest.Address, SigningRequest.Uri)
+                ?? OfUser(request) ?? OfUsages(spec, Client),
+            NodeServer => OfGroup(request)
+                ?? (request.HasNames(SigningRequest.Dns) || request.HasNames(SigningRequest.Address)
+                    ? OfNames(request, SigningRequest.Email, SigningRequest.Uri)
+                    : "DNS or IP subjectAltName is required")
+                ?? OfUsages(spec, "server auth") ?? OfUser(request),
+            _ => null,
+        };
 
     private static string? OfClient(List<string> usages) =>
         usages.Find(static usage => usage is not (Client or Signature or Encipherment)) is { } other

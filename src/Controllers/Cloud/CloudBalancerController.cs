@@ -79,7 +79,9 @@ internal sealed class CloudBalancerController : IController
             cancellation);
         return call with
         {
-            Answer = answer, At = _time.GetTimestamp(), Failures = answer.Fault is null ? 0 : call.Failures + 1,
+            Answer = answer,
+            At = _time.GetTimestamp(),
+            Failures = answer.Fault is null ? 0 : call.Failures + 1,
         };
     }
 

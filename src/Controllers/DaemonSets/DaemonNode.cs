@@ -49,8 +49,8 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
     }
 
     /// <summary>
-    /// Whether a change of a node is a reason to plan. As upstream, a taint that only forbids scheduling is none: no pod
-    /// comes or goes for it, and the status shows it at the next occasion.
+    /// Whether a change of a node is a reason to plan. As upstream, a taint that only forbids scheduling is none: no
+    /// pod comes or goes for it, and the status shows it at the next occasion.
     /// </summary>
     public static bool IsConcerned(DaemonSet set, Node? before, Node? after)
     {

@@ -4,8 +4,8 @@ using Keelson.Client;
 namespace Keelson.Scheduler.Volumes;
 
 /// <summary>
-/// The pods that wait for their volumes, and what was written for them: the next pod must not take the same volume,
-/// nor send a claim to another node.
+/// The pods that wait for their volumes, and what was written for them: the next pod must not take the same volume, nor
+/// send a claim to another node.
 /// </summary>
 internal sealed class Reservations
 {

@@ -69,10 +69,10 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
     {
         using var request =
             new HttpRequestMessage(HttpMethod.Post, "/apis/boats.example/v1/namespaces/a/boats/b%20c?x=1")
-        {
-            Version = HttpVersion.Version20,
-            Content = new StringContent("cargo"),
-        };
+            {
+                Version = HttpVersion.Version20,
+                Content = new StringContent("cargo"),
+            };
         request.Headers.Add("Accept", "text/x-anything");
         request.Headers.Add("Impersonate-User", "mate");
         request.Headers.Add("Impersonate-Group", "system:masters");
