@@ -17,8 +17,13 @@ internal static class ProvisionPlan
     /// <summary>Nothing wakes a claim that waits for a node.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
-    public static bool Concerns(PersistentVolumeClaim claim) =>
-        claim.Annotation(Provisioners.Annotation) == NodeDirectories.Provisioner;
+    /// <summary>
+    /// Manifests that were written for minikube bring classes of its provisioner, which does the same.
+    /// </summary>
+    public static bool Serves(string? provisioner) =>
+        provisioner is NodeDirectories.Provisioner or "k8s.io/minikube-hostpath";
+
+    public static bool Concerns(PersistentVolumeClaim claim) => Serves(claim.Annotation(Provisioners.Annotation));
 
     public static string VolumeNameOf(PersistentVolumeClaim claim) =>
         claim.Spec.VolumeName.Length > 0 ? claim.Spec.VolumeName : $"pvc-{claim.Metadata.Uid}";
@@ -37,7 +42,7 @@ internal static class ProvisionPlan
 
         string? selected = claim.Annotation(VolumeMatching.SelectedNodeAnnotation);
         if (claim is not { Spec.VolumeName: "", Metadata.DeletionTimestamp: null } || !Concerns(claim)
-            || storageClass?.Provisioner != NodeDirectories.Provisioner
+            || storageClass is null || !Serves(storageClass.Provisioner)
             || (selected is null && storageClass.VolumeBindingMode == "WaitForFirstConsumer"))
         {
             return Plan.Nothing;

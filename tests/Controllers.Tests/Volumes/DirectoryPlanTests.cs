@@ -39,6 +39,15 @@ public sealed class DirectoryPlanTests
         Assert.That(VolumeSamples.Describe(plan), Is.EqualTo(expected));
     }
 
+    [TestCase("k8s.io/minikube-hostpath", Created + "; ProvisioningSucceeded")]
+    [TestCase("disk.example.com", "")]
+    public void Claim_OfAnotherProvisioner_IsServedOnlyForMinikube(string provisioner, string expected)
+    {
+        PersistentVolumeClaim claim = VolumeSamples.Claim($"data class=c asks={provisioner}");
+        Plan plan = ProvisionPlan.Of(claim, null, VolumeSamples.Class($"c early by={provisioner}"), [Able()]);
+        Assert.That(VolumeSamples.Describe(plan), Is.EqualTo(expected));
+    }
+
     [Test]
     public void Claim_Grows_AfterItsVolume()
     {
