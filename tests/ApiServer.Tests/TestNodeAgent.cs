@@ -14,7 +14,7 @@ internal sealed class TestNodeAgent(TestApiServer api) : IHttpApplication<HttpCo
 {
     private readonly HttpServer _server = new(new HttpServerOptions
     {
-        Listen = [ListenAddress.Tcp(new IPEndPoint(IPAddress.Loopback, 0), () => AcceptApiServerOnly(api))],
+        Listen = [ListenAddress.Tcp(new IPEndPoint(IPAddress.Loopback, 0), AcceptApiServerOnly(api))],
     });
 
     public RequestDelegate Answer { get; set; } = static _ => Task.CompletedTask;
@@ -39,12 +39,16 @@ internal sealed class TestNodeAgent(TestApiServer api) : IHttpApplication<HttpCo
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    private static SslServerAuthenticationOptions AcceptApiServerOnly(TestApiServer api)
+    /// <summary>The certificate is made now: two nodes would write its files at once in their handshakes.</summary>
+    private static Func<SslServerAuthenticationOptions> AcceptApiServerOnly(TestApiServer api)
     {
         var certificates = NodeCertificates.Of(api.Certificates, IPAddress.Loopback, TimeProvider.System);
-        SslServerAuthenticationOptions tls = certificates.Serve()();
-        tls.RemoteCertificateValidationCallback =
-            (_, shown, _, _) => shown is X509Certificate2 one && certificates.Identify(one) is not null;
-        return tls;
+        return () =>
+        {
+            SslServerAuthenticationOptions tls = certificates.Serve()();
+            tls.RemoteCertificateValidationCallback =
+                (_, shown, _, _) => shown is X509Certificate2 one && certificates.Identify(one) is not null;
+            return tls;
+        };
     }
 }
