@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Discovery;
 using Keelson.ApiServer.Hub;
+using Keelson.ApiServer.Logging;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
@@ -22,7 +23,6 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
     private static readonly TimeSpan SettleMax = TimeSpan.FromSeconds(2);
 
     private readonly AggregationServices _services;
-    private readonly RevisionWaiters _waiters;
     private readonly RandomNames _random;
     private readonly ObjectCache<APIService> _registered;
     private readonly HashSet<string> _own;
@@ -33,17 +33,15 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
     /// <summary>By the name of the APIService. Replaced as a whole.</summary>
     private volatile Dictionary<string, RemoteApi> _apis = [];
     private volatile IReadOnlyList<ServedGroupVersion> _versions = [];
-    private long _reached;
 
     /// <param name="services">To work with.</param>
     /// <param name="random">Chooses among the pods of a server.</param>
     public Aggregator(AggregationServices services, RandomNames random)
     {
         (_services, _random) = (services, random);
-        _waiters = new RevisionWaiters(services.Time);
         _own = [.. Scheme.Kinds.Where(static kind => !kind.Group.EndsWith("metrics.k8s.io", StringComparison.Ordinal))
             .Select(static kind => $"{kind.Version}.{kind.Group}")];
-        _registered = new(services.Storage, services.Kinds.Find(APIService.Definition), services.Logger);
+        _registered = new(services.Storage, services.Time, services.Logger.ObjectUnreadable) { SettleMax = SettleMax };
         _registered.Changed += Follow;
     }
 
@@ -78,12 +76,6 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
     public void Apply(ServedKind kind, StoreEvent happened)
     {
         _registered.Apply(kind, happened);
-        if (kind.Description == APIService.Definition)
-        {
-            Volatile.Write(ref _reached, happened.Revision.Value);
-            _waiters.Release(happened.Revision);
-        }
-
         if (kind.Description != Service.Definition && kind.Description != EndpointSlice.Definition)
         {
             return;
@@ -106,7 +98,7 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
             return;
         }
 
-        await _waiters.WaitAsync(revision, () => new(Volatile.Read(ref _reached)), SettleMax, CancellationToken.None);
+        await _registered.SettleAsync(write, revision);
         await Task.WhenAll(_apis.Values.Select(static api => api.FirstCheck)).WaitAsync(SettleMax, _services.Time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
@@ -121,15 +113,15 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
 
     /// <summary>Of the APIService that would serve a path.</summary>
     private static string? NameIn(string? path) =>
-        path?.Split('/', 5) is ["", "apis", var group, var version, ..] && !version.Contains(
-            '.', StringComparison.Ordinal)
+        path?.Split('/', 5) is ["", "apis", var group, var version, ..]
+        && !version.Contains('.', StringComparison.Ordinal)
             ? $"{version}.{group}"
             : null;
 
     private void Follow()
     {
         Dictionary<string, RemoteApi> before = _apis;
-        Dictionary<string, RemoteApi> after = _registered.All
+        Dictionary<string, RemoteApi> after = _registered.In("")
             .Where(one => one.Spec.Service is not null && !_own.Contains(one.Metadata.Name))
             .ToDictionary(static one => one.Metadata.Name, one =>
                 before.GetValueOrDefault(one.Metadata.Name) is { } api && api.IsFor(one) ? api : new(one, _services));

@@ -1,37 +1,45 @@
 using System.Collections.Immutable;
 using System.Text;
-using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
 using Keelson.Objects.Json;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Hub;
 
-/// <summary>All objects of one kind, decoded, at the hub's revision. For kinds with few objects.</summary>
+/// <summary>
+/// All objects of one kind, decoded, at the hub's revision; for kinds with few objects. As an admission plugin it makes
+/// a write of that kind wait until the cache has it.
+/// </summary>
 /// <param name="storage">Has them.</param>
-/// <param name="served">The kind.</param>
-/// <param name="logger">Hears of objects that cannot be decoded; they count as missing.</param>
-internal sealed class ObjectCache<T>(ObjectStorage storage, ServedKind served, ILogger logger) : IObjectFollower
-    where T : KubernetesObject
+/// <param name="time">The clock.</param>
+/// <param name="unreadable">Gets the key of each object that cannot be decoded; it counts as missing.</param>
+internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, Action<Exception, string> unreadable)
+    : IObjectFollower, IAdmissionPlugin
+    where T : KubernetesObject, IDescribedKind
 {
-    private volatile ImmutableSortedDictionary<string, T> _byKey = Empty;
+    private static readonly StoredForm Form = new(T.Definition);
 
-    /// <summary>Raised by the hub after each change, so a handler must return at once.</summary>
+    private readonly RevisionWaiters _waiters = new(time);
+    private volatile ImmutableDictionary<string, T[]> _bySpace = ImmutableDictionary<string, T[]>.Empty;
+    private long _reached;
+
+    /// <summary>Raised by the hub after each change, before writers go on. A handler must return at once.</summary>
     public event Action? Changed;
 
-    /// <summary>Those of one moment, in the order of their keys. They are shared, and nobody may change them.</summary>
-    public IEnumerable<T> All => _byKey.Values;
+    /// <summary>How long a write waits at most. Changes usually arrive within milliseconds.</summary>
+    public TimeSpan SettleMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    private static ImmutableSortedDictionary<string, T> Empty =>
-        ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal);
+    /// <summary>In the order of their names. They are shared and must not be changed.</summary>
+    /// <param name="space">Empty for a kind without namespaces.</param>
+    public IReadOnlyList<T> In(string space) => _bySpace.GetValueOrDefault(space) ?? [];
 
     public async ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)
     {
-        ImmutableSortedDictionary<string, T> all = Empty;
-        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(served.Description))
+        List<T> all = [];
+        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(T.Definition))
         {
             Cancellation = cancellation,
             Revision = revision,
@@ -45,43 +53,63 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, ServedKind served, I
             }
 
             using RangeReply page = read.Value;
-            foreach (StoredValue one in page.Values)
-            {
-                all = With(all, Encoding.UTF8.GetString(one.Key.Span), new(served, one.Value, one.ModRevision));
-            }
+            all.AddRange(page.Values.SelectMany(
+                stored => Decode(stored.Value, stored.ModRevision, Encoding.UTF8.GetString(stored.Key.Span))));
         }
 
-        Publish(all);
+        _bySpace = all.GroupBy(static one => one.Metadata.Namespace)
+            .ToImmutableDictionary(static space => space.Key, static space => space.ToArray());
+        Reach(revision);
         return true;
     }
 
     public void Apply(ServedKind kind, StoreEvent happened)
     {
-        if (kind.Description == served.Description)
+        if (kind.Description != T.Definition || happened.KeyText.Split('/') is not [.., var folder, var name])
         {
-            Publish(happened.IsDelete
-                ? _byKey.Remove(happened.KeyText)
-                : With(_byKey, happened.KeyText, happened.ObjectOf(served)));
+            return;
+        }
+
+        string space = T.Definition.IsNamespaced ? folder : "";
+        T[] all =
+        [
+            .. In(space).Where(one => one.Metadata.Name != name)
+                .Concat(happened.IsDelete
+                    ? []
+                    : Decode(happened.ObjectOf(kind).Value, happened.Revision, happened.KeyText))
+                .OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal),
+        ];
+        _bySpace = all.Length == 0 ? _bySpace.Remove(space) : _bySpace.SetItem(space, all);
+        Reach(happened.Revision);
+    }
+
+    public async ValueTask SettleAsync(WriteRequest write, Revision revision)
+    {
+        if (write.Kind.Description == T.Definition)
+        {
+            await _waiters.WaitAsync(
+                revision, () => new Revision(Volatile.Read(ref _reached)), SettleMax, CancellationToken.None);
         }
     }
 
-    private ImmutableSortedDictionary<string, T> With(
-        ImmutableSortedDictionary<string, T> all, string key, StoredObject stored)
+    /// <summary>Empty if it cannot be read: the hub has to go on.</summary>
+    public T[] Decode(ReadOnlyMemory<byte> stored, Revision revision, string key)
     {
         try
         {
-            return all.SetItem(key, (T)stored.Decode());
+            return [(T)Form.Decode(stored.Span, revision)];
         }
         catch (ObjectFormatException exception)
         {
-            logger.ObjectUnreadable(exception, key);
-            return all.Remove(key);
+            unreadable(exception, key);
+            return [];
         }
     }
 
-    private void Publish(ImmutableSortedDictionary<string, T> all)
+    private void Reach(Revision revision)
     {
-        _byKey = all;
         Changed?.Invoke();
+        Volatile.Write(ref _reached, revision.Value);
+        _waiters.Release(revision);
     }
 }

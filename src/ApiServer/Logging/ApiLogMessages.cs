@@ -41,7 +41,7 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1011, LogLevel.Error, "a role or binding cannot be read, and allows nothing")]
     public static partial void GrantUnreadable(this ILogger logger, Exception exception, string key);
 
-    [LoggerMessage(1041, LogLevel.Error, "a resource quota or limit range cannot be read, and limits nothing")]
+    [LoggerMessage(1044, LogLevel.Error, "a resource quota or limit range cannot be read, and limits nothing")]
     public static partial void LimitUnreadable(this ILogger logger, Exception exception, string key);
 
     [LoggerMessage(1012, LogLevel.Warning, "roles of the system are missing; trying again")]

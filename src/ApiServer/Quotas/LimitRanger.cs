@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.CoreV1;
 
@@ -8,7 +9,7 @@ namespace Keelson.ApiServer.Quotas;
 /// Gives containers the defaults of their namespace's limit ranges, and refuses pods and volume claims outside of their
 /// bounds (kubernetes, plugin/pkg/admission/limitranger).
 /// </summary>
-internal sealed class LimitRanger(NamespaceLimitsCache<LimitRange> ranges) : IAdmissionPlugin
+internal sealed class LimitRanger(ObjectCache<LimitRange> ranges) : IAdmissionPlugin
 {
     private const string Annotation = "kubernetes.io/limit-ranger";
 

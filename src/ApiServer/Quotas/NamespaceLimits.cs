@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Hub;
+using Keelson.ApiServer.Logging;
 using Keelson.ApiServer.Storage;
 using Keelson.Objects.CoreV1;
 using Microsoft.Extensions.Logging;
@@ -9,8 +10,8 @@ namespace Keelson.ApiServer.Quotas;
 /// <summary>The parts that enforce limit ranges and resource quotas, for the server's wiring.</summary>
 internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, ILogger logger)
 {
-    private readonly NamespaceLimitsCache<LimitRange> _ranges = new(storage, time, logger);
-    private readonly NamespaceLimitsCache<ResourceQuota> _quotas = new(storage, time, logger);
+    private readonly ObjectCache<LimitRange> _ranges = new(storage, time, logger.LimitUnreadable);
+    private readonly ObjectCache<ResourceQuota> _quotas = new(storage, time, logger.LimitUnreadable);
 
     public IObjectFollower Follower => new ObjectFollowers(_ranges, _quotas);
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
@@ -15,7 +16,7 @@ namespace Keelson.ApiServer.Quotas;
 /// <param name="storage">Has the quotas.</param>
 /// <param name="known">Says where there are any.</param>
 /// <param name="next">Does the write.</param>
-internal sealed class QuotaWriter(ObjectStorage storage, NamespaceLimitsCache<ResourceQuota> known, IClaimWriter next)
+internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuota> known, IClaimWriter next)
     : IClaimWriter
 {
     private readonly PendingQuotas _pending = new(storage);
