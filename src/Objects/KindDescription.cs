@@ -1,5 +1,7 @@
 using Keelson.Objects.Codecs;
 using Keelson.Objects.Columns;
+using Keelson.Objects.Custom;
+using Keelson.Objects.Schemas;
 using Keelson.Objects.Tables;
 
 namespace Keelson.Objects;
@@ -59,7 +61,27 @@ public sealed class KindDescription
     public bool IsMetadataOnly { get; internal init; }
 
     /// <summary>"configmap".</summary>
-    public string Singular => Name.ToLowerInvariant();
+    public string Singular => SingularName ?? Name.ToLowerInvariant();
+
+    /// <summary>Set if it is not the name in lower case.</summary>
+    internal string? SingularName { get; init; }
+
+    /// <summary>The kind of its lists: "ConfigMapList".</summary>
+    internal string ListName
+    {
+        get => field ??= $"{Name}List";
+        init;
+    }
+
+    /// <summary>What its objects may be.</summary>
+    internal Schema Schema
+    {
+        get => field ??= TableSchemas.OfKind(Table);
+        init;
+    }
+
+    /// <summary>Null for a built-in kind.</summary>
+    internal CustomVersion? Custom { get; init; }
 
     /// <summary>"apps/v1", or "v1" for the core group.</summary>
     public string ApiVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";

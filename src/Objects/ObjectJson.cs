@@ -58,6 +58,12 @@ public static class ObjectJson
         value.WriteFields(json);
     }
 
+    /// <summary>Reads a document that is no object of a kind.</summary>
+    /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
+    internal static T Read<T>(
+        ReadOnlySpan<byte> json, JsonValueReader<T> readValue, ICollection<FieldProblem>? problems) =>
+        Read(json, readValue, JsonObjectReader.Options, problems);
+
     private static T Read<T>(
         ReadOnlySpan<byte> json,
         JsonValueReader<T> readValue,

@@ -12,7 +12,7 @@ namespace Keelson.Objects;
 /// </summary>
 public sealed class PartialObjectMetadata : KubernetesObject
 {
-    private static readonly TypeTable OwnTable = new(
+    internal static readonly TypeTable OwnTable = new(
         "meta/v1", "PartialObjectMetadata", static () => [new FieldRow("metadata", static () => ObjectMeta.Table)]);
 
     private PartialObjectMetadata(KindDescription kind) => Kind = kind;

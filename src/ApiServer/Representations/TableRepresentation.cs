@@ -81,7 +81,7 @@ internal sealed class TableRepresentation(TimeProvider time, string apiVersion, 
         json.Property("\"description\":"u8);
         json.Text(column.Description);
         json.Property("\"priority\":"u8);
-        json.Number(column.IsWide ? 1 : 0);
+        json.Number(column.Priority);
         json.EndObject();
     }
 

@@ -10,5 +10,12 @@ internal sealed record ColumnDefinition(string Name, string Type, string Descrip
     public string Format { get; init; } = "";
 
     /// <summary>Only shown by <c>kubectl get -o wide</c>.</summary>
-    public bool IsWide { get; init; }
+    public bool IsWide
+    {
+        get => Priority > 0;
+        init => Priority = value ? 1 : 0;
+    }
+
+    /// <summary>Zero for the columns that are always shown.</summary>
+    public int Priority { get; init; }
 }

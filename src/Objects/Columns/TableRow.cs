@@ -1,5 +1,6 @@
 using System.Collections;
 using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
 
 namespace Keelson.Objects.Columns;
 
@@ -37,6 +38,12 @@ internal readonly struct TableRow(JsonWriter json, DateTimeOffset now)
     {
         json.Separate();
         json.Bool(value ?? false);
+    }
+
+    public void Add(DocumentScalar value)
+    {
+        json.Separate();
+        value.WriteTo(json);
     }
 
     /// <summary>The age of a time.</summary>

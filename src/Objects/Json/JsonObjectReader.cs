@@ -59,6 +59,8 @@ public ref struct JsonObjectReader
 
     public readonly bool IsText => _json.TokenType == JsonTokenType.String;
 
+    internal readonly bool IsNumber => _json.TokenType == JsonTokenType.Number;
+
     /// <summary>The unescaped name of the property that <see cref="NextProperty"/> found.</summary>
     public ReadOnlySpan<byte> Name { get; private set; }
 
@@ -102,8 +104,7 @@ public ref struct JsonObjectReader
     {
         if (field < 0)
         {
-            _problems?.Add(new FieldProblem(IsDuplicate: false, _nameOffset));
-            Skip();
+            SkipUnknown();
             return false;
         }
 
@@ -135,6 +136,16 @@ public ref struct JsonObjectReader
     public readonly void NoteDuplicate() => _problems?.Add(new FieldProblem(IsDuplicate: true, _nameOffset));
 
     public void Skip() => _json.Skip();
+
+    /// <summary>Skips the property's value and records the field as unknown.</summary>
+    internal void SkipUnknown()
+    {
+        _problems?.Add(new FieldProblem(IsDuplicate: false, _nameOffset));
+        Skip();
+    }
+
+    /// <summary><see cref="Name"/> as a string.</summary>
+    internal readonly string NameText() => RecentTexts.Of(Name);
 
     /// <summary>Called after the document's value; only white space may follow.</summary>
     public void End() => _json.Read();

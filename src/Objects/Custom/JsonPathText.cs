@@ -1,0 +1,149 @@
+using System.Buffers;
+using System.Text;
+using Keelson.Objects.Patches;
+using Step = System.Func<
+    Keelson.Objects.Patches.DocumentNode, System.Collections.Generic.IEnumerable<Keelson.Objects.Patches.DocumentNode>>;
+
+namespace Keelson.Objects.Custom;
+
+/// <summary>Reads a <see cref="JsonPath"/>.</summary>
+internal sealed class JsonPathText(string text)
+{
+    private static readonly SearchValues<char> NameEnds = SearchValues.Create(" \t\r\n.,[]$@{}");
+
+    private int _at;
+
+    /// <summary>Null if the text is no path.</summary>
+    public JsonPath? ReadAll()
+    {
+        List<Step> steps = [];
+        while (_at < text.Length)
+        {
+            if (text[_at] is '$' or '@' or ' ')
+            {
+                _at++;
+            }
+            else if (ReadStep() is { } step)
+            {
+                steps.Add(step);
+            }
+            else
+            {
+                return null;
+            }
+        }
+
+        return new JsonPath(steps);
+    }
+
+    private static Step Member(string name) =>
+        value => (value as DocumentObject)?.Find(name) is { } member ? [member] : [];
+
+    private static IEnumerable<DocumentNode> Children(DocumentNode value) => value switch
+    {
+        DocumentObject members => members.Members.Values,
+        DocumentList list => list.Elements,
+        _ => [],
+    };
+
+    private static IEnumerable<DocumentNode> Descend(DocumentNode value) =>
+        value is DocumentScalar ? [] : Children(value).SelectMany(Descend).Prepend(value);
+
+    /// <summary>What stands in brackets: a name, an index, a slice, or several of them.</summary>
+    private static Step? ReadChoice(string choice)
+    {
+        Step?[] all = [.. choice.Split(',', StringSplitOptions.TrimEntries).Select(static one => one switch
+        {
+            "*" => ReadSlice(":"),
+            ['\'', .. var name, '\''] => Member(name.Replace("\\", "", StringComparison.Ordinal)),
+            _ => ReadSlice(one),
+        })];
+        return all.Contains(null) ? null : value => all.SelectMany(step => step!(value));
+    }
+
+    private static Step? ReadSlice(string slice)
+    {
+        string[] parts = slice.Split(':');
+        int?[] numbers = [.. parts.Select(static part =>
+            int.TryParse(part, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number)
+                ? number
+                : (int?)null)];
+        if (parts.Length > 3 || numbers is [null] or [_, _, <= 0]
+            || parts.Where((part, index) => part.Length > 0 && numbers[index] is null).Any())
+        {
+            return null;
+        }
+
+        return value => value is DocumentList { Elements: var elements } ? Slice(elements, numbers) : [];
+    }
+
+    /// <summary>Negative numbers count from the end.</summary>
+    private static IEnumerable<DocumentNode> Slice(List<DocumentNode> elements, int?[] numbers)
+    {
+        long first = numbers[0] is { } from ? from + (from < 0 ? elements.Count : 0) : 0;
+        long end = numbers.Length == 1 ? first + 1
+            : numbers[1] is { } to ? to + (to < 0 ? elements.Count : 0)
+            : elements.Count;
+        int stride = numbers is [_, _, { } third] ? third : 1;
+        for (long index = first; first >= 0 && end <= elements.Count && index < end; index += stride)
+        {
+            yield return elements[(int)index];
+        }
+    }
+
+    private Step? ReadStep()
+    {
+        if (Take(".."))
+        {
+            // The name after a descent has no dot of its own.
+            _at -= _at < text.Length && !NameEnds.Contains(text[_at]) ? 1 : 0;
+            return Descend;
+        }
+
+        return Take(".") ? ReadName()
+            : Take("[?(") ? ReadUntil(")]") is { } condition ? JsonPathFilter.Read(condition) : null
+            : Take("[") && ReadUntil("]") is { } choice ? ReadChoice(choice)
+            : null;
+    }
+
+    private Step ReadName()
+    {
+        var name = new StringBuilder();
+        for (; _at < text.Length && !NameEnds.Contains(text[_at]); _at++)
+        {
+            _at += text[_at] == '\\' && _at + 1 < text.Length ? 1 : 0;
+            name.Append(text[_at]);
+        }
+
+        return name.ToString() switch
+        {
+            "" => static value => [value],
+            "*" => Children,
+            var plain => Member(plain),
+        };
+    }
+
+    /// <summary>The text before an end that stands outside of quotes; null if there is none.</summary>
+    private string? ReadUntil(string end)
+    {
+        int start = _at;
+        for (char quote = '\0'; _at < text.Length; _at++)
+        {
+            if (quote == '\0' && Take(end))
+            {
+                return text[start..(_at - end.Length)];
+            }
+
+            quote = quote == '\0' && text[_at] is '"' or '\'' ? text[_at] : quote == text[_at] ? '\0' : quote;
+        }
+
+        return null;
+    }
+
+    private bool Take(string expected)
+    {
+        bool isThere = text.AsSpan(_at).StartsWith(expected, StringComparison.Ordinal);
+        _at += isThere ? expected.Length : 0;
+        return isThere;
+    }
+}
