@@ -8,6 +8,7 @@ using Keelson.ApiServer.Aggregation;
 using Keelson.ApiServer.Edge;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Metrics;
+using Keelson.ApiServer.Outbound;
 using Keelson.ApiServer.Quotas;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
@@ -32,6 +33,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly NodeLink _nodes;
     private readonly ProxyVerb _proxy;
+    private readonly WebhookCaller _caller;
     private readonly Aggregator _aggregator;
     private readonly NodeReadings _readings;
     private readonly TokenSigner _signer;
@@ -60,6 +62,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _addresses = new ServiceAddresses(
             new([.. options.ServiceRanges.Select(static range => range.ToString())], options.NodePorts, names),
             store, kinds, time, logger);
+        _caller = new WebhookCaller(storage, names, time) { Connect = options.ProxyConnect };
         _aggregator = CreateAggregator(options, storage, names, logger);
         _quotas = new NamespaceLimits(storage, time, logger);
         Writer = new ObjectWriter(
@@ -158,6 +161,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _readings.Dispose();
         _signer.Dispose();
         _proxy.Dispose();
+        _caller.Dispose();
         _nodes.Dispose();
         _metrics.Dispose();
         _stop.Dispose();

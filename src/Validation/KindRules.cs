@@ -1,3 +1,4 @@
+using Keelson.Validation.Admissionregistration;
 using Keelson.Validation.Apps;
 using Keelson.Validation.Autoscaling;
 using Keelson.Validation.Batch;

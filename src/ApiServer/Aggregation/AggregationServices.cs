@@ -1,7 +1,6 @@
 using System.Net.Security;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
+using Keelson.ApiServer.Outbound;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
@@ -24,39 +23,15 @@ internal sealed record AggregationServices(
     public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
 
     /// <summary>A client that trusts a server as its APIService says.</summary>
-    public HttpMessageInvoker CreateClient(APIServiceSpec spec) => Dialer.CreateClient(
-        new SslClientAuthenticationOptions
-        {
-            ClientCertificates = [Identity],
-            RemoteCertificateValidationCallback = (_, certificate, _, faults) =>
-                faults == SslPolicyErrors.None || (spec.InsecureSkipTLSVerify && certificate is not null),
-            CertificateChainPolicy = PolicyOf(spec.CaBundle),
-        },
-        connect: Connect);
-
-    /// <summary>Null for the machine's own roots. A bundle that cannot be read trusts nobody.</summary>
-    private static X509ChainPolicy? PolicyOf(byte[]? bundle)
+    public HttpMessageInvoker CreateClient(APIServiceSpec spec)
     {
-        if (bundle is not { Length: > 0 })
+        var tls = new SslClientAuthenticationOptions { ClientCertificates = [Identity] };
+        if (spec.InsecureSkipTLSVerify)
         {
-            return null;
+            tls.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
         }
 
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
-        try
-        {
-            policy.CustomTrustStore.ImportFromPem(Encoding.ASCII.GetString(bundle));
-        }
-        catch (CryptographicException)
-        {
-            policy.CustomTrustStore.Clear();
-        }
-
-        return policy;
+        return Dialer.CreateClient(
+            spec.InsecureSkipTLSVerify ? tls : BundleTrust.Apply(spec.CaBundle, tls), connect: Connect);
     }
 }

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Outbound;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
@@ -87,8 +88,8 @@ internal sealed class RemoteApi
             return null;
         }
 
-        (_route, Availability found) = places.Fault is { } fault
-            ? (_unavailable, fault)
+        (_route, Availability found) = places.Authorities.Count == 0
+            ? (_unavailable, Availability.Failed(places.Reason, places.Message))
             : await RemoteCheck.RunAsync(
                 _service.Spec, _unavailable with { Authorities = places.Authorities }, _services.Time, stop);
         return found;

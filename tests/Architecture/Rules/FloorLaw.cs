@@ -18,7 +18,7 @@ internal static class FloorLaw
     [
         new("Keelson.ApiServer",
             ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"], ["Admission", "Tokens"],
-            ["Hub", "Registry", "Representations"], ["Addresses", "Discovery", "Quotas", "Verbs"],
+            ["Outbound"], ["Hub", "Registry", "Representations"], ["Addresses", "Discovery", "Quotas", "Verbs"],
             ["Access", "Aggregation", "OpenApi", "Usage"], ["Metrics"], ["Edge"], [Floors.Top]),
         new("Keelson.Controllers",
             ["Plans"], ["Ownership"], ["Loop", "Pods"], ["History", "Kinds", "Services", "Storage"],

@@ -1,6 +1,6 @@
 using Keelson.Objects.AdmissionregistrationV1;
 
-namespace Keelson.Validation.Cluster;
+namespace Keelson.Validation.Admissionregistration;
 
 /// <summary>Which requests a webhook receives; a wildcard must be the only entry.</summary>
 internal static class WebhookScopeRules

@@ -1,6 +1,6 @@
 using Keelson.Objects.AdmissionregistrationV1;
 
-namespace Keelson.Validation.Cluster;
+namespace Keelson.Validation.Admissionregistration;
 
 /// <summary>
 /// Admission webhooks (kubernetes, pkg/apis/admissionregistration/validation: validateValidatingWebhook). CEL
@@ -63,44 +63,7 @@ internal static class WebhookRules
 
         LabelRules.CheckSelector(hook.NamespaceSelector, field.Child("namespaceSelector"), faults);
         LabelRules.CheckSelector(hook.ObjectSelector, field.Child("objectSelector"), faults);
-        if (hook.ClientConfig.Url is null == hook.ClientConfig.Service is null)
-        {
-            faults.Required(field.Child("clientConfig"), "exactly one of url or service is required");
-        }
-        else if (hook.ClientConfig.Url is { } url)
-        {
-            CheckAddress(url, field.Child("clientConfig").Child("url"), faults);
-        }
-    }
-
-    private static void CheckAddress(string text, FieldPath field, FieldFaults faults)
-    {
-        const string Form = "; desired format: https://host[/path]";
-        if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? address))
-        {
-            faults.Required(field, $"url must be a valid URL{Form}");
-            return;
-        }
-
-        if (address.Scheme != Uri.UriSchemeHttps)
-        {
-            faults.Invalid(field, address.Scheme, $"'https' is the only allowed URL scheme{Form}");
-        }
-
-        if (address.UserInfo.Length > 0)
-        {
-            faults.Invalid(field, address.UserInfo, "user information is not permitted in the URL");
-        }
-
-        if (address.Fragment.Length > 0)
-        {
-            faults.Invalid(field, address.Fragment[1..], "fragments are not permitted in the URL");
-        }
-
-        if (address.Query.Length > 0)
-        {
-            faults.Invalid(field, address.Query[1..], "query parameters are not permitted in the URL");
-        }
+        WebhookClientRules.Check(hook.ClientConfig, field.Child("clientConfig"), faults);
     }
 
     private static void CheckVersions(List<string> versions, FieldPath field, FieldFaults faults)

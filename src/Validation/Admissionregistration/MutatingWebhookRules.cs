@@ -1,6 +1,6 @@
 using Keelson.Objects.AdmissionregistrationV1;
 
-namespace Keelson.Validation.Cluster;
+namespace Keelson.Validation.Admissionregistration;
 
 /// <summary>kubernetes, pkg/apis/admissionregistration/validation: ValidateMutatingWebhookConfiguration.</summary>
 internal sealed class MutatingWebhookRules : RulesOf<MutatingWebhookConfiguration>

@@ -1,22 +1,24 @@
 using System.Net;
-using Keelson.ApiServer.Registry;
 using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 
-namespace Keelson.ApiServer.Aggregation;
+namespace Keelson.ApiServer.Outbound;
 
 /// <summary>
-/// Where the server behind an APIService listens. Its pods are asked directly, because the API server's machine need
-/// not be a node (kube-aggregator, pkg/controllers/status/remote; apiserver, pkg/util/proxy: ResolveEndpoint).
+/// Where a webhook or the server behind an APIService listens. Its pods are asked directly, because the API server's
+/// machine need not be a node (kube-aggregator, pkg/controllers/status/remote; apiserver, pkg/util/proxy).
 /// </summary>
 /// <param name="Authorities">Host and port of each; empty if there is a fault.</param>
-/// <param name="Fault">Why there is none.</param>
-internal sealed record ServicePlaces(IReadOnlyList<string> Authorities, Availability? Fault = null)
+/// <param name="Reason">Why there is none, as the condition of an APIService says it.</param>
+/// <param name="Message">The same for people.</param>
+internal sealed record ServicePlaces(IReadOnlyList<string> Authorities, string Reason = "", string Message = "")
 {
     public const string ServiceLabel = "kubernetes.io/service-name";
+    public const string NoService = "ServiceNotFound";
+    public const string NoPort = "ServicePortError";
 
-    /// <param name="wanted">From the APIService.</param>
+    /// <param name="wanted">The service and its port.</param>
     /// <param name="service">Null if there is none.</param>
     /// <param name="slices">Those of the service.</param>
     public static ServicePlaces Of(ServiceReference wanted, Service? service, IReadOnlyList<EndpointSlice> slices)
@@ -24,7 +26,7 @@ internal sealed record ServicePlaces(IReadOnlyList<string> Authorities, Availabi
         string name = $"service/{wanted.Name} in \"{wanted.Namespace}\"";
         if (service is null)
         {
-            return Failed("ServiceNotFound", $"{name} is not present");
+            return Failed(NoService, $"{name} is not present");
         }
 
         if (service.Spec.Type == "ExternalName")
@@ -34,7 +36,7 @@ internal sealed record ServicePlaces(IReadOnlyList<string> Authorities, Availabi
 
         if (service.Spec.Ports?.Find(one => one.Port == wanted.Port) is not { } port)
         {
-            return Failed("ServicePortError", $"{name} is not listening on port {wanted.Port}");
+            return Failed(NoPort, $"{name} is not listening on port {wanted.Port}");
         }
 
         string[] ready = [.. slices.SelectMany(slice => ReadyIn(slice, port.Name)).Order(StringComparer.Ordinal)];
@@ -43,8 +45,7 @@ internal sealed record ServicePlaces(IReadOnlyList<string> Authorities, Availabi
             : Failed("MissingEndpoints", $"endpointslices for {name} have no addresses with port name \"{port.Name}\"");
     }
 
-    private static ServicePlaces Failed(string reason, string message) =>
-        new([], Availability.Failed(reason, message));
+    private static ServicePlaces Failed(string reason, string message) => new([], reason, message);
 
     private static IEnumerable<string> ReadyIn(EndpointSlice slice, string portName) =>
         from port in slice.Ports ?? []

@@ -8,7 +8,7 @@ using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.Json;
 
-namespace Keelson.ApiServer.Aggregation;
+namespace Keelson.ApiServer.Outbound;
 
 /// <summary>Reads a service and its slices.</summary>
 internal sealed class ServiceLookup(ObjectStorage storage)

@@ -1,0 +1,123 @@
+using System.Formats.Asn1;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.ApiServer.Outbound;
+
+/// <summary>
+/// Recognises a server by a caBundle as Go does (crypto/x509: Verify). There every certificate of the bundle is an
+/// anchor, also one that has not signed itself. And a certificate may have the subject of its authority, as those of
+/// Knative's and Tekton's webhooks do; OpenSSL takes such a one for self-signed.
+/// </summary>
+internal sealed class BundleTrust
+{
+    private const string NameConstraints = "2.5.29.30";
+
+    private const X509ChainStatusFlags Unanchored =
+        X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
+
+    private readonly X509Certificate2Collection _anchors = [];
+
+    private BundleTrust(byte[] bundle)
+    {
+        try
+        {
+            _anchors.ImportFromPem(Encoding.ASCII.GetString(bundle));
+        }
+        catch (CryptographicException)
+        {
+            _anchors.Clear();
+        }
+    }
+
+    /// <summary>Without a bundle the machine's own roots count. One that cannot be read trusts nobody.</summary>
+    public static SslClientAuthenticationOptions Apply(byte[]? bundle, SslClientAuthenticationOptions tls)
+    {
+        var trust = new BundleTrust(bundle ?? []);
+        tls.RemoteCertificateValidationCallback = trust.Check;
+        tls.CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = bundle is { Length: > 0 } ? X509ChainTrustMode.CustomRootTrust : X509ChainTrustMode.System,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+            ApplicationPolicy = { new Oid(Authority.ServerAuthentication) },
+        };
+        tls.CertificateChainPolicy.CustomTrustStore.AddRange(trust._anchors);
+        return tls;
+    }
+
+    private static AuthenticationException Refuse(string why) => new($"tls: failed to verify certificate: x509: {why}");
+
+    private static X509ChainStatusFlags FaultsOf(X509ChainStatus[] all) =>
+        all.Aggregate(X509ChainStatusFlags.NoError, static (sum, one) => sum | one.Status);
+
+    private static bool MaySign(X509Certificate2 anchor, DateTime now) =>
+        anchor.NotBefore <= now && now <= anchor.NotAfter
+        && anchor.Extensions[NameConstraints] is null
+        && anchor.Extensions.OfType<X509BasicConstraintsExtension>().Any(static one => one.CertificateAuthority)
+        && anchor.Extensions.OfType<X509KeyUsageExtension>()
+            .All(static one => one.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign));
+
+    private static bool HasSigned(X509Certificate2 anchor, X509Certificate2 shown)
+    {
+        AsnReader parts = new AsnReader(shown.RawDataMemory, AsnEncodingRules.BER).ReadSequence();
+        ReadOnlySpan<byte> signed = parts.ReadEncodedValue().Span;
+        string algorithm = parts.ReadSequence().ReadObjectIdentifier();
+        byte[] signature = parts.ReadBitString(out _);
+        HashAlgorithmName? hash = algorithm switch
+        {
+            "1.2.840.10045.4.3.2" or "1.2.840.113549.1.1.11" => HashAlgorithmName.SHA256,
+            "1.2.840.10045.4.3.3" or "1.2.840.113549.1.1.12" => HashAlgorithmName.SHA384,
+            "1.2.840.10045.4.3.4" or "1.2.840.113549.1.1.13" => HashAlgorithmName.SHA512,
+            _ => null,
+        };
+        using ECDsa? curve = anchor.GetECDsaPublicKey();
+        using RSA? rsa = anchor.GetRSAPublicKey();
+        return hash is { } known && anchor.SubjectName.RawData.AsSpan().SequenceEqual(shown.IssuerName.RawData)
+            && (curve?.VerifyData(signed, signature, known, DSASignatureFormat.Rfc3279DerSequence)
+                ?? rsa?.VerifyData(signed, signature, known, RSASignaturePadding.Pkcs1)
+                ?? false);
+    }
+
+    /// <exception cref="AuthenticationException">Instead of false, which would not say why.</exception>
+    private bool Check(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    {
+        if (errors == SslPolicyErrors.None)
+        {
+            return true;
+        }
+
+        if (certificate is not X509Certificate2 shown || chain is null)
+        {
+            throw Refuse("the server has shown no certificate");
+        }
+
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        {
+            IEnumerable<string> names = shown.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+                .SelectMany(static one => one.EnumerateDnsNames()).DefaultIfEmpty("other names");
+            throw Refuse($"certificate is valid for {string.Join(", ", names)}, not "
+                + (sender as SslStream)?.TargetHostName);
+        }
+
+        X509ChainStatusFlags faults = FaultsOf(chain.ChainStatus);
+        return faults.HasFlag(X509ChainStatusFlags.NotTimeValid)
+                ? throw Refuse("certificate has expired or is not yet valid")
+            : faults.HasFlag(X509ChainStatusFlags.NotValidForUsage)
+                ? throw Refuse("certificate specifies an incompatible key usage")
+            : (faults & ~Unanchored) == 0 && HasAnchor(chain) ? true
+            // OpenSSL has checked the signature with the certificate's own key.
+            : (faults & ~(Unanchored | X509ChainStatusFlags.NotSignatureValid)) == 0 && IsSigned(shown) ? true
+            : throw Refuse("certificate signed by unknown authority");
+    }
+
+    private bool HasAnchor(X509Chain chain) => _anchors.Any(anchor =>
+        chain.ChainElements.Any(link => link.Certificate.RawDataMemory.Span.SequenceEqual(anchor.RawDataMemory.Span)));
+
+    private bool IsSigned(X509Certificate2 shown) =>
+        _anchors.Any(anchor => MaySign(anchor, TimeProvider.System.GetLocalNow().DateTime) && HasSigned(anchor, shown));
+}

@@ -1,0 +1,53 @@
+using System.Net.Sockets;
+using Keelson.Objects.ApiregistrationV1;
+using Keelson.Objects.Rules;
+
+namespace Keelson.ApiServer.Outbound;
+
+/// <summary>
+/// Why a call failed, in Go's words: installers wait while they see them, and guides for trouble are sorted by them.
+/// </summary>
+internal static class CallFaults
+{
+    public static string Of(Exception exception) => exception.GetBaseException() switch
+    {
+        SocketException { SocketErrorCode: SocketError.ConnectionRefused } =>
+            $"dial tcp{PlaceIn(exception)}: connect: connection refused",
+        SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain } =>
+            $"dial tcp{PlaceIn(exception)}: no such host",
+        SocketException { SocketErrorCode: SocketError.HostUnreachable } =>
+            $"dial tcp{PlaceIn(exception)}: connect: no route to host",
+        TimeoutException or OperationCanceledException => "dial tcp: i/o timeout",
+        HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } => "EOF",
+        var cause => cause.Message,
+    };
+
+    /// <summary>apimachinery, pkg/api/errors: NewGenericServerResponse.</summary>
+    public static string Of(int code, string body) => code switch
+    {
+        400 => "the server rejected our request for an unknown reason",
+        401 => "the server has asked for the client to provide credentials",
+        403 or 415 when body.Length > 0 => body,
+        404 => "the server could not find the requested resource",
+        405 => "the server does not allow this method on the requested resource",
+        429 => "the server has received too many requests and has asked us to try again later",
+        503 => "the server is currently unable to handle the request",
+        >= 500 => $"an error on the server ({GoStrings.Quote(body)}) has prevented the request from succeeding",
+        _ => $"the server responded with the status code {code} but did not return more information",
+    };
+
+    /// <summary>apiserver, pkg/util/proxy: ResolveEndpoint.</summary>
+    public static string Of(ServiceReference service, ServicePlaces? places) => places?.Reason switch
+    {
+        null => $"service \"{service.Name}\" cannot be read from the store",
+        ServicePlaces.NoService => $"service \"{service.Name}\" not found",
+        ServicePlaces.NoPort => $"no service port {service.Port} found for service \"{service.Name}\"",
+        _ => $"no endpoints available for service \"{service.Name}\"",
+    };
+
+    /// <summary>.NET ends its message with host and port in brackets.</summary>
+    private static string PlaceIn(Exception exception) =>
+        exception.Message is [.., ')'] text && text.LastIndexOf('(') is >= 0 and var start
+            ? $" {text[(start + 1)..^1]}"
+            : "";
+}

@@ -1,0 +1,51 @@
+using System.Collections.Concurrent;
+using Keelson.Objects.ApiregistrationV1;
+
+namespace Keelson.ApiServer.Outbound;
+
+/// <summary>
+/// Remembers the pods of services for a moment, so that a busy webhook costs few reads. That a service has none is not
+/// remembered: a webhook is reached as soon as it is ready.
+/// </summary>
+internal sealed class RecentPlaces(ServiceLookup lookup, TimeProvider time)
+{
+    /// <summary>A larger memory is cleared.</summary>
+    private const int KnownMax = 1000;
+
+    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<(string, string, int?), (ServicePlaces Places, long Since)> _known = new();
+
+    /// <inheritdoc cref="ServiceLookup.FindAsync"/>
+    public async ValueTask<ServicePlaces?> FindAsync(ServiceReference wanted, CancellationToken cancellation)
+    {
+        if (_known.TryGetValue(KeyOf(wanted), out var known) && time.GetElapsedTime(known.Since) < AgeMax)
+        {
+            return known.Places;
+        }
+
+        ServicePlaces? places = await lookup.FindAsync(wanted, cancellation);
+        if (_known.Count >= KnownMax)
+        {
+            _known.Clear();
+        }
+
+        if (places is { Authorities.Count: > 0 })
+        {
+            _known[KeyOf(wanted)] = (places, time.GetTimestamp());
+        }
+
+        return places;
+    }
+
+    public void Forget(ServiceReference? wanted)
+    {
+        if (wanted is not null)
+        {
+            _known.TryRemove(KeyOf(wanted), out _);
+        }
+    }
+
+    private static (string, string, int?) KeyOf(ServiceReference wanted) =>
+        (wanted.Namespace, wanted.Name, wanted.Port);
+}
