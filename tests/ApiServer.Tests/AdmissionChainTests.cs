@@ -100,6 +100,35 @@ public sealed class AdmissionChainTests
         Assert.That(companion.ModRevision, Is.EqualTo(created.Value.Stored.Revision));
     }
 
+    [Test]
+    public async Task NewObject_IsMutatedBeforeItsNameAndUid_AndValidatedWithThem()
+    {
+        var plugin = new Replacing();
+        var kind = new ServedKind(Secret.Definition, ObjectStrategy.Default);
+        var sent = new Secret { Metadata = { GenerateName = "made-", Uid = "mine" } };
+        ApiResult<WriteResult> created = await CreateWriter(plugin).CreateAsync(sent, Request("") with { Kind = kind });
+        var stored = (Secret)created.Value!.Value;
+        Assert.That(plugin.Seen, Is.EqualTo(new[] { "/", $"{stored.Metadata.Name}/{stored.Metadata.Uid}" }));
+        Assert.That(stored.Metadata.Name, Does.StartWith("made-"));
+        Assert.That(stored.Metadata.DeletionTimestamp, Is.Null, "the server's metadata is not the plugin's to set");
+        Assert.That(stored.Type, Is.EqualTo("Opaque"), "the replacement has its defaults");
+    }
+
+    [Test]
+    public async Task Plugins_HearOfEveryAttemptThatIsNotStored()
+    {
+        var plugin = new Reserving();
+        await CreateWriter(plugin).CreateAsync(NewMap("reserved"), Request("reserved"));
+        Assert.That(plugin.Held, Is.EqualTo(1));
+        await CreateWriter(plugin).CreateAsync(NewMap("reserved"), Request("reserved"));
+        await CreateWriter(plugin).CreateAsync(NewMap("tried"), Request("tried") with { IsDryRun = true });
+        await CreateWriter(plugin, new Refusal(false)).CreateAsync(NewMap("denied"), Request("denied"));
+        Assert.That(plugin.Held, Is.EqualTo(1));
+        await CreateWriter(plugin, new Forgetful(_storage, KeyOf("reserved")))
+            .CreateAsync(NewMap("repeated"), Request("repeated"));
+        Assert.That(plugin.Held, Is.EqualTo(2));
+    }
+
     private static ConfigMap With(KubernetesObject before, string key)
     {
         var next = (ConfigMap)before.Clone();
@@ -168,6 +197,38 @@ public sealed class AdmissionChainTests
             request.Require(key, last);
             return null;
         }
+    }
+
+    private sealed class Replacing : IAdmissionPlugin
+    {
+        public List<string> Seen { get; } = [];
+
+        public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
+        {
+            Seen.Add($"{request.Value.Metadata.Name}/{request.Value.Metadata.Uid}");
+            request.Value = new Secret { Metadata = request.Value.Metadata.Clone() };
+            request.Value.Metadata.DeletionTimestamp = DateTimeOffset.UnixEpoch;
+            return default;
+        }
+
+        public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
+        {
+            Seen.Add($"{request.Value.Metadata.Name}/{request.Value.Metadata.Uid}");
+            return default;
+        }
+    }
+
+    private sealed class Reserving : IAdmissionPlugin
+    {
+        public int Held { get; private set; }
+
+        public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
+        {
+            Held++;
+            return default;
+        }
+
+        public void Abandon(AdmissionRequest request) => Held--;
     }
 
     private sealed class Appending : ObjectStrategy

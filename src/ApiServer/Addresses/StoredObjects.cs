@@ -69,8 +69,7 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
     /// <summary>Gives a new object what the server gives each: uid, time of creation, generation.</summary>
     public T Stamp(T value)
     {
-        var request = new WriteRequest(Kind, value.Metadata.Namespace, "") { Cancellation = default };
-        Invariant.Require(life.PrepareCreate(value, request) is null);
+        life.Stamp(value, Kind.Strategy);
         return value;
     }
 

@@ -10,9 +10,15 @@ internal sealed class AdmissionChain(IReadOnlyList<IAdmissionPlugin> plugins)
     {
         foreach (IAdmissionPlugin plugin in plugins)
         {
+            KubernetesObject given = request.Value;
             if (await plugin.MutateAsync(request) is { } refusal)
             {
                 return refusal;
+            }
+
+            if (!ReferenceEquals(request.Value, given))
+            {
+                ObjectDefaults.Apply(request.Value);
             }
         }
 
@@ -37,6 +43,14 @@ internal sealed class AdmissionChain(IReadOnlyList<IAdmissionPlugin> plugins)
         foreach (IAdmissionPlugin plugin in plugins)
         {
             await plugin.SettleAsync(write, revision);
+        }
+    }
+
+    public void Abandon(AdmissionRequest request)
+    {
+        for (int index = 0; index < plugins.Count; index++)
+        {
+            plugins[index].Abandon(request);
         }
     }
 }

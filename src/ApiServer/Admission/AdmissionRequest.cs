@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
+using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Admission;
 
@@ -15,7 +16,10 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
 
     public WriteRequest Write => write;
 
-    /// <summary>Plugins may change it while they mutate. Then the writer applies the rules of the kind to it.</summary>
+    /// <summary>
+    /// Plugins may change or replace it while they mutate; a new object has no uid, creation time or generated name
+    /// then. A replacement gets its defaults before the next plugin sees it.
+    /// </summary>
     public KubernetesObject Value { get; set; } = value;
 
     public KubernetesObject? Before => before;
@@ -23,6 +27,28 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     public bool IsCreate => before is null;
 
     public bool IsDelete { get; init; }
+
+    /// <summary>
+    /// The options that fit the operation: a patch counts as an update or a creation (apiserver,
+    /// pkg/endpoints/handlers/patch.go: patchToUpdateOptions).
+    /// </summary>
+    public ApiDocument Options
+    {
+        get
+        {
+            (string manager, string validation) = write.Options switch
+            {
+                CreateOptions sent => (sent.FieldManager, sent.FieldValidation),
+                UpdateOptions sent => (sent.FieldManager, sent.FieldValidation),
+                PatchOptions sent => (sent.FieldManager, sent.FieldValidation),
+                _ => ("", ""),
+            };
+            List<string>? dryRun = write.IsDryRun ? ["All"] : null;
+            return IsDelete ? write.Options as DeleteOptions ?? new DeleteOptions { DryRun = dryRun }
+                : IsCreate ? new CreateOptions { DryRun = dryRun, FieldManager = manager, FieldValidation = validation }
+                : new UpdateOptions { DryRun = dryRun, FieldManager = manager, FieldValidation = validation };
+        }
+    }
 
     /// <summary>
     /// The previous attempt failed because a required key had changed: plugins must not rely on what they cached.
@@ -49,6 +75,9 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
         ReliesOnMemory = true;
         Require(key, expected);
     }
+
+    /// <summary>Adds a warning to the answer, whether the write succeeds or not.</summary>
+    public void Warn(string text) => write.Warnings?.Add(text);
 
     /// <summary>The refusal of a plugin.</summary>
     public StatusError Forbid(string why) => StatusErrors.Forbidden(

@@ -23,4 +23,12 @@ internal interface IAdmissionPlugin
     /// Called after the write. Waits until it is in effect on this server, so that the client's next request sees that.
     /// </summary>
     ValueTask SettleAsync(WriteRequest write, Revision revision) => default;
+
+    /// <summary>
+    /// Called when an attempt ends and the store has not confirmed it: it was refused, came too late, changed nothing,
+    /// was a dry run or failed. Every plugin hears it, also one that the attempt did not reach.
+    /// </summary>
+    void Abandon(AdmissionRequest request)
+    {
+    }
 }

@@ -9,47 +9,67 @@ namespace Keelson.ApiServer.Registry;
 /// </summary>
 internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
 {
-    /// <summary>Prepares the metadata of a new object.</summary>
-    public StatusError? PrepareCreate(KubernetesObject value, WriteRequest request)
+    private const string Modified =
+        "the object has been modified; please apply your changes to the latest version and try again";
+
+    /// <summary>Whether a client's resourceVersion names a version.</summary>
+    public static bool IsVersion(string version) => version is not ("" or "0");
+
+    /// <summary>Checks the metadata that was sent, and resets the server's part of it.</summary>
+    /// <param name="value">From the client, or from a plugin.</param>
+    /// <param name="before">The stored object; null for a creation.</param>
+    /// <param name="request">Has the place of the object.</param>
+    public static StatusError? Receive(KubernetesObject value, KubernetesObject? before, WriteRequest request) =>
+        before is null ? ReceiveNew(value.Metadata, request) : ReceiveNext(value.Metadata, before.Metadata, request);
+
+    /// <summary>Gives a new object its uid, creation time, generation and, if it has none, its name.</summary>
+    public void Stamp(KubernetesObject value, ObjectStrategy strategy)
     {
         ObjectMeta metadata = value.Metadata;
-        // Dry runs accept a resourceVersion.
-        if (metadata.ResourceVersion.Length > 0 && !request.IsDryRun)
-        {
-            return new StatusError(500, "", "resourceVersion should not be set on objects to be created");
-        }
-
-        if (ObjectIdentity.Apply(metadata, request.Namespace) is { } error)
-        {
-            return error;
-        }
-
-        metadata.ResourceVersion = "";
         metadata.Uid = names.NewUid();
         metadata.CreationTimestamp = Now(time);
-        metadata.DeletionTimestamp = null;
-        metadata.DeletionGracePeriodSeconds = null;
-        metadata.SelfLink = "";
-        metadata.Generation = request.Kind.Strategy.HasGeneration ? 1 : metadata.Generation;
+        metadata.Generation = strategy.HasGeneration ? 1 : metadata.Generation;
         if (metadata.Name.Length == 0 && metadata.GenerateName.Length > 0)
         {
-            metadata.Name = request.Kind.Strategy.AddsSuffix
-                ? names.Begin(metadata.GenerateName)
-                : metadata.GenerateName;
+            metadata.Name = strategy.AddsSuffix ? names.Begin(metadata.GenerateName) : metadata.GenerateName;
         }
-
-        return null;
     }
 
     /// <summary>Marks an object as deleted. Returns true if it can be removed at once.</summary>
     public bool PrepareDelete(KubernetesObject value, DeleteOptions options, ObjectStrategy strategy) =>
         Deletion.Apply(value, options, strategy, Now(time));
 
-    /// <summary>Prepares the metadata of an updated object.</summary>
-    public static StatusError? PrepareUpdate(KubernetesObject value, KubernetesObject before, WriteRequest request)
+    /// <summary>Kubernetes' times have whole seconds.</summary>
+    public static DateTimeOffset Now(TimeProvider time)
     {
-        ObjectMeta metadata = value.Metadata;
-        ObjectMeta old = before.Metadata;
+        DateTimeOffset now = time.GetUtcNow();
+        return now.AddTicks(-(now.Ticks % TimeSpan.TicksPerSecond));
+    }
+
+    private static StatusError? ReceiveNew(ObjectMeta metadata, WriteRequest request)
+    {
+        // Dry runs accept a resourceVersion.
+        if (metadata.ResourceVersion.Length > 0 && !request.IsDryRun)
+        {
+            return new StatusError(500, "", "resourceVersion should not be set on objects to be created");
+        }
+
+        metadata.ResourceVersion = "";
+        metadata.Uid = "";
+        metadata.CreationTimestamp = null;
+        metadata.DeletionTimestamp = null;
+        metadata.DeletionGracePeriodSeconds = null;
+        metadata.SelfLink = "";
+        return ObjectIdentity.Apply(metadata, request.Namespace);
+    }
+
+    private static StatusError? ReceiveNext(ObjectMeta metadata, ObjectMeta old, WriteRequest request)
+    {
+        if (IsVersion(metadata.ResourceVersion) && metadata.ResourceVersion != old.ResourceVersion)
+        {
+            return StatusErrors.Conflict(request.Asked, request.Name, Modified);
+        }
+
         if (ObjectIdentity.Apply(metadata, request.Namespace, request.Name) is { } error)
         {
             return error;
@@ -71,12 +91,5 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         metadata.DeletionGracePeriodSeconds = old.DeletionGracePeriodSeconds;
         metadata.Generation = old.Generation;
         return null;
-    }
-
-    /// <summary>Kubernetes' times have whole seconds.</summary>
-    public static DateTimeOffset Now(TimeProvider time)
-    {
-        DateTimeOffset now = time.GetUtcNow();
-        return now.AddTicks(-(now.Ticks % TimeSpan.TicksPerSecond));
     }
 }

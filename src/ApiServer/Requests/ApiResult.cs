@@ -4,7 +4,7 @@ namespace Keelson.ApiServer.Requests;
 
 /// <summary>A value, or the error that took its place.</summary>
 internal readonly record struct ApiResult<T>
-    where T : class
+    where T : notnull
 {
     private ApiResult(T? value, StatusError? error)
     {
@@ -23,5 +23,5 @@ internal readonly record struct ApiResult<T>
 
     public static implicit operator ApiResult<T>(T value) => new(value, null);
 
-    public static implicit operator ApiResult<T>(StatusError error) => new(null, error);
+    public static implicit operator ApiResult<T>(StatusError error) => new(default, error);
 }

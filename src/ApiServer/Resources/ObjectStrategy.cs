@@ -70,6 +70,22 @@ internal class ObjectStrategy
     public virtual KubernetesObject PreparePart(string part, KubernetesObject value, KubernetesObject before) =>
         throw new InvalidOperationException($"{value.Kind} has no part {part}");
 
+    /// <summary>Validates the whole object, or the part that a subresource may change.</summary>
+    /// <param name="value">As it would be stored.</param>
+    /// <param name="before">The stored object; null for a creation.</param>
+    /// <param name="subresource">Empty for the whole object.</param>
+    public virtual IReadOnlyList<FieldFault> Check(KubernetesObject value, KubernetesObject? before, string subresource)
+    {
+        if (before is null || subresource.Length == 0)
+        {
+            return KindRules.Check(value, before, FaultsOfName);
+        }
+
+        return subresource == "status" && KindRules.CheckStatus(value, before) is { Count: > 0 } faults
+            ? faults
+            : CheckPart(subresource, value, before);
+    }
+
     /// <summary>Validates the result of an update through a subresource, "status" included.</summary>
     public virtual IReadOnlyList<FieldFault> CheckPart(
         string part, KubernetesObject value, KubernetesObject before) => [];

@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Resources;
 /// this server wrote therefore begin with the same bytes. A value that begins otherwise was written by another server
 /// or under other defaults: it is decoded, completed with today's defaults and encoded again.
 /// </summary>
-internal sealed class StoredForm
+internal class StoredForm
 {
     private static ReadOnlySpan<byte> VersionName => "\"resourceVersion\":\""u8;
 
@@ -57,6 +57,16 @@ internal sealed class StoredForm
         value.Metadata.ResourceVersion = version;
         return stored;
     }
+
+    /// <summary>The bytes that a write stores. A kind that is stored in another version may wait, or refuse.</summary>
+    public virtual ValueTask<ApiResult<ReadOnlyMemory<byte>>> EncodeAsync(
+        KubernetesObject value, CancellationToken cancellation) => new(Encode(value));
+
+    /// <summary>The stored object that a write starts from; the reverse of <see cref="EncodeAsync"/>.</summary>
+    /// <inheritdoc cref="Decode" path="/exception"/>
+    public virtual ValueTask<ApiResult<KubernetesObject>> DecodeAsync(
+        ReadOnlyMemory<byte> stored, Revision revision, CancellationToken cancellation) =>
+        new(Decode(stored.Span, revision));
 
     /// <summary>Decodes a stored object.</summary>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>

@@ -28,6 +28,14 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
 
     public bool IsDryRun { get; init; }
 
+    /// <summary>
+    /// The client's CreateOptions, UpdateOptions, PatchOptions or DeleteOptions; null if the server writes by itself.
+    /// </summary>
+    public ApiDocument? Options { get; init; }
+
+    /// <summary>Takes warnings for the client; null if there is none.</summary>
+    public AnswerWarnings? Warnings { get; init; }
+
     /// <summary>The term of the leader who decided on the write; empty if no leader did.</summary>
     public string LeaseTerm { get; init; } = "";
 

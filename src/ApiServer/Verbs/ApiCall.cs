@@ -55,6 +55,8 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
             Subresource = view is ScaleView ? "" : Info.Subresource,
             User = User,
             IsDryRun = dryRun.Length > 0,
+            Options = RequestOptions.Read(this, dryRun),
+            Warnings = new AnswerWarnings(Http),
             LeaseTerm = Http.Request.Headers[LeaseTerms.Header].ToString(),
             Cancellation = Cancellation,
         };

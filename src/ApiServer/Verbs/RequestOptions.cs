@@ -4,7 +4,7 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Verbs;
 
-/// <summary>Validates the options of write requests (apimachinery, apis/meta/v1/validation/validation.go).</summary>
+/// <summary>Reads and validates the options of writes (apimachinery, apis/meta/v1/validation/validation.go).</summary>
 internal static class RequestOptions
 {
     public const string All = "All";
@@ -28,6 +28,26 @@ internal static class RequestOptions
         return Array.TrueForAll(causes, static cause => cause is null)
             ? null
             : Refuse(kind, [.. causes.OfType<StatusCause>()]);
+    }
+
+    /// <summary>The options in the query; null for a deletion, which may have them in its body.</summary>
+    public static ApiDocument? Read(ApiCall call, IReadOnlyList<string> dryRun)
+    {
+        (string manager, string validation) = (call.Query("fieldManager"), call.Query("fieldValidation"));
+        List<string>? stages = dryRun.Count == 0 ? null : [.. dryRun];
+        return call.Info.Verb switch
+        {
+            "create" => new CreateOptions { DryRun = stages, FieldManager = manager, FieldValidation = validation },
+            "update" => new UpdateOptions { DryRun = stages, FieldManager = manager, FieldValidation = validation },
+            "patch" => new PatchOptions
+            {
+                DryRun = stages,
+                FieldManager = manager,
+                FieldValidation = validation,
+                Force = call.Http.Request.Query.ContainsKey("force") ? call.IsTrue("force") : null,
+            },
+            _ => null,
+        };
     }
 
     /// <summary>Null if the options are valid.</summary>

@@ -1,0 +1,82 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
+
+namespace Keelson.ApiServer.Registry;
+
+/// <summary>Stores a prepared object, in one transaction with what the plugins require and add.</summary>
+internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admission)
+{
+    /// <summary>Null if objects are stored alone.</summary>
+    public IClaimWriter? Claims { get; set; }
+
+    /// <summary>Null if the object, or a key that a plugin required, has changed since it was read.</summary>
+    public async ValueTask<ApiResult<WriteResult>?> RunAsync(WriteAttempt attempt)
+    {
+        AdmissionRequest admitted = attempt.Admitted;
+        WriteRequest request = admitted.Write;
+        ApiResult<ReadOnlyMemory<byte>> encoded =
+            await request.Kind.Form.EncodeAsync(admitted.Value, request.Cancellation);
+        if (!encoded.IsOK)
+        {
+            return encoded.Error;
+        }
+
+        ReadOnlyMemory<byte> stored = encoded.Value;
+        if (attempt is { Removes: false, Current: { } current } && stored.Span.SequenceEqual(current.Value.Span))
+        {
+            return new WriteResult(new StoredObject(request.Kind, stored, current.ModRevision), admitted.Value);
+        }
+
+        ObjectWrite write = WriteOf(attempt, stored);
+        ApiResult<WriteOutcome> outcome =
+            await (Claims?.WriteAsync(write, admitted) ?? storage.WriteAsync(write, request.Cancellation));
+        if (!outcome.IsOK)
+        {
+            return outcome.Error;
+        }
+
+        if (!outcome.Value.Happened)
+        {
+            attempt.Current = outcome.Value.Current;
+            return null;
+        }
+
+        if (!request.IsDryRun)
+        {
+            attempt.IsStored = true;
+            await admission.SettleAsync(request, outcome.Value.Revision);
+        }
+
+        return new WriteResult(new StoredObject(request.Kind, stored, outcome.Value.Revision), admitted.Value)
+        {
+            Created = admitted.IsCreate,
+            Deleted = attempt.Removes,
+            SpecChanged = HasSpecChanged(admitted),
+        };
+    }
+
+    private static bool HasSpecChanged(AdmissionRequest admitted) =>
+        admitted.Before is not { } before
+        || (admitted is { IsDelete: false, Write.Subresource: "" }
+            && (!admitted.Write.Kind.Strategy.HasGeneration
+                || admitted.Value.Metadata.Generation != before.Metadata.Generation));
+
+    private static ObjectWrite WriteOf(WriteAttempt attempt, ReadOnlyMemory<byte> stored)
+    {
+        AdmissionRequest admitted = attempt.Admitted;
+        ServedKind kind = admitted.Write.Kind;
+        ReadOnlyMemory<byte> key = attempt.Current?.Key
+            ?? ObjectKeys.Of(kind.Description, admitted.Value.Metadata.Namespace, admitted.Value.Metadata.Name);
+        // A plain null would convert to empty memory, not to a missing value.
+        ReadOnlyMemory<byte>? value = attempt.Removes ? default(ReadOnlyMemory<byte>?) : stored;
+        return new ObjectWrite(key, attempt.Current?.ModRevision ?? default, value)
+        {
+            Guards = admitted.Guards,
+            Further = admitted.Further,
+            IsDryRun = admitted.Write.IsDryRun,
+            TimeToLive = kind.Strategy.TimeToLive,
+        };
+    }
+}

@@ -1,0 +1,111 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
+
+namespace Keelson.ApiServer.Registry;
+
+/// <summary>
+/// Turns the object that a client asks for into the one to store, in upstream's order: defaults, mutating plugins, what
+/// the server decides, the kind's rules, validating plugins (apiserver, pkg/endpoints/handlers: create.go, update.go,
+/// patch.go, delete.go; pkg/registry/generic/registry/store.go).
+/// </summary>
+internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admission)
+{
+    /// <summary>Null if the attempt's object may be stored.</summary>
+    public ValueTask<StatusError?> RunAsync(WriteAttempt attempt) =>
+        attempt.Intent.Delete is { } options ? DeleteAsync(attempt, options) : ChangeAsync(attempt);
+
+    /// <summary>Applies the strategy of the kind: the client may change only certain parts.</summary>
+    private static KubernetesObject Restrict(KubernetesObject value, KubernetesObject before, WriteRequest request)
+    {
+        ObjectStrategy strategy = request.Kind.Strategy;
+        if (request.Subresource == "status")
+        {
+            return strategy.PrepareStatus(value, before);
+        }
+
+        if (request.Subresource.Length > 0)
+        {
+            return strategy.PreparePart(request.Subresource, value, before);
+        }
+
+        strategy.PrepareUpdate(value, before);
+        value.Metadata.Generation += strategy.HasGeneration && strategy.HasSpecChanged(value, before) ? 1 : 0;
+        return value;
+    }
+
+    private static StatusError? Check(KubernetesObject value, KubernetesObject? before, WriteRequest request)
+    {
+        IReadOnlyList<FieldFault> faults = request.Rules is { } view
+            ? KindRules.Check(view.Show(value), before is null ? null : view.Show(before), Names.FaultsOfSubdomain)
+            : request.Kind.Strategy.Check(value, before, request.Subresource);
+        return faults.Count == 0 ? null : StatusErrors.Invalid(
+            value.Kind,
+            value.Metadata.Name,
+            [
+                .. faults.Select(static fault => new StatusCause
+                {
+                    Reason = fault.Reason,
+                    Message = fault.Message,
+                    Field = fault.Field,
+                }),
+            ]);
+    }
+
+    private async ValueTask<StatusError?> ChangeAsync(WriteAttempt attempt)
+    {
+        AdmissionRequest admitted = attempt.Admitted;
+        (KubernetesObject sent, KubernetesObject? before, WriteRequest request) =
+            (admitted.Value, admitted.Before, admitted.Write);
+        ObjectDefaults.Apply(sent);
+        StatusError? refusal = await admission.MutateAsync(admitted);
+        if (refusal is null && !ReferenceEquals(admitted.Value, sent))
+        {
+            // A plugin that replaces the object has no more say in the server's metadata than the client.
+            refusal = ObjectLifecycle.Receive(admitted.Value, before, request);
+        }
+
+        if (refusal is not null)
+        {
+            return refusal;
+        }
+
+        ObjectStrategy strategy = request.Kind.Strategy;
+        if (before is null)
+        {
+            attempt.IsNameGenerated = admitted.Value.Metadata.Name.Length == 0;
+            life.Stamp(admitted.Value, strategy);
+            strategy.PrepareCreate(admitted.Value, request);
+        }
+        else
+        {
+            admitted.Value = Restrict(admitted.Value, before, request);
+        }
+
+        if ((Check(admitted.Value, before, request) ?? await admission.ValidateAsync(admitted)) is { } fault)
+        {
+            return fault;
+        }
+
+        if (before is null)
+        {
+            strategy.Complete(admitted.Value);
+        }
+
+        // Removing the last finalizer of a deleted object removes the object.
+        attempt.Removes = before is not null && Deletion.IsComplete(admitted.Value, before, strategy);
+        return null;
+    }
+
+    private async ValueTask<StatusError?> DeleteAsync(WriteAttempt attempt, DeleteOptions options)
+    {
+        AdmissionRequest admitted = attempt.Admitted;
+        StatusError? error = await admission.MutateAsync(admitted)
+            ?? Deletion.Check(admitted.Value, options.Preconditions)
+            ?? await admission.ValidateAsync(admitted);
+        attempt.Removes = error is null && life.PrepareDelete(admitted.Value, options, admitted.Write.Kind.Strategy);
+        return error;
+    }
+}
