@@ -39,6 +39,7 @@ internal sealed class SourceFile
 
     public bool IsCore =>
         (Path.StartsWith("src/Base/", StringComparison.Ordinal)
+            || Path.StartsWith("src/Cel/", StringComparison.Ordinal)
             || Path.StartsWith("src/Objects/", StringComparison.Ordinal)
             || Path.StartsWith("src/Raft/", StringComparison.Ordinal)
             || Path.StartsWith("src/Store/", StringComparison.Ordinal))

@@ -5,7 +5,6 @@ using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
 using Keelson.Objects.NetworkingV1;
-using Keelson.Validation;
 
 namespace Keelson.ApiServer.Addresses;
 

@@ -1,7 +1,6 @@
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.NetworkingV1;
-using Keelson.Validation;
 
 namespace Keelson.ApiServer.Addresses;
 

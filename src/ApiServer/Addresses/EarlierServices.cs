@@ -5,7 +5,6 @@ using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.NetworkingV1;
-using Keelson.Validation;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Addresses;

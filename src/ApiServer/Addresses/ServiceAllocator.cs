@@ -5,7 +5,6 @@ using Keelson.ApiServer.Storage;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.NetworkingV1;
 using Keelson.Objects.Rules;
-using Keelson.Validation;
 
 namespace Keelson.ApiServer.Addresses;
 

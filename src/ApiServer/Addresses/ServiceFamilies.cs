@@ -1,7 +1,6 @@
 using Keelson.ApiServer.Registry;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Rules;
-using Keelson.Validation;
 using Keelson.Validation.Core;
 
 namespace Keelson.ApiServer.Addresses;

@@ -3,7 +3,6 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.NetworkingV1;
-using Keelson.Validation;
 
 namespace Keelson.ApiServer.Addresses;
 

@@ -20,6 +20,8 @@ internal static class FloorLaw
             ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"], ["Admission", "Tokens"],
             ["Outbound"], ["Hub", "Registry", "Representations"], ["Addresses", "Discovery", "Quotas", "Verbs"],
             ["Access", "Aggregation", "OpenApi", "Usage"], ["Metrics"], ["Edge"], [Floors.Top]),
+        new("Keelson.Cel",
+            ["Types"], ["Values"], ["Costs"], ["Functions"], ["Syntax"], ["Checking", "Evaluation"], [Floors.Top]),
         new("Keelson.Controllers",
             ["Plans"], ["Ownership"], ["Loop", "Pods"], ["History", "Kinds", "Services", "Storage"],
             ["Attachments", "Autoscalers", "Cloud", "Directories", "EphemeralVolumes", "VolumeBinding",

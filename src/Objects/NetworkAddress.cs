@@ -1,4 +1,4 @@
-namespace Keelson.Validation;
+namespace Keelson.Objects;
 
 /// <summary>
 /// An IP address, parsed as in Kubernetes: leading zeros are allowed in IPv4 (k8s.io/utils, net/parse.go).

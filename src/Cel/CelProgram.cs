@@ -1,0 +1,44 @@
+using Keelson.Cel.Checking;
+using Keelson.Cel.Costs;
+using Keelson.Cel.Evaluation;
+using Keelson.Cel.Syntax;
+
+namespace Keelson.Cel;
+
+/// <summary>A compiled expression. Any number of threads may evaluate it at once.</summary>
+internal sealed class CelProgram(Expr root, int slotCount, string[] variables)
+{
+    /// <summary>For one evaluation (apiserver, pkg/apis/cel/config.go).</summary>
+    public const long CostMax = 1_000_000;
+
+    /// <summary>For one evaluation: less than a second, and 128 MB. See <see cref="Meter"/>.</summary>
+    public const long WorkMax = 32_000_000;
+
+    public CelType OutputType => root.Type;
+
+    public bool Uses(string variable) => variables.Contains(variable);
+
+    /// <param name="sizeAt">Bounds the sizes of variables and their parts; see <see cref="CostEstimator"/>.</param>
+    public Estimate EstimateCost(Func<string[], Estimate?>? sizeAt = null) =>
+        new CostEstimator(sizeAt ?? (static _ => null)).CostOf(root);
+
+    /// <param name="bindings">A variable that is missing is an error if it is read.</param>
+    /// <param name="budget">Charged afterwards, unless the result is a question.</param>
+    public CelResult Evaluate(CelBindings bindings, CelBudget budget)
+    {
+        long work = Math.Min(WorkMax, budget.WorkLeft);
+        var meter = new Meter(CostMax, work);
+        CelResult result;
+        try
+        {
+            result = new CelResult(new Evaluator(bindings, slotCount, meter).Evaluate(root), meter.Cost);
+        }
+        catch (EvaluationStoppedException stop)
+        {
+            result = new CelResult(new CelError(stop.Message), meter.Cost, stop.Question is null, stop.Question);
+        }
+
+        budget.Spend(result.Question is null ? result.Cost : 0, work - meter.WorkLeft);
+        return result;
+    }
+}

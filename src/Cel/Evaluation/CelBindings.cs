@@ -1,0 +1,27 @@
+namespace Keelson.Cel.Evaluation;
+
+/// <summary>The values of variables, by their declared names.</summary>
+internal sealed class CelBindings
+{
+    private readonly Dictionary<string, CelValue> _values = new(StringComparer.Ordinal);
+    private Dictionary<string, Func<CelValue>>? _later;
+
+    public CelBindings Set(string name, CelValue value)
+    {
+        _values[name] = value;
+        return this;
+    }
+
+    /// <summary>For a value that is made only if an expression reads it, and then once.</summary>
+    public CelBindings Set(string name, Func<CelValue> make)
+    {
+        _values.Remove(name);
+        (_later ??= new Dictionary<string, Func<CelValue>>(StringComparer.Ordinal))[name] = make;
+        return this;
+    }
+
+    public CelValue Find(string name) =>
+        _values.TryGetValue(name, out CelValue? value) ? value
+        : _later?.GetValueOrDefault(name) is { } make ? _values[name] = make()
+        : new CelError($"no such attribute(s): {name}");
+}

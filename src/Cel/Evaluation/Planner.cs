@@ -1,0 +1,73 @@
+using System.Runtime.CompilerServices;
+using Keelson.Cel.Costs;
+using Keelson.Cel.Syntax;
+using Keelson.Objects.Rules;
+
+namespace Keelson.Cel.Evaluation;
+
+/// <summary>
+/// Does once what does not depend on variables. It does exactly what cel-go does (interpreter/decorators.go), since
+/// that is then free of charge.
+/// </summary>
+internal static class Planner
+{
+    /// <summary>For the texts of an expression, converted a few times.</summary>
+    private const long WorkMax = 1_000_000;
+
+    /// <returns>Why the expression can never be evaluated; null if it can.</returns>
+    public static string? Plan(Expr node)
+    {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        foreach (Expr part in node.Parts)
+        {
+            if (Plan(part) is { } fault)
+            {
+                return fault;
+            }
+        }
+
+        bool isFoldable = node is Expr.ListLiteral or Expr.MapLiteral or Expr.Call
+        {
+            Function: "bool" or "bytes" or "double" or "duration" or "dyn" or "int" or "string" or "timestamp" or "type"
+            or "uint",
+        };
+        if (isFoldable && node.Parts.All(static part => part.Constant is not null))
+        {
+            node.Constant = new Evaluator(new CelBindings(), 0, new Meter(long.MaxValue, WorkMax)).Evaluate(node);
+            return node is Expr.Call && node.Constant is CelError error ? error.Message : null;
+        }
+
+        return node is Expr.Call call ? PlanCall(call) : null;
+    }
+
+    private static string? PlanCall(Expr.Call call)
+    {
+        call.Form = call.Function switch
+        {
+            "_&&_" => CallForm.And,
+            "_||_" => CallForm.Or,
+            "_?_:_" => CallForm.Conditional,
+            "@not_strictly_false" => CallForm.NotStrictlyFalse,
+            "_[_]" => CallForm.Index,
+            "_[?_]" or "_?._" => CallForm.OptionalIndex,
+            "or" => CallForm.OptionalOr,
+            "orValue" => CallForm.OptionalOrValue,
+            _ => CallForm.Strict,
+        };
+        if (call is { Function: "matches" or "find" or "findAll", Parts: [_, { Constant: CelString pattern }, ..] })
+        {
+            call.Prepared = Re2.TryParse(pattern.Value, out Re2? expression, out string fault) ? expression : null;
+            return expression is null ? fault : null;
+        }
+
+        if (call is { Overloads: [var only], Parts: [_, { Constant: CelList list }] } && only.Price == Prices.InList
+            && list.Items.All(static item => item.Type.Kind is >= CelKind.Bool and <= CelKind.String))
+        {
+            call.Form = CallForm.InConstants;
+            call.Prepared = list.Items.ToHashSet(KeyEquality.Instance);
+            call.Constant = list.Count == 0 ? CelBool.False : null;
+        }
+
+        return null;
+    }
+}

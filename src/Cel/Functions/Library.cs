@@ -1,0 +1,43 @@
+namespace Keelson.Cel.Functions;
+
+/// <summary>The functions of a version of Kubernetes (apiserver, pkg/cel/environment/base.go).</summary>
+internal sealed class Library
+{
+    public static readonly CelType A = CelType.Parameter("A");
+    public static readonly CelType B = CelType.Parameter("B");
+    public static readonly CelType ListOfA = CelType.ListOf(A);
+    public static readonly CelType MapOfAB = CelType.MapOf(A, B);
+    public static readonly CelType Texts = CelType.ListOf(CelType.String);
+
+    public static readonly CelType[] OrderedTypes =
+    [
+        CelType.Int, CelType.Uint, CelType.Double, CelType.Bool, CelType.Duration, CelType.Timestamp, CelType.String,
+        CelType.Bytes,
+    ];
+
+    public static readonly Library Version133 = new(
+    [
+        .. Operators.All(), .. Conversions.All(), .. TimeFunctions.All(), .. OptionalFunctions.All(),
+        .. ListFunctions.All(), .. StringFunctions.All(), .. RegexFunctions.All(), .. CelUrl.Functions(),
+        .. CelQuantity.Functions(), .. CelAddress.Functions(), .. CelRange.Functions(), .. CelFormat.Functions(),
+        .. CelSemver.Functions(), .. AuthorizerFunctions.All(),
+    ]);
+
+    public static readonly Library Version134 =
+        new([.. Version133._overloads.Values.SelectMany(static overloads => overloads), .. ListExtension.All()]);
+
+    private static readonly Dictionary<string, CelType> Types = OrderedTypes
+        .Concat([CelType.AnyList, CelType.AnyMap, CelType.AnyOptional, CelType.Null, CelType.Type])
+        .Concat([CelAddress.AddressType, CelRange.RangeType])
+        .ToDictionary(static type => type.Name);
+
+    private readonly Dictionary<string, Overload[]> _overloads;
+
+    private Library(Overload[] overloads) => _overloads = overloads.GroupBy(static overload => overload.Function)
+        .ToDictionary(static group => group.Key, static group => group.ToArray());
+
+    /// <summary>Of the types that expressions can name, as in type(x) == int.</summary>
+    public static CelType? FindType(string name) => Types.GetValueOrDefault(name);
+
+    public Overload[] Find(string function) => _overloads.GetValueOrDefault(function.TrimStart('.'), []);
+}

@@ -1,0 +1,111 @@
+using System.Numerics;
+using Keelson.Cel.Costs;
+using static Keelson.Cel.Functions.Library;
+using static Keelson.Cel.Functions.Overload;
+using T = Keelson.Cel.Types.CelType;
+
+namespace Keelson.Cel.Functions;
+
+/// <summary>CEL's extension for lists, in its version 3 (cel-go, ext/lists.go).</summary>
+internal static class ListExtension
+{
+    public static IEnumerable<Overload> All() =>
+    [
+        Member("slice", [ListOfA, T.Int, T.Int, ListOfA], Slice, Prices.Slice),
+        Member("flatten", [T.ListOf(ListOfA), ListOfA], Flatten, Prices.Flatten) with { TakesAnything = true },
+        Member("flatten", [T.AnyList, T.Int, T.AnyList], Flatten, Prices.Flatten),
+        Global("lists.range", [T.Int, T.ListOf(T.Int)], Range, Prices.Range),
+        Member("reverse", [ListOfA, ListOfA], static x => CelList.Of(x.List(0).Items.Reverse()), Prices.Reverse),
+        Member("distinct", [ListOfA, ListOfA], Distinct, Prices.Pairs(ofTexts: false)),
+        .. OrderedTypes.Select(static type => Sorting("sort", [T.ListOf(type), T.ListOf(type)], type)),
+        .. OrderedTypes.Select(
+            static type => Sorting("@sortByAssociatedKeys", [ListOfA, T.ListOf(type), ListOfA], type)),
+    ];
+
+    private static Overload Sorting(string function, T[] signature, T key) =>
+        Member(function, signature, Sort,
+            Prices.Pairs(key == T.String || key == T.Bytes)) with { TakesAnything = true };
+
+    private static CelValue Slice(Operands x)
+    {
+        (CelList list, long start, long end) = (x.List(0), x.Int(1), x.Int(2));
+        string? fault = start < 0 || end < 0 ? "negative indexes not supported"
+            : start > end ? "start index must be less than or equal to end index"
+            : end > list.Count ? $"list is length {list.Count}"
+            : null;
+        return fault is null
+            ? CelList.Of(list.Items.Take((int)start..(int)end))
+            : new CelError($"cannot slice({start}, {end}), {fault}");
+    }
+
+    private static CelList Range(Operands x)
+    {
+        x.Meter.AllocateValues(Math.Max(x.Int(0), 0));
+        return CelList.Of(Enumerable.Range(0, (int)Math.Max(x.Int(0), 0)).Select(static index => new CelInt(index)));
+    }
+
+    private static CelValue Flatten(Operands x)
+    {
+        long levels = x.Count == 1 ? 1 : x.Int(1);
+        if (x[0] is not CelList list || levels < 0)
+        {
+            return new CelError(
+                levels < 0 ? "level must be non-negative" : $"no such overload: {x[0].Type.Name}.flatten()");
+        }
+
+        List<CelValue> flat = [];
+        Flatten(list, levels, flat, x.Meter);
+        return new CelList.Built(flat);
+    }
+
+    private static void Flatten(CelList list, long levels, List<CelValue> flat, Meter meter)
+    {
+        foreach (CelValue item in list.Items)
+        {
+            meter.Descend();
+            if (item is CelList inner && levels > 0)
+            {
+                Flatten(inner, levels - 1, flat, meter);
+            }
+            else
+            {
+                flat.Add(item);
+            }
+        }
+    }
+
+    private static CelList.Built Distinct(Operands x)
+    {
+        List<CelValue> items = [];
+        var distinct = new CelList.Built(items);
+        foreach (CelValue item in x.List(0).Items)
+        {
+            if (distinct.IndexOf(item, x.Meter) < 0)
+            {
+                items.Add(item);
+            }
+        }
+
+        return distinct;
+    }
+
+    /// <summary>The last operand has the keys; it may be the first.</summary>
+    private static CelValue Sort(Operands x)
+    {
+        if (x[0] is not CelList list || x[^1] is not CelList keys)
+        {
+            return Lacks(x.Count == 1 ? "sort" : "@sortByAssociatedKeys", x[0]);
+        }
+
+        x.Meter.Work(keys.Items.Sum(static key => 4 + key.Size / 32) * (1 + BitOperations.Log2((uint)keys.Count)));
+        return keys.Count == 0 ? list
+            : !ValueOrder.IsOrdered(keys[0]) ? new CelError("list elements must be comparable")
+            : keys.Items.Any(key => key.Type != keys[0].Type) ? new CelError("list elements must have the same type")
+            : CelList.Of(Enumerable.Range(0, list.Count)
+                .OrderBy(index => keys[index], Comparer<CelValue>.Create(Order)).Select(index => list[index]));
+
+        // NaN comes first: a sort needs an order of all its keys.
+        static int Order(CelValue left, CelValue right) =>
+            ValueOrder.Compare(left, right) ?? ((CelDouble)left).Value.CompareTo(((CelDouble)right).Value);
+    }
+}

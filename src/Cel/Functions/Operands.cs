@@ -1,0 +1,31 @@
+namespace Keelson.Cel.Functions;
+
+/// <summary>What a function is called with. The typed members are for operands that its signature promises.</summary>
+internal readonly ref struct Operands(ReadOnlySpan<CelValue> values, Meter meter, object? prepared = null)
+{
+    public ReadOnlySpan<CelValue> Values { get; } = values;
+
+    public Meter Meter => meter;
+
+    /// <summary>What the planner made of a constant operand.</summary>
+    public object? Prepared => prepared;
+
+    public int Count => Values.Length;
+
+    public CelValue this[int index] => Values[index];
+
+    /// <summary>Counted as read once.</summary>
+    public string Text(int index)
+    {
+        string text = ((CelString)Values[index]).Value;
+        meter.Read(text.Length);
+        return text;
+    }
+
+    public long Int(int index) => ((CelInt)Values[index]).Value;
+
+    public CelList List(int index) => (CelList)Values[index];
+
+    public T As<T>(int index)
+        where T : CelValue => (T)Values[index];
+}

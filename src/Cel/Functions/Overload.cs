@@ -1,0 +1,65 @@
+using Keelson.Cel.Costs;
+
+namespace Keelson.Cel.Functions;
+
+/// <summary>A function for one list of types.</summary>
+/// <param name="Function">Its name, or that of an operator: "_+_".</param>
+/// <param name="IsMember">Its first operand stands before a dot.</param>
+/// <param name="Signature">The types of the operands, and last that of the result.</param>
+/// <param name="Run">No operand is an error.</param>
+/// <param name="Price">What a call costs.</param>
+internal sealed record Overload(string Function, bool IsMember, CelType[] Signature, Overload.Body Run, Price Price)
+{
+    public delegate CelValue Body(Operands operands);
+
+    /// <summary>
+    /// The body is that of all overloads of its function, and looks at the types of its operands itself.
+    /// </summary>
+    public bool TakesAnything { get; init; }
+
+    public static Overload Global(string function, CelType[] signature, Body run, Price? price = null) =>
+        new(function, false, signature, run, price ?? Prices.Unit);
+
+    public static Overload Member(string function, CelType[] signature, Body run, Price? price = null) =>
+        new(function, true, signature, run, price ?? Prices.Unit);
+
+    public static Overload Operator(string function, CelType[] signature, Body run, Price? price = null) =>
+        Global(function, signature, run, price) with { TakesAnything = true };
+
+    /// <summary>The body of what the evaluator does itself.</summary>
+    public static CelValue Special(Operands operands) => CelError.NoOverload;
+
+    /// <summary>
+    /// Calls the first that fits the values; with dyn, the checker may have left several, or a wrong one.
+    /// </summary>
+    public static CelValue Dispatch(Overload[] overloads, Operands operands)
+    {
+        foreach (Overload overload in overloads)
+        {
+            bool fits = true;
+            for (int index = 0; fits && !overload.TakesAnything && index < operands.Count; index++)
+            {
+                fits = Fits(overload.Signature[index], operands[index]);
+            }
+
+            if (fits)
+            {
+                return overload.Run(operands);
+            }
+        }
+
+        IEnumerable<string> types = operands.Values.ToArray().Select(static value => value.Type.Name);
+        return new CelError($"no such overload: {overloads[0].Function}({string.Join(", ", types)})");
+    }
+
+    /// <summary>The error of an operator whose first operand does not have it at all.</summary>
+    public static CelError Lacks(string function, CelValue operand) =>
+        operand is CelString or CelDuration or CelTimestamp
+        ? CelError.NoOverload
+        : new CelError($"no such overload: {function}");
+
+    /// <summary>A list is judged by its first item.</summary>
+    private static bool Fits(CelType type, CelValue value) => type.Kind is CelKind.Dyn or CelKind.Parameter
+        || (type.Name == value.Type.Name
+            && (value is not CelList { Count: > 0 } list || Fits(type.Parameters[0], list[0])));
+}

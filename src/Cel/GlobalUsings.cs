@@ -1,0 +1,3 @@
+global using System.Globalization;
+global using Keelson.Cel.Types;
+global using Keelson.Cel.Values;

@@ -1,0 +1,19 @@
+namespace Keelson.Cel.Values;
+
+internal sealed class CelError(string message) : CelValue
+{
+    public static readonly CelError NoOverload = new("no such overload");
+    public static readonly CelError IntegerOverflow = new("integer overflow");
+    public static readonly CelError UnsignedOverflow = new("unsigned integer overflow");
+
+    public string Message => message;
+
+    public override CelType Type => CelType.Error;
+
+    /// <summary>For a value of a type that cannot be used: itself if it is an error.</summary>
+    public static CelError For(CelValue value) => value as CelError ?? NoOverload;
+
+    public override bool IsEqualTo(CelValue other, Meter meter) => false;
+
+    public override string ToString() => message;
+}

@@ -1,0 +1,17 @@
+namespace Keelson.Cel.Values;
+
+/// <summary>What an expression gives. Errors are values, since || and &amp;&amp; can overlook them.</summary>
+internal abstract class CelValue
+{
+    /// <summary>At run time lists and maps do not know the types of their parts.</summary>
+    public abstract CelType Type { get; }
+
+    /// <summary>The size by which costs are counted.</summary>
+    public virtual long Size => 1;
+
+    /// <summary>Zero, empty or false.</summary>
+    public virtual bool IsZero => false;
+
+    /// <summary>CEL's ==: numbers of different types can be equal, other values cannot.</summary>
+    public abstract bool IsEqualTo(CelValue other, Meter meter);
+}

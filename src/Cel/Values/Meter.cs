@@ -1,0 +1,51 @@
+using System.Runtime.CompilerServices;
+
+namespace Keelson.Cel.Values;
+
+/// <summary>
+/// Counts what one evaluation uses, and stops it. Cost is Kubernetes' measure. It overlooks much: lists that contain
+/// the same list twice, fifty levels deep, are cheap to make and to compare. So work is counted too, in units of some
+/// nanoseconds or four bytes of memory.
+/// </summary>
+internal sealed class Meter(long costMax, long workMax)
+{
+    private const int CharactersPerUnit = 32;
+
+    public long Cost { get; private set; }
+
+    public long WorkLeft { get; private set; } = workMax;
+
+    /// <exception cref="EvaluationStoppedException">The cost is above the limit.</exception>
+    public void Charge(long cost)
+    {
+        Cost += cost;
+        if (Cost > costMax)
+        {
+            throw new EvaluationStoppedException();
+        }
+    }
+
+    /// <exception cref="EvaluationStoppedException">The work is above the limit.</exception>
+    public void Work(long units)
+    {
+        WorkLeft = Math.Max(WorkLeft - units, -1);
+        if (WorkLeft < 0)
+        {
+            throw new EvaluationStoppedException();
+        }
+    }
+
+    public void Read(long characters) => Work(characters / CharactersPerUnit);
+
+    /// <summary>Before a text is made.</summary>
+    public void AllocateText(long characters) => Work(characters / 2);
+
+    /// <summary>Before a list is made of values that exist.</summary>
+    public void AllocateItems(long count) => Work(count * 2);
+
+    /// <summary>Before a list is made of new values.</summary>
+    public void AllocateValues(long count) => Work(Math.Min(count, int.MaxValue) * 16);
+
+    /// <summary>Before a part of a value is visited by recursion.</summary>
+    public void Descend() => Work(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? 4 : long.MaxValue / 2);
+}

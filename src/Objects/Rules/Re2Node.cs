@@ -1,0 +1,34 @@
+namespace Keelson.Objects.Rules;
+
+internal enum Re2Place
+{
+    TextStart,
+    TextEnd,
+    LineStart,
+    LineEnd,
+    WordEdge,
+    NoWordEdge,
+}
+
+/// <summary>A parsed regular expression.</summary>
+/// <param name="Size">The number of steps that it compiles to.</param>
+/// <param name="Repeats">The largest product of the counts of nested repetitions.</param>
+internal abstract record Re2Node(long Size, int Repeats)
+{
+    public sealed record Character(Re2Set Set) : Re2Node(1, 1);
+
+    public sealed record Assertion(Re2Place Place) : Re2Node(1, 1);
+
+    public sealed record Sequence(List<Re2Node> Parts)
+        : Re2Node(Parts.Sum(static part => part.Size), Parts.Count == 0 ? 1 : Parts.Max(static part => part.Repeats));
+
+    public sealed record Choice(List<Re2Node> Parts)
+        : Re2Node(Parts.Sum(static part => part.Size + 2) - 2, Parts.Max(static part => part.Repeats));
+
+    public sealed record Repetition(Re2Node Body, int Least, int? Most, bool IsGreedy) : Re2Node(
+        (Most ?? Math.Max(Least, 1)) * (Body.Size + 1) - Least + (Most is null ? 1 : 0),
+        Math.Max(Most ?? Least, 1) * Body.Repeats)
+    {
+        public int Copies => Most ?? Math.Max(Least, 1);
+    }
+}

@@ -1,0 +1,97 @@
+using System.Text;
+
+namespace Keelson.Objects.Rules;
+
+/// <summary>The characters of a class, such as [^a-z\pN].</summary>
+internal sealed class Re2Set
+{
+    private const int AsciiCount = 128;
+
+    private static readonly Re2Set[] Ascii =
+        [.. Enumerable.Range(0, AsciiCount).Select(static code => new Re2Set([new Part([code, code])], false, false))];
+
+    private readonly Part[] _parts;
+    private readonly bool _isNegated;
+    private readonly bool _ignoresCase;
+    private readonly UInt128 _ascii;
+
+    public Re2Set(Part[] parts, bool isNegated, bool ignoresCase)
+    {
+        _parts = parts;
+        _isNegated = isNegated;
+        _ignoresCase = ignoresCase;
+        for (int code = 0; code < AsciiCount; code++)
+        {
+            _ascii |= Search(code) ? UInt128.One << code : 0;
+        }
+    }
+
+    public static Re2Set Of(int character, bool ignoresCase) => character < AsciiCount && !ignoresCase
+        ? Ascii[character]
+        : new Re2Set([new Part([character, character])], false, ignoresCase);
+
+    public bool Contains(int character) => character < AsciiCount ? (_ascii >> character & 1) != 0 : Search(character);
+
+    /// <summary>Two letters outside ASCII fold to letters in it: the Kelvin sign and the long s.</summary>
+    private static int ThirdCase(int lower) => lower switch
+    {
+        'k' => 0x212a,
+        's' => 0x17f,
+        _ => lower,
+    };
+
+    private bool Search(int character)
+    {
+        int lower = character;
+        int upper = character;
+        if (_ignoresCase)
+        {
+            lower = character == 0x17f ? 's' : Rune.ToLowerInvariant(new Rune(character)).Value;
+            upper = Rune.ToUpperInvariant(new Rune(lower)).Value;
+        }
+
+        foreach (Part part in _parts)
+        {
+            bool has = part.Has(character)
+                || (_ignoresCase && (part.Has(lower) || part.Has(upper) || part.Has(ThirdCase(lower))));
+            if (has != part.IsNegated)
+            {
+                return !_isNegated;
+            }
+        }
+
+        return _isNegated;
+    }
+
+    /// <param name="Bounds">The first and the last code point of each range, ascending.</param>
+    /// <param name="Categories">A bit for each <see cref="UnicodeCategory"/>.</param>
+    /// <param name="IsNegated">All other characters are meant.</param>
+    public sealed record Part(int[] Bounds, int Categories = 0, bool IsNegated = false)
+    {
+        /// <param name="ranges">In any order; they may overlap.</param>
+        public static Part Of(List<(int First, int Last)> ranges)
+        {
+            var bounds = new List<int>();
+            foreach ((int first, int last) in ranges.Order())
+            {
+                if (bounds.Count > 0 && first <= bounds[^1])
+                {
+                    bounds[^1] = Math.Max(bounds[^1], last);
+                }
+                else
+                {
+                    bounds.AddRange(first, last);
+                }
+            }
+
+            return new Part([.. bounds]);
+        }
+
+        public bool Has(int character)
+        {
+            int index = Array.BinarySearch(Bounds, character);
+            return index >= 0 || ~index % 2 == 1
+                || (Categories != 0 && (Categories >> (int)CharUnicodeInfo.GetUnicodeCategory(character) & 1) != 0);
+        }
+    }
+}
