@@ -5,6 +5,7 @@ using Keelson.ApiServer.Access.Reviews;
 using Keelson.ApiServer.Addresses;
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Aggregation;
+using Keelson.ApiServer.Definitions;
 using Keelson.ApiServer.Edge;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Metrics;
@@ -35,6 +36,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly ProxyVerb _proxy;
     private readonly WebhookCaller _caller;
     private readonly Aggregator _aggregator;
+    private readonly CustomResources _custom;
     private readonly NodeReadings _readings;
     private readonly TokenSigner _signer;
     private readonly ServiceAddresses _addresses;
@@ -64,6 +66,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
             store, kinds, time, logger);
         _caller = new WebhookCaller(storage, names, time) { Connect = options.ProxyConnect };
         _aggregator = CreateAggregator(options, storage, names, logger);
+        _custom = CreateCustomResources(storage, names, logger);
         _quotas = new NamespaceLimits(storage, time, logger);
         Writer = new ObjectWriter(
             storage, new ObjectLifecycle(time, names), CreateAdmission(storage, policy, names, time))
@@ -79,7 +82,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _hub = new EventHub(storage, kinds.All, time, logger)
         {
             WindowBytesMax = options.EventWindowBytes,
-            Follower = new ObjectFollowers(_quotas.Follower, policy, graph, _aggregator),
+            Follower = new ObjectFollowers(_quotas.Follower, policy, graph, _aggregator, _custom.Catalog),
         };
         var authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub));
         _access = new AccessControl(
@@ -171,7 +174,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private AdmissionChain CreateAdmission(
         ObjectStorage storage, PolicyView policy, RandomNames names, TimeProvider time) => new(
     [
-        new LeaseTerms(storage), new NamespaceLifecycle(storage), .. _quotas.Plugins,
+        new LeaseTerms(storage), new NamespaceLifecycle(storage), _custom.Plugin, .. _quotas.Plugins,
         new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, time),
         new PodTolerations(), new PodRuntimeClass(storage),
         new DefaultStorageClass(storage), new StorageInUse(), new ClaimResize(storage),
@@ -189,10 +192,15 @@ internal sealed class ApiServerCore : IAsyncDisposable
         },
         names);
 
+    private CustomResources CreateCustomResources(ObjectStorage storage, RandomNames names, ILogger logger) => new(
+        new DefinitionServices(storage, Kinds, () => Writer, _time, logger) { Webhooks = _caller, Random = names },
+        _aggregator.Registered);
+
     private Dispatcher CreateDispatcher(VerbServices services, ReviewDispatcher reviews) =>
         new(Kinds, services, new ResourceVerbs(_served, services), reviews)
         {
             Aggregator = _aggregator,
+            Definitions = _custom.Catalog,
             Usage = new UsageApi(services, _served, _readings),
         };
 
@@ -208,6 +216,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     private async Task StartAsync()
     {
+        _running = _custom.RunAsync(_stop.Token);
         _hub.Start();
         // Some default roles belong to these namespaces.
         await SystemObjects.CreateAsync(Writer, _served, _time);
@@ -215,6 +224,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         await _access.StartAsync();
         await _trust.WriteAsync(_stop.Token);
         _running = Task.WhenAll(
+            _running,
             _limits.RunAsync(_time, _stop.Token), _counts.RunAsync(_time, _stop.Token),
             _compactor.RunAsync(_stop.Token), _trust.RunAsync(_time, _stop.Token));
     }

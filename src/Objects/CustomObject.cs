@@ -48,18 +48,23 @@ internal sealed class CustomObject(KindDescription kind) : KubernetesObject
     /// <summary>The whole object as a tree, without managedFields. It shares the content.</summary>
     public DocumentObject ToDocument()
     {
+        ObjectMeta metadata = Metadata.ManagedFields is null ? Metadata : Metadata.Clone();
+        metadata.ManagedFields = null;
+        return ToDocument(Documents.Of(metadata));
+    }
+
+    /// <summary>The same with other metadata.</summary>
+    public DocumentObject ToDocument(DocumentNode metadata)
+    {
         var whole = new DocumentObject();
         foreach ((string name, DocumentNode member) in Content.Members)
         {
             whole.Members.Add(name, member);
         }
 
-        List<ManagedFieldsEntry>? managers = Metadata.ManagedFields;
-        ObjectMeta metadata = managers is null ? Metadata : Metadata.Clone();
-        metadata.ManagedFields = null;
         whole.Members["apiVersion"] = new DocumentScalar(ScalarKind.Text, kind.ApiVersion);
         whole.Members["kind"] = new DocumentScalar(ScalarKind.Text, kind.Name);
-        whole.Members["metadata"] = Documents.Of(metadata);
+        whole.Members["metadata"] = metadata;
         return whole;
     }
 

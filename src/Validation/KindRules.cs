@@ -1,4 +1,5 @@
 using Keelson.Validation.Admissionregistration;
+using Keelson.Validation.Apiextensions;
 using Keelson.Validation.Apps;
 using Keelson.Validation.Autoscaling;
 using Keelson.Validation.Batch;
@@ -21,6 +22,7 @@ public static class KindRules
     {
         [AdmissionregistrationV1.MutatingWebhookConfiguration.Definition] = new MutatingWebhookRules(),
         [AdmissionregistrationV1.ValidatingWebhookConfiguration.Definition] = new ValidatingWebhookRules(),
+        [ApiextensionsV1.CustomResourceDefinition.Definition] = new DefinitionRules(),
         [ApiregistrationV1.APIService.Definition] = new APIServiceRules(),
         [AppsV1.ControllerRevision.Definition] = new ControllerRevisionRules(),
         [AppsV1.DaemonSet.Definition] = new DaemonSetRules(),
@@ -94,7 +96,12 @@ public static class KindRules
 
         if (ByKind.TryGetValue(value.Kind, out IKindRules? rules))
         {
-            ObjectMetaRules.CheckStandardFinalizers(value.Metadata, faults);
+            // The server's own finalizer of definitions has no path.
+            if (rules is not DefinitionRules)
+            {
+                ObjectMetaRules.CheckStandardFinalizers(value.Metadata, faults);
+            }
+
             if (before is null)
             {
                 rules.CheckNew(value, faults);

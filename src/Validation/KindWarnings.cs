@@ -36,6 +36,7 @@ public static class KindWarnings
             selector.Keys.Select(NodeLabelWarnings.Find).OfType<string>()
                 .Select(text => $"scheduling.nodeSelector: {text}"),
         StorageClass type => Of(type),
+        ApiextensionsV1.CustomResourceDefinition definition => DefinitionWarnings.Of(definition),
         _ => [],
     };
 

@@ -13,9 +13,9 @@ public sealed class KindTableTests
 
     private TestApiServer _server = null!;
 
-    private static IEnumerable<KindDescription> Kinds =>
-        Served.All.Where(kind => kind.Allows("create")).Select(kind => kind.Description)
-            .Where(kind => kind != Objects.CoreV1.Binding.Definition);
+    /// <summary>Bindings are not stored, and the server changes a definition as soon as it is.</summary>
+    private static IEnumerable<KindDescription> Kinds => Served.All.Select(kind => kind.Description)
+        .Where(kind => kind.Name is not ("Binding" or "CustomResourceDefinition"));
 
     [OneTimeSetUp]
     public async Task StartServer() => _server = await TestApiServer.StartAsync();

@@ -48,6 +48,9 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
     /// <summary>For discovery. The same instance until the next check or change.</summary>
     public IReadOnlyList<ServedGroupVersion> Versions => _versions;
 
+    /// <summary>All APIServices, the local ones too.</summary>
+    public ObjectCache<APIService> Registered => _registered;
+
     /// <summary>Null if the request is for this server itself.</summary>
     public Answer? Find(HttpRequest request, UserInfo user)
     {

@@ -7,6 +7,8 @@ internal sealed class DocumentCache
 {
     private readonly ConcurrentDictionary<string, Lazy<CachedDocument>> _documents = new();
 
+    public bool Has(string name) => _documents.ContainsKey(name);
+
     public CachedDocument Find(string name, Func<CachedDocument> make) =>
         _documents.GetOrAdd(name, _ => new Lazy<CachedDocument>(make)).Value;
 }

@@ -6,13 +6,19 @@ namespace Keelson.ApiServer.Discovery;
 /// <summary>A resource as clients discover it: with the verbs and subresources that are really served.</summary>
 internal sealed class ServedResource
 {
+    /// <summary>In upstream's order.</summary>
+    private static readonly string[] CustomVerbs =
+        ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
+
     /// <param name="kind">Its description has the verbs that Kubernetes allows.</param>
     /// <param name="verbs">The verbs that this server supports.</param>
     /// <param name="hasSubresource">Whether this server supports a subresource.</param>
     public ServedResource(KindDescription kind, IReadOnlyCollection<string> verbs, Func<string, bool> hasSubresource)
     {
         Kind = kind;
-        Verbs = Possible(kind.Verbs.Count == 0 ? verbs : kind.Verbs, verbs);
+        Verbs = kind.Custom is null
+            ? Possible(kind.Verbs.Count == 0 ? verbs : kind.Verbs, verbs)
+            : [.. CustomVerbs.Where(verbs.Contains)];
         Subresources =
         [
             .. kind.Subresources.Where(hasSubresource).Select(name => SubresourceTable.Describe(kind, name))
@@ -23,7 +29,6 @@ internal sealed class ServedResource
 
     public KindDescription Kind { get; }
 
-    /// <summary>Sorted.</summary>
     public IReadOnlyList<string> Verbs { get; }
 
     public IReadOnlyList<ServedSubresource> Subresources { get; }
@@ -47,7 +52,7 @@ internal sealed class ServedResource
     {
         ("events.k8s.io", "Event") => "/v1",
         ("autoscaling", "HorizontalPodAutoscaler") => "autoscaling/v2",
-        _ => $"{Kind.Group}/{Kind.Version}",
+        _ => $"{Kind.Group}/{Kind.Custom?.StorageVersion ?? Kind.Version}",
     };
 
     private static List<string> Possible(IEnumerable<string> allowed, IReadOnlyCollection<string> able) =>

@@ -157,7 +157,7 @@ internal sealed class ApiApplication(
         }
     }
 
-    private static AnswerShape ShapeOf(RequestInfo info) => new(info.Verb == "watch")
+    private AnswerShape ShapeOf(RequestInfo info) => new(info.Verb == "watch")
     {
         IsList = info.Verb switch
         {
@@ -166,6 +166,7 @@ internal sealed class ApiApplication(
             _ => null,
         },
         HasNoTable = ReviewDispatcher.Find(info) is not null,
+        HasNoProtobuf = info.Subresource != "scale" && dispatcher.IsCustom(info),
     };
 
     private async ValueTask<Answer> FindAnswerAsync(
@@ -182,6 +183,7 @@ internal sealed class ApiApplication(
             return passedOn;
         }
 
+        await dispatcher.CatchUpAsync(info, cancellation);
         // Negotiated before anything is done: a client that cannot read the response would not know whether its write
         // happened. Behind a proxy, the other server chooses the form.
         ApiResult<Representation> representation = info is { IsResource: true, Subresource: not "proxy" }

@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Access.Reviews;
 using Keelson.ApiServer.Aggregation;
+using Keelson.ApiServer.Definitions;
 using Keelson.ApiServer.Discovery;
 using Keelson.ApiServer.OpenApi;
 using Keelson.ApiServer.Representations;
@@ -16,7 +17,11 @@ namespace Keelson.ApiServer.Edge;
 /// <summary>Finds the handler of a request.</summary>
 internal sealed class Dispatcher
 {
+    private static readonly HashSet<string> BuiltInGroups = [.. Scheme.Kinds.Select(static kind => kind.Group)];
+
     private readonly KindCatalog _kinds;
+    private readonly VerbServices _services;
+    private readonly DocumentCache _lasting = new();
     private readonly Derived<Documents> _documents;
     private readonly HealthHandler _health;
     private readonly ResourceVerbs _verbs;
@@ -26,7 +31,7 @@ internal sealed class Dispatcher
 
     public Dispatcher(KindCatalog kinds, VerbServices services, ResourceVerbs verbs, ReviewDispatcher reviews)
     {
-        _kinds = kinds;
+        (_kinds, _services) = (kinds, services);
         _verbs = verbs;
         _reviews = reviews;
         _health = new HealthHandler(services.Storage);
@@ -44,6 +49,34 @@ internal sealed class Dispatcher
 
     public required UsageApi Usage { get; init; }
 
+    public required DefinitionCatalog Definitions { get; init; }
+
+    public bool IsCustom(RequestInfo info) =>
+        info.Group.Contains('.', StringComparison.Ordinal) && Find(info)?.Description.Custom is not null;
+
+    /// <summary>
+    /// A client may know of a definition before this server serves it, from a watch or from another server. So a
+    /// request for an unknown kind, or for the list of kinds, waits for what is under way.
+    /// </summary>
+    public async ValueTask CatchUpAsync(RequestInfo info, CancellationToken cancellation)
+    {
+        if (info.IsResource ? Find(info) is not null : !IsAboutKinds(info.Path))
+        {
+            return;
+        }
+
+        if (info.IsResource && !BuiltInGroups.Contains(info.Group)
+            && await _services.Storage.ReadRevisionAsync(cancellation) is { IsOK: true, Value.Revision: var now })
+        {
+            await Freshness.WaitAsync(_services.Hub, now, cancellation);
+        }
+
+        if (!info.IsResource || ReviewDispatcher.Find(info) is null)
+        {
+            await Definitions.CatchUpAsync(cancellation);
+        }
+    }
+
     public async ValueTask<Answer> AnswerAsync(ApiCall call)
     {
         RequestInfo info = call.Info;
@@ -58,16 +91,22 @@ internal sealed class Dispatcher
             return computed;
         }
 
-        if (_kinds.Current.Find(info.Group, info.Version, info.Resource) is not { } kind || !kind.Has(info.Subresource)
-            || !info.IsPathOf(kind.Description))
+        if (Find(info) is not { } kind || !info.IsPathOf(kind.Description))
         {
             return UnservedPaths.Explain(info);
+        }
+
+        if (!kind.Has(info.Subresource))
+        {
+            return kind.Description.Custom is null
+                ? UnservedPaths.Explain(info)
+                : StatusErrors.NotFound(kind.Description, info.Name);
         }
 
         bool isHead = HttpMethods.IsHead(call.Http.Request.Method) && info.Subresource != "proxy";
         if (isHead || _verbs.Find(kind, info) is not { } verb)
         {
-            return kind.Allows(info.Verb) ? StatusErrors.MethodNotAllowed : UnservedPaths.Explain(kind.Description);
+            return StatusErrors.MethodNotAllowed;
         }
 
         if (kind.Deprecation.Length > 0)
@@ -78,17 +117,22 @@ internal sealed class Dispatcher
         return await verb.AnswerAsync(call, kind);
     }
 
+    private static bool IsAboutKinds(string path) =>
+        path.StartsWith("/apis", StringComparison.Ordinal) || path.StartsWith("/openapi", StringComparison.Ordinal);
+
+    private ServedKind? Find(RequestInfo info) => _kinds.Current.Find(info.Group, info.Version, info.Resource);
+
     private Documents Describe(ServedKinds kinds)
     {
         ServedResource[] resources =
         [
-            .. kinds.All.Select(
-                kind => new ServedResource(kind.Description, [.. _verbs.Names.Where(kind.Allows)], kind.Has)),
+            .. kinds.All.Select(kind => new ServedResource(kind.Description, [.. _verbs.Names], kind.Has)),
             .. ReviewDispatcher.Kinds.Select(kind => new ServedResource(kind, ["create"], static _ => false)),
             new ServedResource(ComponentStatus.Definition, ["get", "list"], static _ => false),
         ];
         return new Documents(
-            new ServedGroups([.. resources, .. UsageApi.Resources]), new OpenApiDocuments(new ServedGroups(resources)));
+            new ServedGroups([.. resources, .. UsageApi.Resources]),
+            new OpenApiDocuments(new ServedGroups(resources), _services.Storage, _lasting));
     }
 
     private async ValueTask<Answer> DescribeAsync(ApiCall call)
@@ -114,9 +158,8 @@ internal sealed class Dispatcher
             TokenDocuments.ConfigurationPath =>
                 DocumentAnswer.OfJson(TokenDocuments.DescribeIssuer(call.Http.Request.Host)),
             TokenDocuments.KeysPath => DocumentAnswer.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),
-            _ => discovery.Find(call.Http) ?? openApi.Find(call.Http) ?? (discovery.IsBelowVersion(call.Info.Path)
-                ? StatusErrors.NoSuchPath
-                : UnservedPaths.NoPage),
+            _ => discovery.Find(call.Http) ?? await openApi.FindAsync(call.Http, call.Cancellation)
+                ?? (discovery.IsBelowVersion(call.Info.Path) ? StatusErrors.NoSuchPath : UnservedPaths.NoPage),
         };
     }
 

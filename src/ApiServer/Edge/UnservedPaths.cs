@@ -9,10 +9,6 @@ namespace Keelson.ApiServer.Edge;
 /// </summary>
 internal static class UnservedPaths
 {
-    /// <summary>For kinds that can only be read yet.</summary>
-    public static StatusError Explain(KindDescription kind) => new(
-        StatusCodes.Status501NotImplemented, "", $"this server does not write {NameOf(kind.Group, kind.Plural)} yet");
-
     /// <summary>For paths outside all API groups.</summary>
     public static Answer NoPage => DocumentAnswer.OfText("404 page not found\n", StatusCodes.Status404NotFound);
 

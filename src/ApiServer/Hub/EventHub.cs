@@ -79,8 +79,13 @@ internal sealed class EventHub : IAsyncDisposable
         WakeAll();
         lock (_taking)
         {
-            var prefixes = kinds.All.Select(kind => ObjectKeys.PrefixOf(kind.Description)).ToHashSet();
-            _feeds = _feeds.Where(pair => prefixes.Contains(pair.Key)).ToFrozenDictionary();
+            ILookup<string, ServedKind> served =
+                kinds.All.ToLookup(static kind => ObjectKeys.PrefixOf(kind.Description));
+            _feeds = _feeds.Where(pair => served.Contains(pair.Key)).ToFrozenDictionary();
+            foreach ((string prefix, KindFeed feed) in _feeds.Where(static pair => pair.Value.Kind.IsWithdrawn))
+            {
+                feed.Kind = served[prefix].First();
+            }
         }
     }
 

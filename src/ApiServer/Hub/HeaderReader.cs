@@ -9,16 +9,20 @@ namespace Keelson.ApiServer.Hub;
 /// <summary>
 /// Extracts labels and selectable fields from a stored object without decoding the rest. Not thread-safe.
 /// </summary>
-internal sealed class HeaderReader(KindDescription kind)
+/// <param name="kind">Of the objects.</param>
+/// <param name="selection">Null for the headers that all requests share.</param>
+internal sealed class HeaderReader(KindDescription kind, Selection? selection = null)
 {
-    private readonly SelectableField[] _fields = kind.SelectableFields;
+    private readonly SelectableField[] _fields =
+        kind.Custom is null || selection is { HasCustomFields: true } ? kind.SelectableFields : [];
+
     private readonly TextPool _texts = new();
     private readonly List<string> _pairs = [];
 
     public ObjectHeader Read(string key, in StoredObject value)
     {
         ReadOnlySpan<byte> json = value.Value.Span;
-        if (ObjectProtobuf.IsProtobuf(json))
+        if (ObjectProtobuf.IsProtobuf(json) || (selection is { HasCustomFields: true } && !value.Kind.Form.IsOwn(json)))
         {
             // Field paths are those of the stored kind, also for kinds that are views of it.
             ServedKind stored = value.Kind.ViewOf("")?.Stored ?? value.Kind;

@@ -6,7 +6,8 @@ namespace Keelson.ApiServer.Hub;
 /// <summary>The hub's data for the objects below one prefix.</summary>
 internal sealed class KindFeed(ServedKind kind, EventLog log, ObjectStorage storage)
 {
-    public ServedKind Kind => kind;
+    /// <summary>One of the served kinds whose objects these are.</summary>
+    public ServedKind Kind { get; set; } = kind;
 
     public EventLog Log => log;
 

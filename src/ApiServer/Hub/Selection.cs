@@ -22,6 +22,12 @@ internal sealed class Selection
     /// <summary>Matches every object.</summary>
     public bool IsEmpty => _labels.Length + _fields.Length == 0;
 
+    /// <summary>
+    /// It asks for fields of a custom kind. Those differ between versions, so the headers that all requests share do
+    /// not have them.
+    /// </summary>
+    public bool HasCustomFields { get; private init; }
+
     /// <summary>The name that the field selector requires; else null.</summary>
     public string? Name => Array.Find(_fields, each => each is { Index: NameIndex, Requirement.IsEqual: true })
         .Requirement?.Value;
@@ -36,14 +42,21 @@ internal sealed class Selection
             return Everything;
         }
 
-        IEnumerable<(int, FieldRequirement)> indexed =
-            FieldSelectorText.Parse(fields).Select(requirement => (IndexOf(kind, requirement.Field), requirement));
-        return new Selection([.. LabelSelectorText.Parse(labels)], [.. indexed]);
+        LabelRequirement[] wanted = [.. LabelSelectorText.Parse(labels)];
+        (int Index, FieldRequirement)[] indexed =
+            [.. FieldSelectorText.Parse(fields).Select(requirement => (IndexOf(kind, requirement.Field), requirement))];
+        return new Selection(wanted, indexed)
+        {
+            HasCustomFields = kind.Custom is not null && indexed.Any(static field => field.Index >= 0),
+        };
     }
 
     /// <summary>The same selection, restricted to one name.</summary>
     public Selection Of(string name) =>
-        new(_labels, [.. _fields, (NameIndex, new FieldRequirement("metadata.name", name, IsEqual: true))]);
+        new(_labels, [.. _fields, (NameIndex, new FieldRequirement("metadata.name", name, IsEqual: true))])
+        {
+            HasCustomFields = HasCustomFields,
+        };
 
     public bool Matches(ObjectHeader header)
     {
@@ -78,7 +91,7 @@ internal sealed class Selection
         "metadata.namespace" when kind.IsNamespaced => NamespaceIndex,
         _ => Array.FindIndex(kind.SelectableFields, known => known.Name == field) is >= 0 and var index
             ? index
-            : throw new FormatException(kind.SelectableFields.Length > 0
+            : throw new FormatException(kind.SelectableFields.Length > 0 || kind.Custom is not null
                 ? $"field label not supported: {field}"
                 : $"\"{field}\" is not a known field selector: only \"metadata.name\", \"metadata.namespace\""),
     };

@@ -16,6 +16,9 @@ internal sealed class StoreEvent
 
     public string KeyText { get; }
 
+    /// <summary>As the store told it.</summary>
+    public WatchEvent Change => _change;
+
     /// <summary>Of the change; deletions have a revision too.</summary>
     public Revision Revision => _change.Current.ModRevision;
 

@@ -38,6 +38,12 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1043, LogLevel.Warning, "a node did not say what it and its pods use")]
     public static partial void NodeNotMeasured(this ILogger logger, string node, string reason);
 
+    [LoggerMessage(1071, LogLevel.Error, "following the custom resource definitions failed by a fault of this server")]
+    public static partial void DefinitionsFailed(this ILogger logger, Exception exception);
+
+    [LoggerMessage(1072, LogLevel.Warning, "the status of a custom resource definition was not written; trying again")]
+    public static partial void DefinitionNotWritten(this ILogger logger, string name, string reason);
+
     [LoggerMessage(1011, LogLevel.Error, "a role or binding cannot be read, and allows nothing")]
     public static partial void GrantUnreadable(this ILogger logger, Exception exception, string key);
 

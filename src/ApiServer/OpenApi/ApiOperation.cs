@@ -39,7 +39,7 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
     /// <summary>Null if the request has no body.</summary>
     public Definition? Body => Path.IsConnection ? null : Verb switch
     {
-        "create" or "update" => Definition.Of(Path.Subject.Table),
+        "create" or "update" => Definition.Of(Path.Subject),
         "patch" => new Definition.Plain(DefinitionNames.Patch),
         "delete" or "deletecollection" => Definition.Of(DeleteOptions.Table),
         _ => null,
@@ -50,7 +50,7 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
     {
         "list" => new Definition.ListOf(Path.Owner),
         "delete" or "deletecollection" => Definition.Of(Status.Table),
-        _ => Definition.Of(Path.Subject.Table),
+        _ => Definition.Of(Path.Subject),
     };
 
     private bool IsLog => Path.Below?.Name == "log";

@@ -17,7 +17,12 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
     private readonly HashSet<string> _named = [];
     private readonly Queue<Definition> _waiting = new();
 
-    private string Prefix => version == SpecificationVersion.Two ? "#/definitions/" : "#/components/schemas/";
+    /// <summary>Of the custom kinds in the document.</summary>
+    public required CustomSchemas Custom { get; init; }
+
+    /// <summary>What stands before a schema's name in a reference.</summary>
+    public static string PrefixOf(SpecificationVersion version) =>
+        version == SpecificationVersion.Two ? "#/definitions/" : "#/components/schemas/";
 
     /// <summary>Writes a reference; the schema will be written by <see cref="WriteAll"/>.</summary>
     public void Refer(Definition definition) => json.Object(() => WriteReference(definition));
@@ -33,7 +38,12 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
 
     private void WriteReference(Definition definition)
     {
-        json.Text("$ref", Prefix + definition.Name);
+        json.Text("$ref", PrefixOf(version) + definition.Name);
+        Include(definition);
+    }
+
+    private void Include(Definition definition)
+    {
         if (_named.Add(definition.Name))
         {
             _waiting.Enqueue(definition);
@@ -46,6 +56,11 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
         {
             case Definition.Described described:
                 WriteType(described.Table);
+                break;
+            case Definition.Custom { Kind: var kind }:
+                Custom.WriteTo(json, kind);
+                WriteKinds(kind.Name, [kind.ApiVersion]);
+                Include(Definition.Of(ObjectMeta.Table));
                 break;
             case Definition.ListOf list:
                 WriteList(list.Kind);
@@ -100,11 +115,11 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
                 WriteDescription("The objects.");
                 json.Text("type", "array");
                 json.Property("items");
-                Refer(Definition.Of(kind.Table));
+                Refer(Definition.Of(kind));
             });
         });
         json.Texts("required", ["items"]);
-        WriteKinds($"{kind.Name}List", [kind.ApiVersion]);
+        WriteKinds(kind.ListName, [kind.ApiVersion]);
     }
 
     private void WriteTypeMeta(KindDescription? kind)

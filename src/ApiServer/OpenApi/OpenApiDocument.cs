@@ -9,14 +9,16 @@ internal static class OpenApiDocument
     /// <param name="json">The destination.</param>
     /// <param name="version">Of the OpenAPI specification.</param>
     /// <param name="described">The group versions to describe.</param>
-    /// <param name="apiVersions">All served group versions.</param>
+    /// <param name="apiVersions">The built-in group versions.</param>
+    /// <param name="custom">Has read the custom kinds among the described ones; null if there are none.</param>
     public static void Write(
         JsonWriter json,
         SpecificationVersion version,
         IEnumerable<ServedGroupVersion> described,
-        IEnumerable<string> apiVersions)
+        IEnumerable<string> apiVersions,
+        CustomSchemas? custom = null)
     {
-        var definitions = new DefinitionWriter(json, version, apiVersions);
+        var definitions = new DefinitionWriter(json, version, apiVersions) { Custom = custom ?? new(version) };
         var paths = new PathWriter(json, version, definitions);
         bool isOld = version == SpecificationVersion.Two;
         json.Object(() =>

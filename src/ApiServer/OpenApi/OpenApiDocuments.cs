@@ -4,6 +4,7 @@ using System.Text.Json;
 using Keelson.ApiServer.Discovery;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
 using Keelson.Objects.Json;
 using Keelson.Objects.Tables;
 using Microsoft.AspNetCore.Http;
@@ -14,17 +15,21 @@ namespace Keelson.ApiServer.OpenApi;
 /// The OpenAPI documents, from which clients learn fields and operations (kube-openapi, pkg/handler3). Each is created
 /// by the first request for it.
 /// </summary>
-internal sealed class OpenApiDocuments(ServedGroups groups)
+/// <param name="groups">What is served now.</param>
+/// <param name="storage">Has the definitions of custom kinds.</param>
+/// <param name="lasting">For the documents of built-in versions, which outlive changes of what else is served.</param>
+internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storage, DocumentCache lasting)
 {
     private const string Whole = "/openapi/v2";
     private const string Index = "/openapi/v3";
 
     private readonly DocumentCache _documents = new();
 
-    private IEnumerable<string> ApiVersions => groups.Versions().Select(version => version.ApiVersion);
+    private readonly string[] _builtIn =
+        [.. groups.Versions().Where(static version => !IsCustom(version)).Select(static version => version.ApiVersion)];
 
     /// <summary>Null if the path is no OpenAPI document.</summary>
-    public Answer? Find(HttpContext http)
+    public async ValueTask<Answer?> FindAsync(HttpContext http, CancellationToken cancellation)
     {
         string path = (http.Request.Path.Value ?? "").TrimEnd('/');
         ServedGroupVersion? version = groups.Versions().FirstOrDefault(version => path == $"{Index}/{version.Path}");
@@ -36,21 +41,38 @@ internal sealed class OpenApiDocuments(ServedGroups groups)
         MediaRange form = MediaRange.Parse(http.Request.Headers.Accept.ToString()).FirstOrDefault(
             range => range.TakesJson || (path == Whole && SwaggerProtobuf.Is(range.Type)));
         return form.Type is null ? StatusErrors.NotAcceptable([MediaRange.Json])
-            : version is not null ? FindVersion(version, http.Request.Query["hash"].ToString())
+            : version is not null ? await FindVersionAsync(version, http.Request.Query["hash"].ToString(), cancellation)
             : path == Index ? _documents.Find(Index, () => CachedDocument.Make(WriteIndex)).Answer()
-            : form.TakesJson ? _documents.Find(Whole, MakeWhole).Answer()
-            : _documents.Find(SwaggerProtobuf.ContentType, MakeProtobuf).Answer();
+            : await FindWholeAsync(form.TakesJson, cancellation);
     }
 
-    private CachedDocument MakeWhole() => CachedDocument.Make(json =>
-        OpenApiDocument.Write(json, SpecificationVersion.Two, groups.Versions(), ApiVersions));
+    private static IEnumerable<KindDescription> KindsOf(ServedGroupVersion version) =>
+        version.Resources.Select(static resource => resource.Kind);
 
-    private CachedDocument MakeProtobuf()
+    private static bool IsCustom(ServedGroupVersion version) =>
+        KindsOf(version).Any(static kind => kind.Custom is not null);
+
+    private static CachedDocument ToProtobuf(CachedDocument document)
     {
-        using var whole = JsonDocument.Parse(MakeWhole().Content);
+        using var whole = JsonDocument.Parse(document.Content, new() { MaxDepth = 2 * JsonObjectReader.DepthMax });
         var output = new ProtoBuffer();
         new SwaggerProtobuf(output).Write(whole.RootElement);
         return CachedDocument.Keep(output, SwaggerProtobuf.ContentType);
+    }
+
+    private async ValueTask<Answer> FindWholeAsync(bool isJson, CancellationToken cancellation)
+    {
+        string name = isJson ? Whole : SwaggerProtobuf.ContentType;
+        var custom = new CustomSchemas(SpecificationVersion.Two);
+        if (!_documents.Has(name)
+            && await custom.ReadAsync(storage, groups.Versions().SelectMany(KindsOf), cancellation) is { } error)
+        {
+            return error;
+        }
+
+        CachedDocument Make() => CachedDocument.Make(json =>
+            OpenApiDocument.Write(json, SpecificationVersion.Two, groups.Versions(), _builtIn, custom));
+        return _documents.Find(name, isJson ? Make : () => ToProtobuf(Make())).Answer();
     }
 
     private void WriteIndex(JsonWriter json) => json.Object(() => json.Object("paths", () =>
@@ -63,9 +85,14 @@ internal sealed class OpenApiDocuments(ServedGroups groups)
 
     private string UrlOf(ServedGroupVersion version) => $"{Index}/{version.Path}?hash={HashOf(version)}";
 
+    /// <summary>
+    /// Documents with custom kinds are not kept: together they can be huge, and clients keep them by hash.
+    /// </summary>
     /// <param name="version">The requested group version.</param>
     /// <param name="hash">The hash in the request; may be empty.</param>
-    private Answer FindVersion(ServedGroupVersion version, string hash)
+    /// <param name="cancellation">Of the request.</param>
+    private async ValueTask<Answer> FindVersionAsync(
+        ServedGroupVersion version, string hash, CancellationToken cancellation)
     {
         string current = HashOf(version);
         if (hash.Length > 0 && hash != current)
@@ -73,26 +100,34 @@ internal sealed class OpenApiDocuments(ServedGroups groups)
             return new RedirectAnswer(UrlOf(version));
         }
 
-        DocumentAnswer answer = _documents.Find(version.Path, () => CachedDocument.Make(json =>
-            OpenApiDocument.Write(json, SpecificationVersion.Three, [version], ApiVersions)) with
+        var custom = new CustomSchemas(SpecificationVersion.Three);
+        if (await custom.ReadAsync(storage, KindsOf(version), cancellation) is { } error)
+        {
+            return error;
+        }
+
+        CachedDocument Make() => CachedDocument.Make(json =>
+            OpenApiDocument.Write(json, SpecificationVersion.Three, [version], _builtIn, custom)) with
         {
             Hash = current,
-        }).Answer();
+        };
+        DocumentAnswer answer = (IsCustom(version) ? Make() : lasting.Find(current, Make)).Answer();
         return hash.Length > 0 ? new ImmutableAnswer(answer) : answer;
     }
 
     /// <summary>
-    /// Changes whenever the document does. Computed without the document, from the served resources and the program's
-    /// build.
+    /// Changes whenever the document does. Computed without the document, from the served resources, their definitions
+    /// and the program's build.
     /// </summary>
     private string HashOf(ServedGroupVersion version) => _documents.Find($"hash of {version.Path}", () =>
     {
         CachedDocument served = CachedDocument.Make(json => new GroupDiscovery(json).WriteResources(version));
-        string sources = string.Join(
-            ' ',
-            ApiVersions.Append(served.Hash)
-                .Append($"{typeof(TypeTable).Module.ModuleVersionId}")
-                .Append($"{typeof(OpenApiDocument).Module.ModuleVersionId}"));
-        return served with { Hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(sources))) };
+        IEnumerable<string?> sources =
+        [
+            served.Hash, .. KindsOf(version).Select(static kind => kind.Custom?.Source),
+            $"{typeof(TypeTable).Module.ModuleVersionId}", $"{typeof(OpenApiDocument).Module.ModuleVersionId}",
+        ];
+        byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', sources)));
+        return served with { Content = default, Hash = Convert.ToHexString(hash) };
     }).Hash;
 }

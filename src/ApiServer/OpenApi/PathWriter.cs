@@ -66,7 +66,10 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
 
     private void WriteRequest(ApiOperation operation)
     {
-        string[] types = operation.Verb == "patch" ? PatchTypes : AnyType;
+        // kubectl sends a strategic merge patch if it is listed, and custom kinds have none.
+        string[] types = operation.Verb != "patch" ? AnyType
+            : operation.Path.Owner.Custom is null ? PatchTypes
+            : PatchTypes[..^1];
         if (IsOld)
         {
             json.Texts("consumes", types);

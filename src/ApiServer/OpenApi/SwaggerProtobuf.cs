@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Keelson.Objects.Protobuf;
 
 namespace Keelson.ApiServer.OpenApi;
 
@@ -13,6 +14,14 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
 
     /// <summary>The media type that older clients send.</summary>
     private const string OldContentType = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
+
+    /// <summary>The first fields of a schema, in the order of their numbers.</summary>
+    private static readonly string[] SchemaScalars =
+    [
+        "$ref", "format", "title", "description", "", "multipleOf", "maximum", "exclusiveMaximum", "minimum",
+        "exclusiveMinimum", "maxLength", "minLength", "pattern", "maxItems", "minItems", "uniqueItems", "maxProperties",
+        "minProperties",
+    ];
 
     public static bool Is(string mediaType) => mediaType is ContentType or OldContentType;
 
@@ -138,14 +147,14 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
         {
             switch (part.Name)
             {
-                case "$ref":
-                    Text(1, part.Value);
+                case var name when SchemaScalars.IndexOf(name) is >= 0 and var index:
+                    WriteScalar(index + 1, part.Value);
                     break;
-                case "format":
-                    Text(2, part.Value);
+                case "enum":
+                    WriteAll(20, part.Value);
                     break;
-                case "description":
-                    Text(4, part.Value);
+                case "additionalProperties" when part.Value.ValueKind != JsonValueKind.Object:
+                    Nest(21, () => output.Varint(2, part.Value.GetBoolean() ? 1UL : 0));
                     break;
                 case "required":
                     Texts(19, part.Value);
@@ -166,6 +175,34 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
                     WriteExtension(31, part);
                     break;
             }
+        }
+    }
+
+    private void WriteScalar(int field, JsonElement value)
+    {
+        const int LastDouble = 9;
+        switch (value.ValueKind)
+        {
+            case JsonValueKind.String:
+                Text(field, value);
+                break;
+            case JsonValueKind.Number when field <= LastDouble:
+                output.Fixed64(field, value.GetDouble());
+                break;
+            case JsonValueKind.Number:
+                output.Int64(field, value.GetInt64());
+                break;
+            default:
+                output.Bool(field, value.GetBoolean());
+                break;
+        }
+    }
+
+    private void WriteAll(int field, JsonElement values)
+    {
+        foreach (JsonElement value in values.EnumerateArray())
+        {
+            Nest(field, () => output.Bytes(2, Encoding.UTF8.GetBytes(value.GetRawText())));
         }
     }
 

@@ -95,9 +95,7 @@ internal static class KindTable
     private static IEnumerable<ServedKind> Extensions(TimeProvider time) =>
     [
         new(APIService.Definition, new APIServiceStrategy(time)),
-        // Custom resources are not served yet, so this collection is always empty. kubectl lists it whenever it meets
-        // an unknown kind.
-        new(CustomResourceDefinition.Definition, Plain) { Verbs = ["get", "list", "watch"] },
+        new(CustomResourceDefinition.Definition, new DefinitionStrategy()),
     ];
 
     private static IEnumerable<ServedKind> Workloads() =>

@@ -34,8 +34,8 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
     public ValueTask<ApiResult<WriteResult>> ReplaceAsync(KubernetesObject value, WriteRequest request)
     {
         ObjectStrategy strategy = request.Kind.Strategy;
-        bool mayReplace =
-            ObjectLifecycle.IsVersion(value.Metadata.ResourceVersion) || strategy.AllowsUnconditionalUpdate;
+        bool mayReplace = ObjectLifecycle.IsVersion(value.Metadata.ResourceVersion)
+            || strategy.AllowsUnconditionalUpdate || request.View is ScaleView;
         var intent = new WriteIntent
         {
             Change = before => mayReplace || IsAnother(value, before)

@@ -13,6 +13,9 @@ namespace Keelson.ApiServer.Registry;
 /// </summary>
 internal static class SystemObjects
 {
+    /// <summary>On the APIServices that the server makes.</summary>
+    public const string ManagedLabel = "kube-aggregator.kubernetes.io/automanaged";
+
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -76,14 +79,17 @@ internal static class SystemObjects
         .Select(static kind => (kind.Description.Group, kind.Description.Version))
         .Append((Group: "authentication.k8s.io", Version: "v1")).Append((Group: "authorization.k8s.io", Version: "v1"))
         .Where(static one => one.Group != APIService.Definition.Group).Distinct()
-        .Select(static one => LocalService(one.Group, one.Version));
+        .Select(static one => LocalService(one.Group, one.Version, "onstart"));
 
-    private static APIService LocalService(string group, string version) => new()
+    /// <param name="group">Of the served version.</param>
+    /// <param name="version">Its name.</param>
+    /// <param name="managed">"onstart" if it is made once, "true" if it comes and goes with its kinds.</param>
+    public static APIService LocalService(string group, string version, string managed) => new()
     {
         Metadata = new()
         {
             Name = $"{version}.{group}",
-            Labels = new() { ["kube-aggregator.kubernetes.io/automanaged"] = "onstart" },
+            Labels = new() { [ManagedLabel] = managed },
         },
         Spec = new()
         {

@@ -18,15 +18,17 @@ internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admissio
         WriteRequest request = admitted.Write;
         ApiResult<ReadOnlyMemory<byte>> encoded =
             await request.Kind.Form.EncodeAsync(admitted.Value, request.Cancellation);
-        if (!encoded.IsOK)
+        ApiResult<ReadOnlyMemory<byte>> shown =
+            encoded.IsOK ? await request.Kind.Form.ShowAsync(encoded.Value, admitted.Value, request) : encoded;
+        if (!shown.IsOK)
         {
-            return encoded.Error;
+            return shown.Error;
         }
 
         ReadOnlyMemory<byte> stored = encoded.Value;
         if (attempt is { Removes: false, Current: { } current } && stored.Span.SequenceEqual(current.Value.Span))
         {
-            return new WriteResult(new StoredObject(request.Kind, stored, current.ModRevision), admitted.Value);
+            return new WriteResult(new StoredObject(request.Kind, shown.Value, current.ModRevision), admitted.Value);
         }
 
         ObjectWrite write = WriteOf(attempt, stored);
@@ -49,7 +51,7 @@ internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admissio
             await admission.SettleAsync(request, outcome.Value.Revision);
         }
 
-        return new WriteResult(new StoredObject(request.Kind, stored, outcome.Value.Revision), admitted.Value)
+        return new WriteResult(new StoredObject(request.Kind, shown.Value, outcome.Value.Revision), admitted.Value)
         {
             Created = admitted.IsCreate,
             Deleted = attempt.Removes,

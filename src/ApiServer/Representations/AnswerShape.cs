@@ -9,4 +9,7 @@ internal readonly record struct AnswerShape(bool IsStream)
 
     /// <summary>The kind has no columns.</summary>
     public bool HasNoTable { get; init; }
+
+    /// <summary>The kind is a custom one: only its metadata has a form in protobuf.</summary>
+    public bool HasNoProtobuf { get; init; }
 }

@@ -7,6 +7,8 @@ namespace Keelson.ApiServer.Representations;
 /// <summary>Objects in JSON, copied from their stored form.</summary>
 internal sealed class JsonRepresentation : Representation
 {
+    private bool _isCustom;
+
     public override string ContentType => MediaRange.Json;
 
     public override bool IsStreamed => true;
@@ -14,8 +16,11 @@ internal sealed class JsonRepresentation : Representation
     public override void WriteObject(PooledBuffer output, in StoredObject value) =>
         value.Kind.Form.Serve(new JsonWriter(output), value.Value.Span, value.Revision);
 
-    public override void BeginList(PooledBuffer output, ServedKind kind) =>
-        BeginList(output, new TypeMeta(kind.Description.ApiVersion, $"{kind.Description.Name}List"));
+    public override void BeginList(PooledBuffer output, ServedKind kind)
+    {
+        _isCustom = kind.Description.Custom is not null;
+        BeginList(output, new TypeMeta(kind.Description.ApiVersion, kind.Description.ListName));
+    }
 
     public override void WriteItem(PooledBuffer output, in StoredObject value)
     {
@@ -33,8 +38,20 @@ internal sealed class JsonRepresentation : Representation
         value.Kind.Form.Serve(json, value.Value.Span, value.Revision, isItem: true);
     }
 
-    public override void EndList(PooledBuffer output, ListFacts facts) =>
-        EndList(new JsonWriter(output), facts);
+    public override void EndList(PooledBuffer output, ListFacts facts)
+    {
+        var json = new JsonWriter(output);
+        if (!_isCustom || facts.Continue.Length > 0)
+        {
+            EndList(json, facts);
+            return;
+        }
+
+        // Upstream's lists of custom objects have the token even if it is empty, and scripts read it.
+        json.Raw("],\"metadata\":{\"continue\":\"\",\"resourceVersion\":\""u8);
+        json.Number(facts.Revision.Value);
+        json.Raw("\"}}"u8);
+    }
 
     public override void WriteEvent(PooledBuffer output, string type, in StoredObject value)
     {

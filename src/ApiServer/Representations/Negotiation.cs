@@ -119,7 +119,7 @@ internal sealed class Negotiation(TimeProvider time)
         bool isMeta = range.Group == MetaGroup && range.Version is "v1" or "v1beta1";
         return range.Form switch
         {
-            "" => true,
+            "" => type != MediaRange.Protobuf || !shape.HasNoProtobuf,
             TableRepresentation.Form => isMeta && type != MediaRange.Protobuf && !shape.HasNoTable,
             MetadataRepresentation.Form or MetadataRepresentation.ListForm => isMeta,
             _ => false,
@@ -135,7 +135,7 @@ internal sealed class Negotiation(TimeProvider time)
             TableRepresentation.Form => new TableRepresentation(time, apiVersion, includeObject),
             _ => new MetadataRepresentation(apiVersion),
         };
-        return type switch
+        Representation chosen = type switch
         {
             MediaRange.Yaml => new YamlRepresentation(json),
             MediaRange.Protobuf => new ProtobufRepresentation(range.Form.Length == 0
@@ -146,5 +146,7 @@ internal sealed class Negotiation(TimeProvider time)
             },
             _ => json,
         };
+        chosen.IsMetadataOnly = json is MetadataRepresentation;
+        return chosen;
     }
 }

@@ -17,6 +17,9 @@ internal abstract class Representation
     /// <summary>Parts of a list can be sent before the list is complete.</summary>
     public virtual bool IsStreamed => false;
 
+    /// <summary>Nothing of an object but its metadata is shown.</summary>
+    public bool IsMetadataOnly { get; set; }
+
     /// <summary>How much of a list waits in here for its end.</summary>
     public virtual long KeptBytes => 0;
 

@@ -43,6 +43,6 @@ internal static class GroupPriorities
         ("", _) => 1,
         ("autoscaling", "v2") => 30,
         ("flowcontrol.apiserver.k8s.io" or "resource.k8s.io", _) => 21,
-        _ => 15,
+        _ => ByGroup.ContainsKey(group) ? 15 : 100,
     };
 }

@@ -2,7 +2,9 @@ using Keelson.ApiServer.Requests;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.AutoscalingV1;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Custom;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Patches;
 using Keelson.Objects.Selection;
 
 namespace Keelson.ApiServer.Resources;
@@ -14,6 +16,14 @@ namespace Keelson.ApiServer.Resources;
 internal sealed class ScaleView() : ObjectView(Scale.Definition)
 {
     public static readonly ScaleView Instance = new();
+
+    /// <summary>Null unless the object is a custom one that does not say how many replicas it wants.</summary>
+    public static StatusError? FaultOf(KubernetesObject value) =>
+        value is CustomObject { Kind.Custom.Scale.SpecReplicasPath: var path } custom
+        && DottedPaths.ReadNumber(custom.Content, path) is (null, var fault)
+            ? new StatusError(500, "InternalError", "Internal error occurred: "
+                + (fault ?? $"the spec replicas field \"{path}\" does not exist"))
+            : null;
 
     public override KubernetesObject Show(KubernetesObject value)
     {
@@ -28,6 +38,10 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
             ReplicationController { Spec: var spec, Status: var status } =>
                 (spec.Replicas, status.Replicas, LabelSelectors.Write(
                     new LabelSelector { MatchLabels = spec.Selector })),
+            CustomObject { Kind.Custom.Scale: { } paths, Content: var content } => (
+                (int)(DottedPaths.ReadNumber(content, paths.SpecReplicasPath).Value ?? 0),
+                (int)(DottedPaths.ReadNumber(content, paths.StatusReplicasPath).Value ?? 0),
+                DottedPaths.ReadText(content, paths.LabelSelectorPath ?? ".").Value ?? ""),
             _ => throw new InvalidOperationException($"{value.Kind} has no scale"),
         };
         return new Scale
@@ -50,7 +64,7 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
     {
         Invariant.Require(before is not null);
         int replicas = ((Scale)shown).Spec.Replicas;
-        if (replicas < 0)
+        if (replicas < 0 && before is not CustomObject)
         {
             return StatusErrors.Invalid(
                 shown.Kind,
@@ -71,7 +85,8 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
         value.Metadata.Uid = shown.Metadata.Uid;
         value.Metadata.ResourceVersion = shown.Metadata.ResourceVersion;
         SetReplicas(value, replicas);
-        return value;
+        // The schema may not know the path.
+        return value is CustomObject changed ? CustomVersions.Relabel(changed, value.Kind) : value;
     }
 
     private static void SetReplicas(KubernetesObject value, int replicas)
@@ -89,6 +104,10 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
                 break;
             case ReplicationController controller:
                 controller.Spec.Replicas = replicas;
+                break;
+            case CustomObject { Kind.Custom.Scale: { } paths } custom:
+                var number = new DocumentScalar(ScalarKind.Number, replicas.ToString(CultureInfo.InvariantCulture));
+                DottedPaths.Write(custom.Content, paths.SpecReplicasPath, number);
                 break;
             default:
                 throw new InvalidOperationException($"{value.Kind} has no scale");

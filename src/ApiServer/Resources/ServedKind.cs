@@ -1,3 +1,5 @@
+using Keelson.ApiServer.Requests;
+
 namespace Keelson.ApiServer.Resources;
 
 /// <summary>A kind whose objects this server serves.</summary>
@@ -12,24 +14,24 @@ internal sealed class ServedKind(KindDescription description, ObjectStrategy str
 
     public ObjectStrategy Strategy => strategy;
 
-    /// <summary>The supported verbs; empty for all.</summary>
-    public IReadOnlyList<string> Verbs { get; init; } = [];
-
     /// <summary>The warning for clients of a deprecated kind; else empty.</summary>
     public string Deprecation { get; init; } = "";
 
-    public StoredForm Form { get; } = new(description, view);
+    public StoredForm Form { get; init; } = new(description, view);
 
     /// <summary>The kind is no longer served, and its watches end.</summary>
     public bool IsWithdrawn => _isWithdrawn;
 
     public void Withdraw() => _isWithdrawn = true;
 
-    public bool Allows(string verb) => Verbs.Count == 0 || Verbs.Contains(verb);
-
     /// <summary>Whether a subresource is served; the empty name is the object itself.</summary>
     public bool Has(string subresource) =>
         subresource.Length == 0 || description.Subresources.Contains(subresource);
+
+    /// <summary>An object of this custom kind in another of its versions.</summary>
+    public ValueTask<ApiResult<KubernetesObject>> ConvertAsync(
+        KubernetesObject value, ServedKind target, CancellationToken cancellation) =>
+        ((CustomForm)Form).Versions.ConvertAsync((CustomObject)value, target.Description, cancellation);
 
     /// <summary>The form of objects at a subresource's path; null for the main one.</summary>
     public ObjectView? ViewOf(string subresource) => subresource == "scale" ? ScaleView.Instance : view;

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Keelson.ApiServer.Requests;
+using Keelson.Etcd;
 using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Resources;
@@ -9,7 +10,8 @@ namespace Keelson.ApiServer.Resources;
 /// How objects of a kind are stored: as the JSON that clients receive, with two differences. The resourceVersion is
 /// missing, because only the store knows it, and a hash of the kind's defaults ("shape") stands first. All values that
 /// this server wrote therefore begin with the same bytes. A value that begins otherwise was written by another server
-/// or under other defaults: it is decoded, completed with today's defaults and encoded again.
+/// or under other defaults: it is decoded, completed with today's defaults and encoded again. Custom objects have the
+/// hash first in their metadata, because they may have a field "shape" of their own.
 /// </summary>
 internal class StoredForm
 {
@@ -31,9 +33,17 @@ internal class StoredForm
         _kind = kind;
         _view = view;
         string names = $"\"kind\":\"{kind.Name}\",\"apiVersion\":\"{kind.ApiVersion}\",\"metadata\":{{";
-        _storedHead = Encoding.UTF8.GetBytes($"{{\"shape\":\"{kind.Shape}\",{names}");
+        string shape = $"\"shape\":\"{kind.Shape}\",";
+        _storedHead = Encoding.UTF8.GetBytes(kind.Custom is null ? $"{{{shape}{names}" : $"{{{names}{shape}");
         _servedHead = Encoding.UTF8.GetBytes($"{{{names}");
     }
+
+    /// <summary>
+    /// Objects that were stored in other versions need <see cref="ConvertAsync"/> before they are read.
+    /// </summary>
+    public virtual bool Converts => false;
+
+    protected KindDescription Kind => _kind;
 
     /// <summary>
     /// An older version of the kind: old clusters have objects that were stored in it and never written since.
@@ -48,11 +58,15 @@ internal class StoredForm
         var output = new PooledBuffer();
         var json = new JsonWriter(output);
         json.BeginObject();
-        json.Property("\"shape\":"u8);
-        json.Text(value.Kind.Shape);
+        if (value is not CustomObject)
+        {
+            json.Property("\"shape\":"u8);
+            json.Text(value.Kind.Shape);
+        }
+
         ObjectJson.WriteProperties(json, value);
         json.EndObject();
-        byte[] stored = output.Written.ToArray();
+        byte[] stored = value is CustomObject ? WithShape(output.Written, value.Kind.Shape) : output.Written.ToArray();
         output.Release();
         value.Metadata.ResourceVersion = version;
         return stored;
@@ -62,11 +76,25 @@ internal class StoredForm
     public virtual ValueTask<ApiResult<ReadOnlyMemory<byte>>> EncodeAsync(
         KubernetesObject value, CancellationToken cancellation) => new(Encode(value));
 
+    /// <summary>The bytes for the answer to a write, from those that it stores.</summary>
+    /// <param name="stored">From <see cref="EncodeAsync"/>.</param>
+    /// <param name="value">What they were made from.</param>
+    /// <param name="request">The write.</param>
+    public virtual ValueTask<ApiResult<ReadOnlyMemory<byte>>> ShowAsync(
+        ReadOnlyMemory<byte> stored, KubernetesObject value, WriteRequest request) => new(stored);
+
     /// <summary>The stored object that a write starts from; the reverse of <see cref="EncodeAsync"/>.</summary>
     /// <inheritdoc cref="Decode" path="/exception"/>
     public virtual ValueTask<ApiResult<KubernetesObject>> DecodeAsync(
         ReadOnlyMemory<byte> stored, Revision revision, CancellationToken cancellation) =>
         new(Decode(stored.Span, revision));
+
+    /// <summary>The same values, as bytes that the other methods can read.</summary>
+    public virtual ValueTask<ApiResult<IReadOnlyList<StoredValue>>> ConvertAsync(
+        IReadOnlyList<StoredValue> values, CancellationToken cancellation) => new(values.ToArray());
+
+    /// <summary>Whether a stored value is what clients receive, but for its version.</summary>
+    public bool IsOwn(ReadOnlySpan<byte> stored) => stored.StartsWith(_storedHead);
 
     /// <summary>Decodes a stored object.</summary>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
@@ -87,7 +115,7 @@ internal class StoredForm
     /// <summary>Decodes what table columns show of a stored object; the rest may be missing.</summary>
     /// <inheritdoc cref="Decode" path="/exception"/>
     public KubernetesObject DecodeForTable(ReadOnlySpan<byte> stored, Revision revision) =>
-        _view?.Stored is null && stored.StartsWith(_storedHead)
+        _view?.Stored is null && _kind.Custom is null && stored.StartsWith(_storedHead)
             ? (KubernetesObject)ObjectJson.ReadForTable(_kind, stored)
             : Decode(stored, revision);
 
@@ -95,7 +123,7 @@ internal class StoredForm
     /// <param name="json">The destination.</param>
     /// <param name="stored">The stored value.</param>
     /// <param name="revision">Of the object's last change.</param>
-    /// <param name="isItem">The object is a list item: apiVersion and kind stand once in the list.</param>
+    /// <param name="isItem">It is in a list, where built-in kinds say apiVersion and kind only once.</param>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
     public void Serve(JsonWriter json, ReadOnlySpan<byte> stored, Revision revision, bool isItem = false)
     {
@@ -107,7 +135,7 @@ internal class StoredForm
             return;
         }
 
-        json.Raw(isItem ? "{\"metadata\":{"u8 : _servedHead);
+        json.Raw(isItem && _kind.Custom is null ? "{\"metadata\":{"u8 : _servedHead);
         WriteVersion(json, revision);
         json.Raw(stored[_storedHead.Length..]);
     }
@@ -118,22 +146,26 @@ internal class StoredForm
     {
         if (!stored.StartsWith(_storedHead))
         {
-            ReadOnlyMemory<byte> own = Encode(Decode(stored, revision));
+            ReadOnlyMemory<byte> own = Encode(ReadForeignMetadata(stored));
             Invariant.Require(own.Span.StartsWith(_storedHead));
             ServeMetadata(json, own.Span, revision);
             return;
         }
 
-        // The head ends with the opening brace of the metadata.
-        var metadata = new Utf8JsonReader(stored[(_storedHead.Length - 1)..], JsonObjectReader.Options);
+        // The last brace of the head opens the metadata.
+        int start = _storedHead.AsSpan().LastIndexOf((byte)'{');
+        var metadata = new Utf8JsonReader(stored[start..], JsonObjectReader.Options);
         metadata.Read();
         metadata.Skip();
         json.BeginObject();
         WriteVersion(json, revision);
-        json.Raw(stored.Slice(_storedHead.Length, (int)metadata.BytesConsumed - 1));
+        json.Raw(stored[_storedHead.Length..(start + (int)metadata.BytesConsumed)]);
     }
 
-    private KubernetesObject ReadForeign(ReadOnlySpan<byte> stored)
+    /// <summary>An object of which at least the metadata is right.</summary>
+    protected virtual KubernetesObject ReadForeignMetadata(ReadOnlySpan<byte> stored) => Decode(stored, default);
+
+    protected virtual KubernetesObject ReadForeign(ReadOnlySpan<byte> stored)
     {
         bool isProtobuf = ObjectProtobuf.IsProtobuf(stored);
         TypeMeta type = isProtobuf ? default : TypeMeta.Read(stored);
@@ -154,8 +186,14 @@ internal class StoredForm
     }
 
     /// <summary>The result of a dry run has no version.</summary>
-    private static string Text(Revision revision) =>
+    protected static string Text(Revision revision) =>
         revision.Value == 0 ? "" : revision.Value.ToString(CultureInfo.InvariantCulture);
+
+    private static byte[] WithShape(ReadOnlySpan<byte> custom, string shape)
+    {
+        int metadata = custom[1..].IndexOf((byte)'{') + 2;
+        return [.. custom[..metadata], .. Encoding.UTF8.GetBytes($"\"shape\":\"{shape}\","), .. custom[metadata..]];
+    }
 
     private static void WriteVersion(JsonWriter json, Revision revision)
     {

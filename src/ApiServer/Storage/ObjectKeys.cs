@@ -39,10 +39,11 @@ internal static class ObjectKeys
 
     /// <summary>
     /// Usually the plural. Some kinds keep the name that they had in early versions (kubernetes, pkg/kubeapiserver:
-    /// SpecialDefaultResourcePrefixes), and kinds of extension servers lie below their group.
+    /// SpecialDefaultResourcePrefixes), and custom kinds and those of extension servers lie below their group.
     /// </summary>
     private static string Folder(KindDescription kind) => (kind.Group, kind.Plural) switch
     {
+        _ when kind.Custom is not null => $"{kind.Group}/{kind.Plural}",
         ("", "nodes") => "minions",
         ("", "replicationcontrollers") => "controllers",
         ("", "services") => "services/specs",

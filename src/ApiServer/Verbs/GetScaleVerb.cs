@@ -22,8 +22,14 @@ internal sealed class GetScaleVerb(ObjectStorage storage) : IResourceVerb
             return StatusErrors.NotFound(kind.Description, call.Info.Name);
         }
 
-        KubernetesObject value = kind.Form.Decode(stored.Value.Span, stored.ModRevision);
-        ReadOnlyMemory<byte> shown = StoredForm.Encode(ScaleView.Instance.Show(value));
+        ApiResult<KubernetesObject> value =
+            await kind.Form.DecodeAsync(stored.Value, stored.ModRevision, call.Cancellation);
+        if ((value.Error ?? ScaleView.FaultOf(value.Value!)) is { } error)
+        {
+            return error;
+        }
+
+        ReadOnlyMemory<byte> shown = StoredForm.Encode(ScaleView.Instance.Show(value.Value!));
         return ObjectAnswers.Of(call, new StoredObject(ScaleView.Instance.Shown, shown, stored.ModRevision));
     }
 }

@@ -34,8 +34,10 @@ internal sealed class GetVerb(ObjectStorage storage, EventHub hub) : IResourceVe
         // The value is written from the store's own buffer, because a copy would be most of what this request
         // allocates.
         using RangeReply found = read.Value;
-        return found.Values is [var stored]
-            ? ObjectAnswers.Of(call, new StoredObject(kind, stored.Value, stored.ModRevision))
+        ApiResult<RangeReply> own = await call.ConvertAsync(kind, found);
+        return !own.IsOK ? own.Error
+            : own.Value.Values is [var stored]
+                ? ObjectAnswers.Of(call, new StoredObject(kind, stored.Value, stored.ModRevision))
             : StatusErrors.NotFound(kind.Description, call.Info.Name);
     }
 }

@@ -40,7 +40,7 @@ internal sealed class ListAnswer : Answer
         _kind = kind;
         _parameters = parameters;
         _source = source;
-        _headers = new HeaderReader(kind.Description);
+        _headers = new HeaderReader(kind.Description, parameters.Selection);
         _names = call.Info.Verb == "deletecollection" ? [] : null;
     }
 
@@ -120,7 +120,18 @@ internal sealed class ListAnswer : Answer
             return read.Error;
         }
 
-        using RangeReply piece = read.Value;
+        using RangeReply found = read.Value;
+        ApiResult<RangeReply> own = await _call.ConvertAsync(_kind, found);
+        if (own.IsOK)
+        {
+            Write(own.Value);
+        }
+
+        return own.Error;
+    }
+
+    private void Write(RangeReply piece)
+    {
         int index = 0;
         for (; index < piece.Values.Count && !IsFull; index++)
         {
@@ -138,7 +149,6 @@ internal sealed class ListAnswer : Answer
         }
 
         _hasRest = index < piece.Values.Count || _source.HasMore;
-        return null;
     }
 
     private bool IsWanted(StoredValue stored, in StoredObject value) => _parameters.Selection.IsEmpty

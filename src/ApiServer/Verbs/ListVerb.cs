@@ -34,7 +34,7 @@ internal sealed class ListVerb(ObjectStorage storage, EventHub hub) : IResourceV
             return late;
         }
 
-        if (isCurrent && !parameters.Selection.IsEmpty
+        if (isCurrent && parameters.Selection is { IsEmpty: false, HasCustomFields: false }
             && await SelectByHeadersAsync(call, kind, prefix, parameters.Selection) is { } selected)
         {
             var chosen = new SelectedObjects(storage, selected, call.Cancellation);

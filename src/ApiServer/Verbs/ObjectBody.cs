@@ -2,6 +2,8 @@ using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Verbs;
 
@@ -40,7 +42,7 @@ internal static class ObjectBody
         {
             switch (type)
             {
-                case MediaRange.Protobuf:
+                case MediaRange.Protobuf when kind.Custom is null:
                     ReadOnlySpan<byte> message = ObjectProtobuf.Open(body, out TypeMeta meta);
                     return Mismatch(kind, meta) is { } other ? other : (KubernetesObject)ObjectProtobuf.Read(
                         kind, message);
@@ -49,7 +51,7 @@ internal static class ObjectBody
                 case MediaRange.Yaml:
                     return DecodeYaml(call, kind, body);
                 default:
-                    return StatusErrors.UnsupportedMediaType(Accepted);
+                    return StatusErrors.UnsupportedMediaType(kind.Custom is null ? Accepted : Accepted[..^1]);
             }
         }
         catch (ObjectFormatException exception)
@@ -74,7 +76,8 @@ internal static class ObjectBody
 
     private static ApiResult<KubernetesObject> DecodeJson(ApiCall call, KindDescription kind, ReadOnlySpan<byte> body)
     {
-        if (Mismatch(kind, TypeMeta.Read(body)) is { } mismatch)
+        TypeMeta type = TypeMeta.Read(body);
+        if ((FaultOfCustom(kind, type, body) ?? Mismatch(kind, type)) is { } mismatch)
         {
             return mismatch;
         }
@@ -99,6 +102,36 @@ internal static class ObjectBody
         }
 
         return value;
+    }
+
+    /// <summary>Custom objects must say what they are, and upstream has other errors for them.</summary>
+    private static StatusError? FaultOfCustom(KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body)
+    {
+        const int ShownMax = 1024;
+        const int SummaryMax = 30;
+        if (kind.Custom is null || (type.Kind == kind.Name && type.ApiVersion.Length > 0))
+        {
+            return null;
+        }
+
+        if (type.Kind.Length == 0 || type.ApiVersion.Length == 0)
+        {
+            string text = System.Text.Encoding.UTF8.GetString(body[..Math.Min(body.Length, ShownMax)]);
+            return StatusErrors.BadRequest(
+                $"the object provided is unrecognized (must be of type {kind.Name}): Object "
+                + $"'{(type.Kind.Length == 0 ? "Kind" : "apiVersion")}' is missing in '{text}' "
+                + $"({(text.Length > SummaryMax ? $"{text[..SummaryMax]} ..." : text)})");
+        }
+
+        KindDescription named = PartialObjectMetadata.Describe(
+            new GroupVersionKind { Group = kind.Group, Version = kind.Version, Kind = type.Kind }, "", false, []);
+        var cause = new StatusCause
+        {
+            Reason = "FieldValueInvalid",
+            Message = $"Invalid value: {GoStrings.Quote(type.Kind)}: must be {kind.Name}",
+            Field = "kind",
+        };
+        return StatusErrors.Invalid(named, ((KubernetesObject)ObjectJson.Read(named, body)).Metadata.Name, [cause]);
     }
 
     /// <summary>apiVersion and kind may be missing, but must not differ from the path.</summary>

@@ -11,9 +11,13 @@ internal sealed class PatchVerb(ObjectWriter writer) : IResourceVerb
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
         string format = (call.Http.Request.ContentType ?? "").Split(';')[0].Trim();
-        if (!PatchFormat.All.Contains(format))
+        // Custom kinds do not say how their lists are patched.
+        IEnumerable<string> formats = kind.Description.Custom is null
+            ? PatchFormat.All
+            : PatchFormat.All.Where(static one => one != PatchFormat.Strategic);
+        if (!formats.Contains(format))
         {
-            return StatusErrors.UnsupportedMediaType(PatchFormat.All);
+            return StatusErrors.UnsupportedMediaType(formats);
         }
 
         ApiResult<WriteRequest> request = call.ReadWrite(kind);

@@ -38,7 +38,7 @@ internal sealed class ResourceVerbs
     public IResourceVerb? Find(ServedKind kind, RequestInfo info)
     {
         IReadOnlyList<string> verbs = kind.Description.Verbs;
-        return !kind.Allows(info.Verb) || !info.IsVerbOf(kind.Description) ? null
+        return !info.IsVerbOf(kind.Description) ? null
             : info.Subresource.Length > 0 ? _subresources.Find(info)
             : verbs.Count > 0 && !verbs.Contains(info.Verb) ? null
             : kind.Description == Binding.Definition ? _subresources.FindBinding(info)

@@ -81,8 +81,10 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         // Without a version and without initial events, the watch begins now.
         source.Position = source.Position.Value == 0 ? source.Hub.Reached : source.Position;
         _bookmarkAt = FindNextBookmark();
-        while (source.Hub.Now < EndsAt && !source.Kind.IsWithdrawn)
+        // A kind that is withdrawn still tells what happened until then: the last deletions before its own.
+        for (long last = long.MaxValue; source.Hub.Now < EndsAt && source.Position.Value < last;)
         {
+            last = source.Kind.IsWithdrawn ? Math.Min(last, source.Hub.Reached.Value) : last;
             cancellation.ThrowIfCancellationRequested();
             if (await source.ReadAsync() is { } error)
             {
@@ -96,7 +98,7 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
                 return;
             }
 
-            if (source.Events.Count == 0)
+            if (source.IsIdle && last == long.MaxValue)
             {
                 await watcher.WaitAsync(Math.Min(_bookmarkAt, EndsAt));
             }
@@ -107,20 +109,14 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
     private async ValueTask<bool> SendExistingAsync(PipeWriter output, CancellationToken cancellation)
     {
         ObjectPages pages = source.ReadExisting();
-        var headers = new HeaderReader(source.Kind.Description);
+        var headers = new HeaderReader(source.Kind.Description, Selection);
         while (pages.HasMore)
         {
-            ApiResult<RangeReply> read = await pages.ReadNextAsync();
-            if (!read.IsOK)
+            if (await WriteExistingAsync(pages, headers) is { } error)
             {
-                Representation.WriteError(_frames, read.Error);
+                Representation.WriteError(_frames, error);
                 await FlushAsync(output, cancellation);
                 return false;
-            }
-
-            using (RangeReply page = read.Value)
-            {
-                WriteExisting(page, headers);
             }
 
             if (!await FlushAsync(output, cancellation))
@@ -138,9 +134,13 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         return await FlushAsync(output, cancellation);
     }
 
-    private void WriteExisting(RangeReply page, HeaderReader headers)
+    /// <summary>Writes the next page; null on success.</summary>
+    private async ValueTask<StatusError?> WriteExistingAsync(ObjectPages pages, HeaderReader headers)
     {
-        foreach (StoredValue stored in page.Values)
+        ApiResult<RangeReply> read = await pages.ReadNextAsync();
+        using RangeReply? page = read.Value;
+        ApiResult<RangeReply> own = page is null ? read : await call.ConvertAsync(source.Kind, page);
+        foreach (StoredValue stored in own.Value?.Values ?? [])
         {
             var value = new StoredObject(source.Kind, stored.Value, stored.ModRevision);
             if (Selection.IsEmpty || Selection.Matches(headers.Read(Encoding.UTF8.GetString(stored.Key.Span), value)))
@@ -148,6 +148,8 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
                 Representation.WriteEvent(_frames, "ADDED", value);
             }
         }
+
+        return own.Error;
     }
 
     /// <summary>
@@ -183,7 +185,7 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         bool isWanted = !happened.IsDelete;
         if (!Selection.IsEmpty)
         {
-            source.Feed.Headers.ReadHeaders(happened);
+            source.ReadHeaders(happened);
             wasWanted = happened.PreviousHeader is { } previous && Selection.Matches(previous);
             isWanted = happened.Header is { } header && Selection.Matches(header);
         }

@@ -10,7 +10,8 @@ namespace Keelson.ApiServer.Verbs;
 /// Provides the events of one watch in order and without gaps: from the hub's log, or from the store's history if the
 /// watch is behind the log.
 /// </summary>
-internal sealed class WatchSource(ObjectStorage storage, EventHub hub, ServedKind kind, ApiCall call)
+internal sealed class WatchSource(
+    ObjectStorage storage, EventHub hub, ServedKind kind, ApiCall call, Selection selection)
 {
     /// <summary>Limit of concurrent reads of the store's history, which are expensive.</summary>
     private const int BehindMax = 32;
@@ -22,6 +23,12 @@ internal sealed class WatchSource(ObjectStorage storage, EventHub hub, ServedKin
 
     private readonly List<StoreEvent> _events = [];
 
+    /// <summary>
+    /// Set if the shared events do not have this watch's version, or not the fields that it selects by.
+    /// </summary>
+    private readonly HeaderReader? _ownHeaders =
+        selection.HasCustomFields || call.Converts(kind) ? new(kind.Description, selection) : null;
+
     public EventHub Hub => hub;
 
     public ServedKind Kind => kind;
@@ -32,6 +39,9 @@ internal sealed class WatchSource(ObjectStorage storage, EventHub hub, ServedKin
 
     /// <summary>The events of the last read.</summary>
     public IReadOnlyList<StoreEvent> Events => _events;
+
+    /// <summary>The last read found nothing, in any namespace.</summary>
+    public bool IsIdle { get; private set; }
 
     /// <summary>All events up to this revision were read.</summary>
     public Revision Position { get; set; }
@@ -45,12 +55,61 @@ internal sealed class WatchSource(ObjectStorage storage, EventHub hub, ServedKin
         _events.Clear();
         // The hub's revision is read first: the log has at least all events up to it.
         Revision reached = hub.Reached;
-        if (Feed.Log.Collect(Position, reached, _events) is not { } position)
+        if (Feed.Log.Collect(Position, reached, _events) is { } position)
         {
-            return await ReadBehindAsync();
+            Position = position;
+        }
+        else if (await ReadBehindAsync() is { } error)
+        {
+            return error;
         }
 
-        Position = position;
+        IsIdle = _events.Count == 0;
+        return _ownHeaders is null ? null : await CopyEventsAsync();
+    }
+
+    /// <summary>Makes sure that an event has the headers that the selectors need.</summary>
+    public void ReadHeaders(StoreEvent happened)
+    {
+        if (_ownHeaders is null)
+        {
+            Feed.Headers.ReadHeaders(happened);
+            return;
+        }
+
+        happened.ReadHeaders(kind, _ownHeaders);
+    }
+
+    /// <summary>Replaces the shared events by this watch's own, in its version.</summary>
+    private async ValueTask<StatusError?> CopyEventsAsync()
+    {
+        WatchEvent[] changes =
+        [
+            .. from happened in _events
+               where happened.KeyText.StartsWith(Prefix, StringComparison.Ordinal)
+               select happened.IsDelete || !selection.IsEmpty ? happened.Change : happened.Change with
+               {
+                   Previous = null,
+               },
+        ];
+        StoredValue[] values =
+        [
+            .. changes.SelectMany(static one => new[] { one.IsDelete ? null : one.Current, one.Previous })
+                .OfType<StoredValue>(),
+        ];
+        ApiResult<RangeReply> own =
+            await call.ConvertAsync(kind, new RangeReply(default, values, false, values.Length));
+        if (!own.IsOK)
+        {
+            return own.Error;
+        }
+
+        Queue<StoredValue> converted = new(own.Value.Values);
+        _events.Clear();
+        _events.AddRange(changes.Select(change => new StoreEvent(new WatchEvent(
+            change.IsDelete,
+            change.IsDelete ? change.Current : converted.Dequeue(),
+            change.Previous is null ? null : converted.Dequeue()))));
         return null;
     }
 

@@ -31,7 +31,8 @@ internal sealed class WatchVerb(ObjectStorage storage, EventHub hub) : IResource
         long seconds = parameters.Value.TimeoutSeconds > 0
             ? Math.Min(parameters.Value.TimeoutSeconds, int.MaxValue)
             : SecondsMin + Random.Shared.Next(SecondsMin);
-        return new WatchAnswer(new WatchSource(storage, hub, kind, call), call, parameters.Value)
+        var source = new WatchSource(storage, hub, kind, call, parameters.Value.Selection);
+        return new WatchAnswer(source, call, parameters.Value)
         {
             EndsAt = hub.Now + (seconds * 1000),
         };

@@ -71,7 +71,7 @@ internal sealed class CustomColumns
         _ => DocumentScalar.Null,
     };
 
-    private static DocumentScalar Truncate(DocumentScalar number) => number.Text.AsSpan().ContainsAny('.', 'e')
+    private static DocumentScalar Truncate(DocumentScalar number) => Documents.WholeOf(number) is null
         ? new(ScalarKind.Number, ((long)double.Parse(number.Text, CultureInfo.InvariantCulture)).ToString(
             CultureInfo.InvariantCulture))
         : number;

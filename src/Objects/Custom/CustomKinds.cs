@@ -46,7 +46,11 @@ internal static class CustomKinds
                    let path = selectable.JsonPath.TrimStart('.')
                    select new Tables.SelectableField(path, [path], Absent: ""),
             ],
-            Custom = new CustomVersion(columns, version.Subresources?.Scale),
+            Custom = new CustomVersion(columns, version.Subresources?.Scale)
+            {
+                StorageVersion = (definition.Spec.Versions?.Find(static one => one.Storage) ?? version).Name,
+                Source = $"{definition.Metadata.Uid} {definition.Metadata.Generation}",
+            },
         };
     }
 

@@ -3,6 +3,7 @@ using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Patches;
+using Keelson.Objects.Rules;
 
 namespace Keelson.Objects.Custom;
 
@@ -27,6 +28,16 @@ internal static class Documents
         output.Release();
         return value;
     }
+
+    /// <summary>Null if the value is no integer of 64 bits.</summary>
+    public static long? WholeOf(DocumentScalar value) => value.Kind == ScalarKind.Number
+        && long.TryParse(value.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long whole)
+            ? whole
+            : null;
+
+    /// <summary>For an error message.</summary>
+    public static FieldValue Shown(DocumentNode value) =>
+        value is DocumentScalar { Kind: ScalarKind.Text } text ? text.Text : FieldValue.Of(value, Write);
 
     /// <summary>As <see cref="Write"/> writes it.</summary>
     public static string TextOf(DocumentNode value)

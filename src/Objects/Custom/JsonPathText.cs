@@ -55,6 +55,7 @@ internal sealed class JsonPathText(string text)
         Step?[] all = [.. choice.Split(',', StringSplitOptions.TrimEntries).Select(static one => one switch
         {
             "*" => ReadSlice(":"),
+            "" => ReadSlice("0"),
             ['\'', .. var name, '\''] => Member(name.Replace("\\", "", StringComparison.Ordinal)),
             _ => ReadSlice(one),
         })];

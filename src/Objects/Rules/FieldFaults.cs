@@ -150,8 +150,15 @@ public sealed class FieldFaults
         Add(new FieldFault(reason, path, detail.Length == 0 ? message : $"{message}: {detail}"));
     }
 
-    private void Add(FieldFault fault)
+    /// <summary>Adds an error that was found elsewhere.</summary>
+    internal void Add(FieldFault fault)
     {
+        if (IsFull)
+        {
+            _omitted++;
+            return;
+        }
+
         _length += fault.Field.Length + fault.Message.Length;
         _faults.Add(fault);
     }

@@ -19,7 +19,7 @@ internal static class FloorLaw
         new("Keelson.ApiServer",
             ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"], ["Admission", "Tokens"],
             ["Outbound"], ["Hub", "Registry", "Representations"], ["Addresses", "Discovery", "Quotas", "Verbs"],
-            ["Access", "Aggregation", "OpenApi", "Usage"], ["Metrics"], ["Edge"], [Floors.Top]),
+            ["Access", "Aggregation", "Definitions", "OpenApi", "Usage"], ["Metrics"], ["Edge"], [Floors.Top]),
         new("Keelson.Cel",
             ["Types"], ["Values"], ["Costs"], ["Functions"], ["Syntax"], ["Checking", "Evaluation"], [Floors.Top]),
         new("Keelson.Controllers",

@@ -1,0 +1,106 @@
+using System.Text;
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Custom;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.ApiServer.Definitions;
+
+/// <summary>
+/// Deletes the objects of deleted definitions, and lets a definition go when none is left (apiextensions-apiserver,
+/// pkg/controller/finalizer). It calls no webhook, neither for admission nor for conversion: they are usually removed
+/// together with the definition.
+/// </summary>
+internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionServices services)
+{
+    private const int AtOnceMax = 16;
+
+    private readonly ObjectWriter _direct =
+        new(services.Storage, new ObjectLifecycle(services.Time, services.Random), new AdmissionChain([]));
+
+    /// <summary>False while a definition waits for finalizers of its objects, or a write failed.</summary>
+    public async Task<bool> CleanAllAsync(CancellationToken stop)
+    {
+        bool isDone = true;
+        foreach (ServedDefinition one in catalog.All.Where(static one =>
+            one.IsDeleted && one.Outline.Metadata.Finalizers?.Contains(DefinitionStrategy.Finalizer) == true))
+        {
+            isDone &= (one.Versions is not { } versions || await EmptyAsync(versions, stop))
+                && await ReleaseAsync(one, stop);
+        }
+
+        return isDone;
+    }
+
+    /// <summary>True if no object is left.</summary>
+    private async Task<bool> EmptyAsync(CustomVersions versions, CancellationToken stop)
+    {
+        // Each object is written back in the version that it has.
+        Dictionary<string, ServedKind> kinds = versions.All.ToDictionary(
+            static pair => pair.Key, pair => ServedDefinition.KindOf(pair.Value, new(versions.All, pair.Value)));
+        string prefix = ObjectKeys.PrefixOf(versions.Storage);
+        var pages = new ObjectPages(services.Storage, prefix) { Cancellation = stop };
+        bool isEmpty = true;
+        while (pages.HasMore)
+        {
+            ApiResult<RangeReply> read = await pages.ReadNextAsync();
+            if (!read.IsOK)
+            {
+                return false;
+            }
+
+            using RangeReply page = read.Value;
+            foreach (StoredValue[] some in page.Values.Chunk(AtOnceMax))
+            {
+                bool[] gone = await Task.WhenAll(some.Select(stored => DeleteAsync(
+                    kinds.GetValueOrDefault(TypeMeta.Read(stored.Value.Span).ApiVersion)
+                        ?? kinds[versions.Storage.ApiVersion],
+                    Encoding.UTF8.GetString(stored.Key.Span)[prefix.Length..].Split('/'),
+                    stop)));
+                isEmpty &= !gone.Contains(false);
+            }
+        }
+
+        return isEmpty;
+    }
+
+    /// <param name="kind">In which the object is stored.</param>
+    /// <param name="place">Its namespace, if it has one, and its name.</param>
+    /// <param name="stop">Gives it up.</param>
+    private async Task<bool> DeleteAsync(ServedKind kind, string[] place, CancellationToken stop)
+    {
+        ApiResult<WriteResult> deleted = await _direct.DeleteAsync(
+            new DeleteOptions(),
+            new WriteRequest(kind, place.Length > 1 ? place[0] : "", place[^1])
+            {
+                User = UserInfo.Server,
+                Cancellation = stop,
+            });
+        return deleted.IsOK ? deleted.Value.Deleted : deleted.Error.Reason == "NotFound";
+    }
+
+    private async Task<bool> ReleaseAsync(ServedDefinition one, CancellationToken stop)
+    {
+        ApiResult<WriteResult> written = await _direct.UpdateAsync(
+            stored =>
+            {
+                var definition = (CustomResourceDefinition)stored.Clone();
+                if (definition.Metadata.Uid == one.Outline.Metadata.Uid)
+                {
+                    definition.Metadata.Finalizers?.Remove(DefinitionStrategy.Finalizer);
+                    CustomResourceDefinitionCondition done = DefinitionConditions.Of(
+                        DefinitionConditions.Terminating, false, "InstanceDeletionCompleted", "removed all instances");
+                    DefinitionConditions.Set(definition.Status, done, ObjectLifecycle.Now(services.Time));
+                }
+
+                return definition;
+            },
+            services.Write(CustomResourceDefinition.Definition, one.Name, stop) with { Subresource = "status" });
+        return written.IsOK || written.Error.Reason == "NotFound";
+    }
+}

@@ -1,0 +1,53 @@
+using System.Threading.Channels;
+using Keelson.ApiServer.Logging;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Definitions;
+
+/// <summary>Does a piece of work whenever it is woken, and again after a growing pause while it is not done.</summary>
+internal sealed class WakeLoop(TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
+
+    private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
+
+    /// <summary>Returns at once. Several calls during the work repeat it once.</summary>
+    public void Wake() => _wake.Writer.TryWrite(true);
+
+    /// <param name="work">False if something is left to do.</param>
+    /// <param name="stop">Ends the loop.</param>
+    public async Task RunAsync(Func<CancellationToken, Task<bool>> work, CancellationToken stop)
+    {
+        await using ITimer timer =
+            time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        TimeSpan pause = FirstPause;
+        try
+        {
+            await foreach (bool _ in _wake.Reader.ReadAllAsync(stop))
+            {
+                bool isDone = await TryAsync(work, stop);
+                timer.Change(isDone ? Timeout.InfiniteTimeSpan : pause, Timeout.InfiniteTimeSpan);
+                pause = isDone ? FirstPause : TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, PauseMax.Ticks));
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The server is stopping.
+        }
+    }
+
+    /// <summary>One definition that meets a bug must not end the work for all others.</summary>
+    private async Task<bool> TryAsync(Func<CancellationToken, Task<bool>> work, CancellationToken stop)
+    {
+        try
+        {
+            return await work(stop);
+        }
+        catch (Exception exception) when (!stop.IsCancellationRequested)
+        {
+            logger.DefinitionsFailed(exception);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using Keelson.ApiServer.Requests;
+using Keelson.Etcd;
+using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
+
+namespace Keelson.ApiServer.Resources;
+
+/// <summary>
+/// How one version of a custom kind meets the store, which has all objects in one version, or in the versions that were
+/// that one when they were written. What needs a webhook is converted before the synchronous methods see it.
+/// </summary>
+internal sealed class CustomForm(KindDescription kind, CustomVersions versions) : StoredForm(kind)
+{
+    private readonly KindDescription _metadata = PartialObjectMetadata.Describe(kind);
+
+    public CustomVersions Versions => versions;
+
+    public override bool Converts => versions.Converter is not null;
+
+    public override async ValueTask<ApiResult<ReadOnlyMemory<byte>>> EncodeAsync(
+        KubernetesObject value, CancellationToken cancellation)
+    {
+        ApiResult<KubernetesObject> stored =
+            await versions.ConvertAsync((CustomObject)value, versions.Storage, cancellation);
+        if (!stored.IsOK)
+        {
+            return stored.Error;
+        }
+
+        if (stored.Value != value)
+        {
+            // Readers take an object of today's shape for complete.
+            ObjectDefaults.Apply(stored.Value);
+        }
+
+        return Encode(stored.Value);
+    }
+
+    /// <summary>The writer sees what the next reader will, and is told if that lacks something.</summary>
+    public override async ValueTask<ApiResult<ReadOnlyMemory<byte>>> ShowAsync(
+        ReadOnlyMemory<byte> stored, KubernetesObject value, WriteRequest request)
+    {
+        if (!Converts || IsOwn(stored.Span))
+        {
+            return stored;
+        }
+
+        ApiResult<KubernetesObject> again = await DecodeAsync(stored, default, request.Cancellation);
+        if (again.Value is CustomObject shown && FindLost(((CustomObject)value).Content, shown.Content) is { } lost)
+        {
+            request.Warnings?.Add(
+                $"the conversion webhook lost {lost} on the way to {versions.Storage.ApiVersion} and back");
+        }
+
+        return again.IsOK ? Encode(again.Value) : again.Error;
+    }
+
+    public override async ValueTask<ApiResult<KubernetesObject>> DecodeAsync(
+        ReadOnlyMemory<byte> stored, Revision revision, CancellationToken cancellation)
+    {
+        if (!Converts)
+        {
+            return Decode(stored.Span, revision);
+        }
+
+        ApiResult<IReadOnlyList<StoredValue>> own =
+            await ConvertAsync(
+                [new StoredValue { Key = default, Value = stored, ModRevision = revision }], cancellation);
+        return own.IsOK ? Decode(own.Value[0].Value.Span, revision) : own.Error;
+    }
+
+    public override async ValueTask<ApiResult<IReadOnlyList<StoredValue>>> ConvertAsync(
+        IReadOnlyList<StoredValue> values, CancellationToken cancellation)
+    {
+        StoredValue[] all = [.. values];
+        int[] others = [.. Enumerable.Range(0, all.Length).Where(index => Converts && IsOther(all[index].Value.Span))];
+        if (others.Length == 0)
+        {
+            return all;
+        }
+
+        ApiResult<CustomObject[]> converted =
+            await versions.Converter!.ConvertAsync([.. others.Select(index => Read(all[index]))], Kind, cancellation);
+        foreach ((int index, CustomObject value) in others.Zip(converted.Value ?? []))
+        {
+            all[index] = all[index] with { Value = Encode(value) };
+        }
+
+        return converted.IsOK ? all : converted.Error;
+    }
+
+    protected override KubernetesObject ReadForeign(ReadOnlySpan<byte> stored)
+    {
+        CustomObject value = versions.Read(stored);
+        return value.Kind == Kind ? value
+            : !Converts ? CustomVersions.Relabel(value, Kind)
+            : throw new ObjectFormatException($"it is stored as {value.Kind}, which only a webhook makes a {Kind}");
+    }
+
+    /// <summary>
+    /// Metadata is the same in all versions, so owners and namespaces are cleaned up without the webhook.
+    /// </summary>
+    protected override KubernetesObject ReadForeignMetadata(ReadOnlySpan<byte> stored) =>
+        new CustomObject(Kind) { Metadata = ((KubernetesObject)ObjectJson.Read(_metadata, stored)).Metadata };
+
+    /// <summary>The path of a field that has disappeared. Empty values do not count: Go's types drop them.</summary>
+    private static string? FindLost(DocumentObject sent, DocumentObject? kept) => sent.Members
+        .Select(pair => (pair.Value, kept?.Find(pair.Key)) switch
+        {
+            (DocumentObject members, var other) =>
+                FindLost(members, other as DocumentObject) is { } below ? $"{pair.Key}.{below}" : null,
+            (DocumentList { Elements: [] } or DocumentScalar { Text: "" or "0" or "false" or "null" }, _) => null,
+            (_, var other) => other is null ? pair.Key : null,
+        })
+        .FirstOrDefault(static path => path is not null);
+
+    private bool IsOther(ReadOnlySpan<byte> stored) =>
+        !IsOwn(stored) && TypeMeta.Read(stored).ApiVersion != Kind.ApiVersion;
+
+    private CustomObject Read(StoredValue stored)
+    {
+        CustomObject value = versions.Read(stored.Value.Span);
+        value.Metadata.ResourceVersion = Text(stored.ModRevision);
+        return value;
+    }
+}

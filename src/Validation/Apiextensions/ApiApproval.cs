@@ -1,0 +1,57 @@
+using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Custom;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// Definitions in Kubernetes' own groups must say who approved them (apiextensions-apiserver, pkg/apihelpers).
+/// </summary>
+/// <param name="Reason">For the definition's condition.</param>
+/// <param name="Message">The same for people.</param>
+internal sealed record ApiApproval(string Reason, string Message)
+{
+    private const string Annotation = "api-approved.kubernetes.io";
+    private const string Approved = "ApprovedAnnotation";
+    private const string Missing = "MissingAnnotation";
+    private const string Invalid = "InvalidAnnotation";
+    private const string Demand = $"protected groups must have approval annotation \"{Annotation}\"";
+    private const string Link = "see https://github.com/kubernetes/enhancements/pull/1111";
+
+    public CustomResourceDefinitionCondition Condition =>
+        DefinitionConditions.Of("KubernetesAPIApprovalPolicyConformant", Reason == Approved, Reason, Message);
+
+    /// <summary>Null for a group that anybody may use.</summary>
+    public static ApiApproval? Of(CustomResourceDefinition definition) => TextOf(definition) switch
+    {
+        _ when !IsProtected($".{definition.Spec.Group}") => null,
+        "" => new(Missing, $"{Demand}, {Link}"),
+        var text when text.StartsWith("unapproved", StringComparison.Ordinal) =>
+            new("UnapprovedAnnotation", $"not approved: {GoStrings.Quote(text)}"),
+        var text when Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Host.Length > 0 =>
+            new(Approved, $"approved in {text}"),
+        _ => new(Invalid, $"{Demand} with either a URL or a reason starting with \"unapproved\", {Link}"),
+    };
+
+    /// <summary>A stored definition may stay as wrong as it is.</summary>
+    public static void Check(CustomResourceDefinition value, CustomResourceDefinition? before, FieldFaults faults)
+    {
+        FieldPath field = FieldPath.Of("metadata", "annotations").Key(Annotation);
+        if (Of(value) is not { } approval || (before is not null && Of(before)?.Reason == approval.Reason))
+        {
+            return;
+        }
+
+        if (approval.Reason == Missing)
+        {
+            faults.Required(field, approval.Message);
+        }
+
+        faults.InvalidIf(field, TextOf(value), approval.Reason == Invalid ? approval.Message : null);
+    }
+
+    private static string TextOf(CustomResourceDefinition definition) =>
+        definition.Metadata.Annotations?.GetValueOrDefault(Annotation) ?? "";
+
+    private static bool IsProtected(string group) => group.EndsWith(".k8s.io", StringComparison.Ordinal)
+        || group.EndsWith(".kubernetes.io", StringComparison.Ordinal);
+}

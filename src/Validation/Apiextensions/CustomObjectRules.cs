@@ -1,0 +1,107 @@
+using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Custom;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// Objects of custom kinds (apiextensions-apiserver, pkg/registry/customresource: strategy.go, status_strategy.go,
+/// validator.go).
+/// </summary>
+internal static class CustomObjectRules
+{
+    /// <param name="value">Pruned, and with its defaults.</param>
+    /// <param name="before">The stored object in the same version; null for a new one.</param>
+    /// <param name="isStatus">Only the status has changed.</param>
+    public static IReadOnlyList<FieldFault> Check(CustomObject value, CustomObject? before, bool isStatus)
+    {
+        var faults = new FieldFaults();
+        Schema schema = value.Kind.Schema;
+        DocumentObject whole = WithNames(value);
+        DocumentObject? old = before is null ? null : WithNames(before);
+        if (before is null)
+        {
+            ObjectMetaRules.Check(value.Metadata, Names.FaultsOfSubdomain, faults);
+        }
+        else
+        {
+            ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, faults);
+        }
+
+        if (!isStatus)
+        {
+            ValueRules.Check(whole, old, schema, field: null, faults);
+        }
+        else if (whole.Find("status") is { } status && schema.Member("status") is { } own)
+        {
+            ValueRules.Check(status, old?.Find("status"), own, FieldPath.Of("status"), faults);
+        }
+
+        if (value.Kind.Custom?.Scale is { } scale)
+        {
+            CheckScale(value.Content, scale, isStatus, faults);
+        }
+
+        if (!isStatus)
+        {
+            EmbeddedRules.Check(value.Content, schema, field: null, faults);
+        }
+
+        CheckLists(value.Content, before?.Content, schema, faults);
+        return faults.All;
+    }
+
+    /// <summary>Of the metadata, schemas and rules see only the names.</summary>
+    private static DocumentObject WithNames(CustomObject value)
+    {
+        var names = new DocumentObject();
+        foreach ((string name, string text) in (ReadOnlySpan<(string, string)>)
+            [("name", value.Metadata.Name), ("generateName", value.Metadata.GenerateName)])
+        {
+            if (text.Length > 0)
+            {
+                names.Members[name] = new DocumentScalar(ScalarKind.Text, text);
+            }
+        }
+
+        return value.ToDocument(names);
+    }
+
+    /// <summary>An object that had duplicates before may have any.</summary>
+    private static void CheckLists(DocumentObject value, DocumentObject? before, Schema schema, FieldFaults faults)
+    {
+        FieldFaults found = new(), known = new();
+        ListKeys.CheckUnique(value, schema, found);
+        if (found.Count > 0 && before is not null)
+        {
+            ListKeys.CheckUnique(before, schema, known);
+        }
+
+        foreach (FieldFault fault in known.Count == 0 ? found.All : [])
+        {
+            faults.Add(fault);
+        }
+    }
+
+    private static void CheckScale(
+        DocumentObject value, CustomResourceSubresourceScale scale, bool isStatus, FieldFaults faults)
+    {
+        string[] paths = isStatus ? [scale.StatusReplicasPath] : [scale.SpecReplicasPath, scale.StatusReplicasPath];
+        foreach (string path in paths)
+        {
+            (long? replicas, string? fault) = DottedPaths.ReadNumber(value, path);
+            faults.InvalidIf(FieldPath.Of(path), replicas ?? 0, fault ?? replicas switch
+            {
+                < 0 => "should be a non-negative integer",
+                > int.MaxValue => $"should be less than or equal to {int.MaxValue}",
+                _ => null,
+            });
+        }
+
+        if (scale.LabelSelectorPath is { Length: > 0 } selector)
+        {
+            faults.InvalidIf(FieldPath.Of(selector), "", DottedPaths.ReadText(value, selector).Fault);
+        }
+    }
+}

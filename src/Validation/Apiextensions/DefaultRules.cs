@@ -1,0 +1,69 @@
+using System.Text;
+using Keelson.Objects.Custom;
+using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// Each default of a schema must be a valid value at its place (apiextensions-apiserver,
+/// pkg/apiserver/schema/defaulting/validation.go).
+/// </summary>
+internal static class DefaultRules
+{
+    public static void Check(Schema schema, FieldPath field, FieldFaults faults) =>
+        Check(schema, field, isInMetadata: false, faults);
+
+    private static void Check(Schema schema, FieldPath field, bool isInMetadata, FieldFaults faults)
+    {
+        if (schema.Default is { } value)
+        {
+            CheckValue(value, schema, field.Child("default"), isInMetadata, faults);
+        }
+
+        if (!schema.HasDefaults)
+        {
+            return;
+        }
+
+        if (schema.Items is { } items)
+        {
+            Check(items, field.Child("items"), isInMetadata, faults);
+        }
+
+        foreach ((string name, Schema property) in schema.Properties)
+        {
+            bool isMeta = schema.IsEmbedded ? Schema.IsImplicit(name) : isInMetadata;
+            Check(property, field.Child("properties").Key(name), isMeta, faults);
+        }
+    }
+
+    private static void CheckValue(
+        DocumentNode value, Schema schema, FieldPath field, bool isInMetadata, FieldFaults faults)
+    {
+        List<FieldProblem> unknown = [];
+        try
+        {
+            SchemaReader.Read(Encoding.UTF8.GetBytes(Documents.TextOf(value)), schema, unknown);
+        }
+        catch (ObjectFormatException exception)
+        {
+            faults.Invalid(field, Documents.Shown(value), exception.Message);
+            return;
+        }
+
+        // Metadata is not pruned by the schema.
+        if (unknown.Count > 0 && !isInMetadata)
+        {
+            faults.Invalid(field, Documents.Shown(value), "must not have unknown fields");
+        }
+
+        int start = faults.Count;
+        EmbeddedRules.Check(value, schema, field, faults);
+        if (faults.Count == start)
+        {
+            ValueRules.Check(value, before: null, schema, field, faults);
+        }
+    }
+}

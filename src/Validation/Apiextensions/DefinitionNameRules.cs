@@ -1,0 +1,80 @@
+using Keelson.Objects.ApiextensionsV1;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>The group of a definition, and the names of its kind.</summary>
+internal static class DefinitionNameRules
+{
+    public static void CheckGroup(string group, FieldPath field, FieldFaults faults)
+    {
+        if (group.Length == 0)
+        {
+            faults.Required(field);
+            return;
+        }
+
+        faults.InvalidIf(
+            field,
+            group,
+            Join(Names.FaultsOfSubdomain(group))
+                ?? (group.Contains('.', StringComparison.Ordinal) ? null : "should be a domain with at least one dot"));
+    }
+
+    /// <summary>Those of the spec, of which none may be missing.</summary>
+    public static void CheckWanted(CustomResourceDefinitionNames names, FieldPath field, FieldFaults faults)
+    {
+        foreach ((string name, _) in Main(names).Where(static part => part.Value.Length == 0))
+        {
+            faults.Required(field.Child(name));
+        }
+
+        Check(names, field, faults);
+    }
+
+    public static void Check(CustomResourceDefinitionNames names, FieldPath field, FieldFaults faults)
+    {
+        foreach ((string name, string value) in Main(names).Where(static part => part.Value.Length > 0))
+        {
+            if (name is "plural" or "singular")
+            {
+                CheckLabel(value, field.Child(name), faults);
+            }
+            else
+            {
+                CheckKind(value, field.Child(name), faults);
+            }
+        }
+
+        CheckLabels(names.ShortNames, field.Child("shortNames"), faults);
+        if (names.Kind.Length > 0 && names.Kind == names.ListKind)
+        {
+            faults.Invalid(field.Child("listKind"), names.ListKind, "kind and listKind may not be the same");
+        }
+
+        CheckLabels(names.Categories, field.Child("categories"), faults);
+    }
+
+    public static void CheckLabel(string name, FieldPath field, FieldFaults faults) =>
+        faults.InvalidIf(field, name, Join(Names.FaultsOfDns1035Label(name)));
+
+    public static void CheckKind(string kind, FieldPath field, FieldFaults faults)
+    {
+        if (Join(Names.FaultsOfDns1035Label(kind.ToLowerInvariant())) is { } fault)
+        {
+            faults.Invalid(field, kind, $"may have mixed case, but should otherwise match: {fault}");
+        }
+    }
+
+    private static (string Name, string Value)[] Main(CustomResourceDefinitionNames names) =>
+        [("plural", names.Plural), ("singular", names.Singular), ("kind", names.Kind), ("listKind", names.ListKind)];
+
+    private static void CheckLabels(List<string>? names, FieldPath field, FieldFaults faults)
+    {
+        foreach ((int index, string name) in (names ?? []).Index())
+        {
+            CheckLabel(name, field.At(index), faults);
+        }
+    }
+
+    private static string? Join(IReadOnlyList<string> faults) => faults.Count == 0 ? null : string.Join(',', faults);
+}

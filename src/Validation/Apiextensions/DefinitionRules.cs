@@ -1,0 +1,144 @@
+using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Custom;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// CustomResourceDefinitions (apiextensions-apiserver, pkg/apis/apiextensions/validation). Upstream checks an internal
+/// form, in which what all versions have in common stands once in the spec, and its errors name those places.
+/// </summary>
+internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
+{
+    private static readonly FieldPath Spec = FieldPath.Of("spec");
+    private static readonly FieldPath Versions = Spec.Child("versions");
+    private static readonly FieldPath AcceptedNames = FieldPath.Of("status", "acceptedNames");
+
+    protected override void Check(CustomResourceDefinition value, FieldFaults faults) =>
+        Check(value, before: null, faults);
+
+    protected override void CheckNew(CustomResourceDefinition value, FieldFaults faults)
+    {
+        if (value.Metadata.Name != $"{value.Spec.Names.Plural}.{value.Spec.Group}")
+        {
+            faults.Invalid(
+                FieldPath.Of("metadata", "name"), value.Metadata.Name, "must be spec.names.plural+\".\"+spec.group");
+        }
+
+        Check(value, faults);
+    }
+
+    protected override void CheckChange(
+        CustomResourceDefinition value, CustomResourceDefinition before, FieldFaults faults) =>
+        Check(value, before, faults);
+
+    protected override void CheckStatusChange(
+        CustomResourceDefinition value, CustomResourceDefinition before, FieldFaults faults) =>
+        DefinitionNameRules.Check(value.Status.AcceptedNames, AcceptedNames, faults);
+
+    private static void Check(CustomResourceDefinition value, CustomResourceDefinition? before, FieldFaults faults)
+    {
+        CustomResourceDefinitionSpec spec = value.Spec;
+        var versions = new VersionRules(spec, before?.Spec, faults);
+        DefinitionNameRules.CheckGroup(spec.Group, Spec.Child("group"), faults);
+        CheckChoice(spec.Scope, Spec.Child("scope"), faults, "Cluster", "Namespaced");
+        versions.CheckEach();
+        CheckVersionList(spec.Versions ?? [], versions, faults);
+        DefinitionNameRules.CheckWanted(spec.Names, Spec.Child("names"), faults);
+        versions.CheckCommon();
+        ConversionRules.Check(spec, before, faults);
+        if (before is not null)
+        {
+            CheckUnchanged(spec, before, faults);
+        }
+
+        DefinitionNameRules.Check(value.Status.AcceptedNames, AcceptedNames, faults);
+        CheckStoredVersions(value.Status.StoredVersions, spec.Versions ?? [], faults);
+        ApiApproval.Check(value, before, faults);
+        if (spec.PreserveUnknownFields && before?.Spec.PreserveUnknownFields != true)
+        {
+            faults.Invalid(
+                Spec.Child("preserveUnknownFields"),
+                true,
+                "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema "
+                    + "instead");
+        }
+    }
+
+    internal static void CheckChoice(
+        string value, FieldPath field, FieldFaults faults, params ReadOnlySpan<string> allowed)
+    {
+        if (value.Length == 0)
+        {
+            faults.Required(field);
+        }
+        else if (!allowed.Contains(value))
+        {
+            faults.NotSupported(field, value, allowed);
+        }
+    }
+
+    private static void CheckVersionList(
+        List<CustomResourceDefinitionVersion> all, VersionRules rules, FieldFaults faults)
+    {
+        if (all.DistinctBy(static version => version.Name).Count() != all.Count)
+        {
+            faults.Invalid(Versions, rules.Shown, "must contain unique version names");
+        }
+
+        if (all.Count(static version => version.Storage) != 1)
+        {
+            faults.Invalid(Versions, rules.Shown, "must have exactly one version marked as storage version");
+        }
+
+        if (all is [{ Name.Length: > 0 } first, ..])
+        {
+            DefinitionNameRules.CheckLabel(first.Name, Spec.Child("version"), faults);
+        }
+    }
+
+    /// <summary>Scope and kind may be corrected until the kind is served.</summary>
+    private static void CheckUnchanged(
+        CustomResourceDefinitionSpec spec, CustomResourceDefinition before, FieldFaults faults)
+    {
+        CustomResourceDefinitionSpec old = before.Spec;
+        bool isEstablished = DefinitionConditions.IsTrue(before, DefinitionConditions.Established);
+        ReadOnlySpan<(FieldPath Field, string Value, bool IsChanged)> parts =
+        [
+            (Spec.Child("scope"), spec.Scope, isEstablished && spec.Scope != old.Scope),
+            (Spec.Child("names").Child("kind"), spec.Names.Kind, isEstablished && spec.Names.Kind != old.Names.Kind),
+            (Spec.Child("group"), spec.Group, spec.Group != old.Group),
+            (Spec.Child("names").Child("plural"), spec.Names.Plural, spec.Names.Plural != old.Names.Plural),
+        ];
+        foreach ((FieldPath field, string value, bool isChanged) in parts)
+        {
+            faults.InvalidIf(field, value, isChanged ? "field is immutable" : null);
+        }
+    }
+
+    private static void CheckStoredVersions(
+        List<string>? stored, List<CustomResourceDefinitionVersion> versions, FieldFaults faults)
+    {
+        var field = FieldPath.Of("status", "storedVersions");
+        if (stored is not { Count: > 0 })
+        {
+            faults.Invalid(field, FieldValue.Null, "must have at least one stored version");
+            return;
+        }
+
+        foreach (string name in versions.Where(static one => one.Storage).Select(static one => one.Name).Except(stored))
+        {
+            faults.Invalid(field, stored, $"must have the storage version {name}");
+        }
+
+        HashSet<string> known = [.. versions.Select(static version => version.Name)];
+        foreach ((int index, string name) in stored.Index().Where(one => known.Add(one.Item)))
+        {
+            faults.Invalid(
+                field.At(index),
+                name,
+                $"missing from spec.versions; {name} was previously a storage version, and must remain in "
+                    + $"spec.versions until a storage migration ensures no data remains persisted in {name} and "
+                    + $"removes {name} from status.storedVersions");
+        }
+    }
+}

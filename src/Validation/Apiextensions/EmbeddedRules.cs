@@ -1,0 +1,77 @@
+using System.Text;
+using Keelson.Objects.Custom;
+using Keelson.Objects.Json;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// Kubernetes objects inside of a custom one (apiextensions-apiserver, pkg/apiserver/schema/objectmeta/validation.go).
+/// </summary>
+internal static class EmbeddedRules
+{
+    public static void Check(DocumentNode value, Schema schema, FieldPath? field, FieldFaults faults) =>
+        ValuePlaces.Visit(value, schema, field, (part, own, place) =>
+        {
+            if (own.IsEmbedded && part is DocumentObject embedded && place is not null)
+            {
+                CheckType(embedded, place, faults);
+                CheckMetadata(embedded.Find("metadata"), place, faults);
+            }
+        });
+
+    private static void CheckType(DocumentObject value, FieldPath field, FieldFaults faults)
+    {
+        foreach (string name in (ReadOnlySpan<string>)["apiVersion", "kind"])
+        {
+            FieldPath place = field.Child(name);
+            switch (value.Find(name))
+            {
+                case null:
+                    faults.Required(place);
+                    break;
+                case not DocumentScalar { Kind: ScalarKind.Text } and var other:
+                    faults.Invalid(place, Documents.Shown(other), "must be a string");
+                    break;
+                case DocumentScalar { Text: "" }:
+                    faults.Invalid(place, "", "must not be empty");
+                    break;
+                case DocumentScalar { Text: var kind } when name == "kind":
+                    DefinitionNameRules.CheckKind(kind, place, faults);
+                    break;
+                case DocumentScalar { Text: var version } when version.AsSpan().Count('/') > 1:
+                    faults.Invalid(place, version, $"unexpected GroupVersion string: {version}");
+                    break;
+            }
+        }
+    }
+
+    private static void CheckMetadata(DocumentNode? value, FieldPath field, FieldFaults faults)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        var own = new FieldFaults();
+        try
+        {
+            byte[] json = Encoding.UTF8.GetBytes(Documents.TextOf(value));
+            ObjectMeta metadata = ObjectJson.Read(json, ObjectMeta.ReadJson, problems: null);
+            // Templates need no name.
+            metadata.Name = metadata.Name.Length == 0 ? "unnamed" : metadata.Name;
+            ObjectMetaRules.Check(metadata, Names.FaultsOfPathSegment, own);
+        }
+        catch (ObjectFormatException exception)
+        {
+            own.Invalid(FieldPath.Of("metadata"), Documents.Shown(value), exception.Message);
+        }
+
+        foreach (FieldFault fault in own.All)
+        {
+            faults.Add(fault with { Field = $"{field}.{fault.Field}" });
+        }
+    }
+}

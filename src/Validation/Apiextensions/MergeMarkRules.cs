@@ -1,0 +1,150 @@
+using Keelson.Objects.ApiextensionsV1;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>What a schema says about merging: x-kubernetes-map-type, -list-type and -list-map-keys.</summary>
+internal static class MergeMarkRules
+{
+    private const string MapType = "x-kubernetes-map-type";
+    private const string ListType = "x-kubernetes-list-type";
+    private const string Keys = "x-kubernetes-list-map-keys";
+
+    public static void Check(JSONSchemaProps schema, FieldPath field, FieldFaults faults)
+    {
+        if (schema.XKubernetesMapType is { } mapType)
+        {
+            Demand(schema.Type, "object", field.Child("type"), $"{MapType} is specified", faults);
+            CheckChoice(mapType, field.Child(MapType), faults, "atomic", "granular");
+        }
+
+        if (schema.XKubernetesListType is { } listType)
+        {
+            Demand(schema.Type, "array", field.Child("type"), $"{ListType} is specified", faults);
+            if (schema is { Type: "array", XKubernetesListType: "set", Items.Schema: { } items })
+            {
+                CheckItemsOfSet(items, field.Child("items"), faults);
+            }
+
+            CheckChoice(listType, field.Child(ListType), faults, "atomic", "set", "map");
+        }
+
+        if (schema.XKubernetesListMapKeys is { Count: > 0 })
+        {
+            Demand(schema.XKubernetesListType ?? "", "map", field.Child(ListType), $"{Keys} is non-empty", faults);
+        }
+
+        if (schema.XKubernetesListType == "map")
+        {
+            CheckMap(schema, field, faults);
+        }
+
+        if (schema is { XKubernetesListType: "set" or "map", Items.Schema: { } all })
+        {
+            CheckNothingMissing(schema, all, field.Child("items"), faults);
+        }
+    }
+
+    /// <summary>Upstream's two errors for a value that must be a certain one: missing, or another.</summary>
+    public static void Demand(string value, string wanted, FieldPath field, string condition, FieldFaults faults)
+    {
+        string text = $"must be {wanted} if {condition}";
+        if (value.Length == 0)
+        {
+            faults.Required(field, text);
+        }
+        else if (value != wanted)
+        {
+            faults.Invalid(field, value, text);
+        }
+    }
+
+    private static void CheckChoice(
+        string value, FieldPath field, FieldFaults faults, params ReadOnlySpan<string> allowed)
+    {
+        if (!allowed.Contains(value))
+        {
+            faults.NotSupported(field, value, allowed);
+        }
+    }
+
+    private static void CheckItemsOfSet(JSONSchemaProps items, FieldPath field, FieldFaults faults)
+    {
+        string? mark = items switch
+        {
+            { Type: "array", XKubernetesListType: not (null or "atomic") } => ListType,
+            { Type: "object", XKubernetesMapType: not "atomic" } => MapType,
+            _ => null,
+        };
+        if (mark is not null)
+        {
+            faults.Invalid(
+                field.Child(mark), items.XKubernetesListType, $"must be atomic as item of a list with {ListType}=set");
+        }
+    }
+
+    private static void CheckMap(JSONSchemaProps schema, FieldPath field, FieldFaults faults)
+    {
+        const string Why = $"if parent array's {ListType} is map";
+        List<string> keys = schema.XKubernetesListMapKeys ?? [];
+        if (keys.Count == 0)
+        {
+            faults.Required(field.Child(Keys), $"must not be empty if {ListType} is map");
+        }
+
+        FieldPath place = field.Child("items");
+        if (schema.Items?.Schema is not { } items)
+        {
+            faults.Required(place, $"must have a schema if {ListType} is map");
+            return;
+        }
+
+        faults.InvalidIf(place.Child("type"), items.Type, items.Type == "object" ? null : $"must be object {Why}");
+        HashSet<string> seen = [];
+        foreach (string key in items.Type == "object" ? keys : [])
+        {
+            JSONSchemaProps? property = items.Properties?.GetValueOrDefault(key);
+            if (property is null)
+            {
+                faults.Invalid(field.Child(Keys), keys, "entries must all be names of item properties");
+            }
+            else if (property.Type is "array" or "object")
+            {
+                faults.Invalid(
+                    place.Child("properties").Key(key).Child("type"), items.Type, $"must be a scalar type {Why}");
+            }
+
+            if (!seen.Add(key))
+            {
+                faults.Invalid(field.Child(Keys), keys, "must not contain duplicate entries");
+            }
+        }
+    }
+
+    /// <summary>What tells items apart must be there in each.</summary>
+    private static void CheckNothingMissing(
+        JSONSchemaProps list, JSONSchemaProps items, FieldPath field, FieldFaults faults)
+    {
+        const string Why = $"this property is in {Keys}, so it";
+        if (items.Nullable)
+        {
+            faults.Forbidden(
+                field.Child("nullable"), $"cannot be nullable when {ListType} is {list.XKubernetesListType}");
+        }
+
+        HashSet<string> required = [.. items.Required ?? []];
+        foreach (string key in list.XKubernetesListType == "map" ? list.XKubernetesListMapKeys ?? [] : [])
+        {
+            JSONSchemaProps? property = items.Properties?.GetValueOrDefault(key);
+            FieldPath place = field.Child("properties").Key(key);
+            if (property is { Default: null } && !required.Contains(key))
+            {
+                faults.Required(place.Child("default"), $"{Why} must have a default or be a required property");
+            }
+
+            if (property is { Nullable: true })
+            {
+                faults.Forbidden(place.Child("nullable"), $"{Why} cannot be nullable");
+            }
+        }
+    }
+}

@@ -1,0 +1,167 @@
+using Keelson.Objects.Custom;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>The checks of <see cref="ValueRules"/> that do not look into objects and lists.</summary>
+internal static class ScalarRules
+{
+    /// <summary>Up to here, doubles hold every integer.</summary>
+    private const double ExactMax = (1L << 53) - 1;
+
+    public static void CheckType(DocumentNode value, Schema schema, FieldPath? path, ValueFaults found)
+    {
+        SchemaType type = TypeOf(value);
+        bool fits = schema.Type switch
+        {
+            SchemaType.Any => true,
+            _ when value.IsNull => schema.IsNullable,
+            SchemaType.IntOrString => type is SchemaType.Integer or SchemaType.String,
+            SchemaType.Number => type is SchemaType.Integer or SchemaType.Number,
+            _ => type == schema.Type,
+        };
+        if (!fits)
+        {
+            found.WrongType(path, NameOf(type), NameOf(schema.Type));
+        }
+    }
+
+    public static void Check(DocumentNode value, Schema schema, FieldPath? path, ValueFaults found, ref long steps)
+    {
+        if (value is DocumentScalar { Kind: ScalarKind.Text, Text: var text })
+        {
+            CheckText(text, schema.Limits, path, found, ref steps);
+            if (schema.Format.Length > 0 && StringFormats.Find(schema.Format)?.Invoke(text) == false)
+            {
+                found.WrongType(path, text, schema.Format);
+            }
+        }
+        else if (value is DocumentScalar { Kind: ScalarKind.Number } number
+            && !ReferenceEquals(schema.Limits, SchemaLimits.None))
+        {
+            CheckNumber(number, schema.Limits, path, found);
+        }
+    }
+
+    public static void CheckEnum(
+        DocumentNode value, IReadOnlyList<DocumentNode> allowed, FieldPath? path, ValueFaults found)
+    {
+        // Upstream allows no null, even if the list has one.
+        if (allowed.Count > 0 && (value.IsNull || !allowed.Any(value.DeepEquals)))
+        {
+            NotAmong(value, allowed, path, found);
+        }
+    }
+
+    /// <param name="count">Of a list or an object.</param>
+    /// <param name="limits">Null for none.</param>
+    /// <param name="unit">"items" or "properties".</param>
+    /// <param name="path">Of the list or object.</param>
+    /// <param name="found">Receives the errors.</param>
+    public static void CheckCount(
+        int count, (long? Min, long? Max) limits, string unit, FieldPath? path, ValueFaults found)
+    {
+        if (count < limits.Min)
+        {
+            found.Should(path, count, $"have at least {limits.Min} {unit}");
+        }
+
+        if (count > limits.Max)
+        {
+            TooMany(count, (int)limits.Max.Value, path, found);
+        }
+    }
+
+    private static void TooMany(int count, int max, FieldPath? path, ValueFaults found) =>
+        found.Add(path, (faults, field, _) => faults.TooMany(field, count, max));
+
+    private static void TooLong(int max, FieldPath? path, ValueFaults found) =>
+        found.Add(path, (faults, field, _) => faults.TooLong(field, max));
+
+    private static void NotAmong(
+        DocumentNode value, IReadOnlyList<DocumentNode> allowed, FieldPath? path, ValueFaults found) =>
+        found.Add(path, (faults, field, _) => faults.NotSupported(
+            field,
+            Documents.Shown(value),
+            [.. allowed.Select(static one => one is DocumentScalar scalar ? scalar.Text : Documents.TextOf(one))]));
+
+    private static SchemaType TypeOf(DocumentNode value) => value switch
+    {
+        DocumentObject => SchemaType.Object,
+        DocumentList => SchemaType.Array,
+        DocumentScalar { Kind: ScalarKind.Text } => SchemaType.String,
+        DocumentScalar { Kind: ScalarKind.Bool } => SchemaType.Boolean,
+        DocumentScalar { Kind: ScalarKind.Number } number =>
+            Documents.WholeOf(number) is null ? SchemaType.Number : SchemaType.Integer,
+        _ => SchemaType.Any,
+    };
+
+    private static string NameOf(SchemaType type) => type switch
+    {
+        SchemaType.Any => "null",
+        SchemaType.IntOrString => "integer,string",
+        _ => type.ToString().ToLowerInvariant(),
+    };
+
+    /// <summary>Only the first error is told. Lengths count characters, although the error says bytes.</summary>
+    private static void CheckText(string text, SchemaLimits limits, FieldPath? path, ValueFaults found, ref long steps)
+    {
+        int length = limits is { MinLength: null, MaxLength: null } ? 0 : text.EnumerateRunes().Count();
+        if (length > limits.MaxLength)
+        {
+            TooLong((int)limits.MaxLength.Value, path, found);
+        }
+        else if (length < limits.MinLength)
+        {
+            found.Should(path, text, $"be at least {limits.MinLength} chars long");
+        }
+        else if (limits.Pattern.Length > 0 && !Patterns.IsMatch(limits.Pattern, text, ref steps))
+        {
+            found.Should(path, text, $"match '{limits.Pattern}'");
+        }
+    }
+
+    /// <summary>For an integer, upstream cuts the fractions off the limits.</summary>
+    private static void CheckNumber(DocumentScalar value, SchemaLimits limits, FieldPath? path, ValueFaults found)
+    {
+        long? whole = Documents.WholeOf(value);
+        double number = double.Parse(value.Text, CultureInfo.InvariantCulture);
+        string Show(double limit) =>
+            whole is null ? GoNumbers.InText(limit) : ((long)limit).ToString(CultureInfo.InvariantCulture);
+        int Compare(double limit) => whole?.CompareTo((long)limit) ?? number.CompareTo(limit);
+        if (limits.MultipleOf is { } factor && (whole is null ? factor : (long)factor) <= 0)
+        {
+            string shown = Show(factor);
+            found.Add(path, (faults, field, name) => faults.Invalid(
+                field,
+                Documents.Shown(new DocumentScalar(ScalarKind.Number, shown)),
+                $"factor MultipleOf declared for {name} must be positive: {shown}"));
+        }
+        else if (limits.MultipleOf is { } step && !(whole is null ? IsMultiple(number, step) : whole % (long)step == 0))
+        {
+            found.Should(path, Documents.Shown(value), $"be a multiple of {Show(step)}");
+        }
+
+        if (limits.Minimum is { } min && Compare(min) < (limits.ExclusiveMinimum ? 1 : 0))
+        {
+            found.Should(
+                path, Documents.Shown(value), $"be greater than {OrEqual(limits.ExclusiveMinimum)}{Show(min)}");
+        }
+
+        if (limits.Maximum is { } max && Compare(max) > (limits.ExclusiveMaximum ? -1 : 0))
+        {
+            found.Should(path, Documents.Shown(value), $"be less than {OrEqual(limits.ExclusiveMaximum)}{Show(max)}");
+        }
+    }
+
+    private static string OrEqual(bool isExclusive) => isExclusive ? "" : "or equal to ";
+
+    /// <summary>Allows for rounding, as go-openapi's IsFloat64AJSONInteger does.</summary>
+    private static bool IsMultiple(double number, double factor)
+    {
+        const double Tolerance = 1e-9;
+        double times = factor < 1 ? 1 / factor * number : number / factor;
+        return Math.Abs(times) <= ExactMax && Math.Abs(times - Math.Round(times)) <= Tolerance * Math.Abs(times);
+    }
+}

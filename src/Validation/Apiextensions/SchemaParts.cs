@@ -1,0 +1,61 @@
+using Keelson.Objects.ApiextensionsV1;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>The schemas directly below one in a definition, each with its place.</summary>
+internal static class SchemaParts
+{
+    /// <summary>Of the values in an object or a list.</summary>
+    public static IEnumerable<(JSONSchemaProps Schema, FieldPath Field)> Members(
+        JSONSchemaProps schema, FieldPath field)
+    {
+        if (schema.AdditionalProperties?.Schema is { } values)
+        {
+            yield return (values, field.Child("additionalProperties"));
+        }
+
+        foreach ((string name, JSONSchemaProps property) in schema.Properties ?? [])
+        {
+            yield return (property, field.Child("properties").Key(name));
+        }
+
+        if (schema.Items?.Schema is { } items)
+        {
+            yield return (items, field.Child("items"));
+        }
+    }
+
+    /// <summary>Of the same value: not, allOf, oneOf and anyOf.</summary>
+    public static IEnumerable<(JSONSchemaProps Schema, FieldPath Field)> Alternatives(
+        JSONSchemaProps schema, FieldPath field) =>
+    [
+        .. schema.Not is { } not ? [(not, field.Child("not"))] : Array.Empty<(JSONSchemaProps, FieldPath)>(),
+        .. Listed(schema.AllOf, field, "allOf"),
+        .. Listed(schema.OneOf, field, "oneOf"),
+        .. Listed(schema.AnyOf, field, "anyOf"),
+    ];
+
+    /// <summary>A schema and all below it, at any depth.</summary>
+    public static IEnumerable<JSONSchemaProps> All(JSONSchemaProps root)
+    {
+        var field = FieldPath.Of("");
+        Queue<JSONSchemaProps> waiting = new([root]);
+        while (waiting.TryDequeue(out JSONSchemaProps? schema))
+        {
+            yield return schema;
+            foreach ((JSONSchemaProps below, _) in Members(schema, field).Concat(Alternatives(schema, field)))
+            {
+                waiting.Enqueue(below);
+            }
+        }
+    }
+
+    /// <summary>Whether a list of alternatives is exactly "an integer or a string".</summary>
+    public static bool IsIntOrString(List<JSONSchemaProps>? anyOf) => anyOf is [var first, var second]
+        && first.DeepEquals(new JSONSchemaProps { Type = "integer" })
+        && second.DeepEquals(new JSONSchemaProps { Type = "string" });
+
+    private static IEnumerable<(JSONSchemaProps, FieldPath)> Listed(
+        List<JSONSchemaProps>? all, FieldPath field, string name) =>
+        all is null ? [] : all.Select((one, index) => (one, field.Child(name).At(index)));
+}

@@ -1,0 +1,160 @@
+using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Schemas;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// The schema of a definition's version: the part of OpenAPI that Kubernetes supports, structural, and with valid
+/// defaults.
+/// </summary>
+internal static class SchemaRules
+{
+    private const string RootFields =
+        "[Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern "
+        + "MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example "
+        + "XPreserveUnknownFields XValidations]";
+
+    private static readonly string[] Types = ["array", "boolean", "integer", "number", "object", "string"];
+
+    /// <summary>
+    /// A status that is written alone is checked alone, so nothing at the root may relate it to the rest.
+    /// </summary>
+    public static void CheckRoot(JSONSchemaProps root, bool hasStatus, FieldPath field, FieldFaults faults)
+    {
+        const string Why = "at the root of the schema if the status subresource is enabled";
+        if (hasStatus && root.Type is not ("" or "object"))
+        {
+            faults.Invalid(field.Child("type"), root.Type, $"only \"object\" is allowed as the type {Why}");
+        }
+        else if (hasStatus && RelatesFields(root))
+        {
+            faults.Invalid(field, FieldValue.Omitted, $"only {RootFields} fields are allowed {Why}");
+        }
+
+        if (root.Nullable)
+        {
+            faults.Forbidden(field.Child("nullable"), "nullable cannot be true at the root");
+        }
+    }
+
+    public static void Check(JSONSchemaProps root, FieldPath field, FieldFaults faults)
+    {
+        int start = faults.Count;
+        bool isSupported = !SchemaParts.All(root).Any(static part => FindUnsupported(part).Any()
+            || part.Schema.Length > 0 || part.XKubernetesPreserveUnknownFields == false);
+        Schema? compiled = isSupported && StructuralRules.Check(root, field, faults)
+            ? new SchemaCompiler().Compile(root)
+            : null;
+        if (compiled is not null)
+        {
+            DefaultRules.Check(compiled, field, faults);
+        }
+
+        Check(root, new Place(field) { IsRoot = true }, faults);
+        if (!isSupported && faults.Count == start)
+        {
+            faults.Invalid(field, "", "OpenAPIV3Schema 'schema' is not supported");
+        }
+    }
+
+    private static bool RelatesFields(JSONSchemaProps root) =>
+        SchemaParts.Alternatives(root, FieldPath.Of("")).Any()
+        || root is { Default: not null } or { Enum.Count: > 0 } or { MaxProperties: not null }
+            or { MinProperties: not null } or { AdditionalProperties: not null } or { Nullable: true }
+            or { XKubernetesEmbeddedResource: true } or { XKubernetesIntOrString: true }
+            or { XKubernetesListType: not null } or { XKubernetesMapType: not null };
+
+    private static IEnumerable<(string Name, string Why)> FindUnsupported(JSONSchemaProps schema)
+    {
+        (string Name, bool IsSet)[] parts =
+        [
+            ("id", schema.Id.Length > 0), ("additionalItems", schema.AdditionalItems is not null),
+            ("patternProperties", schema.PatternProperties is { Count: > 0 }),
+            ("definitions", schema.Definitions is { Count: > 0 }), ("dependencies", schema.Dependencies is not null),
+            ("$ref", schema.Ref is not null), ("items", schema.Items?.JSONSchemas is { Count: > 0 }),
+        ];
+        return parts.Where(static part => part.IsSet).Select(static part => (part.Name, part.Name == "items"
+            ? "items must be a schema object and not an array"
+            : $"{part.Name} is not supported"));
+    }
+
+    private static void Check(JSONSchemaProps schema, Place place, FieldFaults faults)
+    {
+        FieldPath field = place.Field;
+        CheckOwn(schema, place, faults);
+        if (schema.AdditionalProperties?.Schema is { } values)
+        {
+            string? why = place.IsInMetadata ? "inside additionalProperties applying to object metadata" : null;
+            Check(values, place.At(field.Child("additionalProperties"), why), faults);
+        }
+
+        foreach ((string name, JSONSchemaProps property) in schema.Properties ?? [])
+        {
+            bool isMeta = (place.IsRoot || schema.XKubernetesEmbeddedResource) && Schema.IsImplicit(name);
+            Place below = place.At(
+                field.Child("properties").Key(name), isMeta && place.IsRoot ? $"in top-level {name}" : null);
+            Check(property, below with { IsInMetadata = place.IsInMetadata || isMeta }, faults);
+        }
+
+        foreach ((JSONSchemaProps alternative, FieldPath own) in SchemaParts.Alternatives(schema, field))
+        {
+            Check(alternative, place.At(own), faults);
+        }
+
+        if (schema.Items?.Schema is { } items)
+        {
+            Check(items, place.At(field.Child("items")), faults);
+        }
+
+        MergeMarkRules.Check(schema, field, faults);
+    }
+
+    private static void CheckOwn(JSONSchemaProps schema, Place place, FieldFaults faults)
+    {
+        FieldPath field = place.Field;
+        if (schema.Type.Length > 0 && !Types.Contains(schema.Type))
+        {
+            faults.NotSupported(field.Child("type"), schema.Type, Types);
+        }
+
+        IEnumerable<(string Name, string? Why)> forbidden =
+        [
+            ("default", schema.Default is not null && place.NoDefaults is { } why ? $"must not be set {why}" : null),
+            .. FindUnsupported(schema),
+            ("type", schema.Type == "null" ? "type cannot be set to null, use nullable as an alternative" : null),
+            ("x-kubernetes-embedded-resource", place.IsInMetadata && schema.XKubernetesEmbeddedResource
+                ? "must not be used inside of resource meta"
+                : null),
+            ("uniqueItems", schema.UniqueItems
+                ? "uniqueItems cannot be set to true since the runtime complexity becomes quadratic"
+                : null),
+            ("additionalProperties",
+                schema is { Properties.Count: > 0, AdditionalProperties: { Allows: false } or { Schema: not null } }
+                    ? "additionalProperties and properties are mutual exclusive"
+                    : null),
+        ];
+        foreach ((string name, string? text) in forbidden.Where(static one => one.Why is not null))
+        {
+            faults.Forbidden(field.Child(name), text!);
+        }
+
+        if (schema.XKubernetesPreserveUnknownFields == false)
+        {
+            faults.Invalid(field.Child("x-kubernetes-preserve-unknown-fields"), false, "must be true or undefined");
+        }
+    }
+
+    private sealed record Place(FieldPath Field)
+    {
+        public bool IsRoot { get; init; }
+
+        /// <summary>Below apiVersion, kind or metadata of an object.</summary>
+        public bool IsInMetadata { get; init; }
+
+        /// <summary>Why there may be no defaults here; null if there may be.</summary>
+        public string? NoDefaults { get; init; }
+
+        public Place At(FieldPath field, string? noDefaults = null) =>
+            this with { Field = field, IsRoot = false, NoDefaults = noDefaults ?? NoDefaults };
+    }
+}

@@ -1,0 +1,135 @@
+using System.Buffers.Text;
+using System.Text.RegularExpressions;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// The formats of strings that Kubernetes checks in custom objects (apiextensions-apiserver,
+/// pkg/apiserver/validation/formats.go; kube-openapi, pkg/validation/strfmt).
+/// </summary>
+internal static partial class StringFormats
+{
+    private const RegexOptions Plain = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
+    private const RegexOptions AnyCase = Plain | RegexOptions.IgnoreCase;
+
+    /// <summary>Null for a format that is not checked. Hyphens in its name do not count.</summary>
+    public static Func<string, bool>? Find(string format) => format.Replace("-", "", StringComparison.Ordinal) switch
+    {
+        "bsonobjectid" => static text => text.Length == 24 && text.All(char.IsAsciiHexDigit),
+        "uri" => static text => RequestUri().IsMatch(text),
+        "email" => static text => Email().IsMatch(text),
+        "hostname" => IsHostname,
+        "ipv4" => static text => text.Contains('.', StringComparison.Ordinal) && NetworkAddress.TryParse(text, out _),
+        "ipv6" => static text => text.Contains(':', StringComparison.Ordinal) && NetworkAddress.TryParse(text, out _),
+        "cidr" => static text => NetworkRange.TryParse(text, out _),
+        "mac" => static text => Mac().IsMatch(text),
+        "uuid" => static text => Uuid().IsMatch(text),
+        "uuid3" => static text => IsUuid(text, '3'),
+        "uuid4" => static text => IsUuid(text, '4'),
+        "uuid5" => static text => IsUuid(text, '5'),
+        "isbn" => static text => IsIsbn(text, 10) || IsIsbn(text, 13),
+        "isbn10" => static text => IsIsbn(text, 10),
+        "isbn13" => static text => IsIsbn(text, 13),
+        "creditcard" => IsCardNumber,
+        "ssn" => static text => Ssn().IsMatch(text),
+        "hexcolor" => static text => HexColor().IsMatch(text),
+        "rgbcolor" => static text => RgbColor().IsMatch(text),
+        "byte" => static text => text.Length > 0 && !text.Any(char.IsWhiteSpace) && Base64.IsValid(text),
+        "password" => static _ => true,
+        "date" => IsDate,
+        "duration" => static text => Duration().IsMatch(text),
+        "datetime" => static text => text.Split('t', 'T') is [var day, var time, ..] && IsDate(day)
+            && TimeOfDay().IsMatch(time),
+        "k8sshortname" => static text => Names.FaultsOfDnsLabel(text).Count == 0,
+        "k8slongname" => static text => Names.FaultsOfSubdomain(text).Count == 0,
+        _ => null,
+    };
+
+    private static bool IsDate(string text) =>
+        DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+
+    private static bool IsHostname(string text) => text.Length <= 255 && text.Split('.') is var labels
+        && labels.All(static label => label.Length <= 63)
+        && (labels is [var only]
+            ? LoneLabel().IsMatch(only)
+            : labels[..^1].All(static label => Label().IsMatch(label))
+                && labels[^1].Length > 1 && labels[^1].All(char.IsLetter));
+
+    /// <summary>Versions 4 and 5 also have the variant of RFC 4122.</summary>
+    private static bool IsUuid(string text, char version) => Uuid().IsMatch(text)
+        && text.Replace("-", "", StringComparison.Ordinal) is var digits && digits[12] == version
+        && (version == '3' || "89abAB".Contains(digits[16], StringComparison.Ordinal));
+
+    private static bool IsIsbn(string text, int length)
+    {
+        int[] digits =
+        [
+            .. text.Where(static letter => letter != '-' && !char.IsWhiteSpace(letter)).Select((letter, index) =>
+                char.IsAsciiDigit(letter) ? letter - '0' : letter == 'X' && (index, length) == (9, 10) ? 10 : -1),
+        ];
+        return digits.Length == length && !digits.Contains(-1) && (length == 10
+            ? digits.Select(static (digit, index) => digit * (index + 1)).Sum() % 11
+            : digits.Select(static (digit, index) => digit * (index % 2 == 0 ? 1 : 3)).Sum() % 10) == 0;
+    }
+
+    /// <summary>Of a known issuer, and with the check digit of Luhn's algorithm.</summary>
+    private static bool IsCardNumber(string text)
+    {
+        string digits = string.Concat(text.Where(char.IsAsciiDigit));
+        return Issuers().IsMatch(digits) && digits.Reverse()
+            .Select(static (digit, index) => (digit - '0') << (index % 2)).Sum(static part => (part / 10) + (part % 10))
+            % 10 == 0;
+    }
+
+    /// <summary>What Go's url.ParseRequestURI takes: an absolute path, or anything with a scheme.</summary>
+    [GeneratedRegex(
+        @"^(?!.*%(?![0-9a-f]{2}))(\*|(/|[a-z][a-z0-9+.-]*:(//[^/?#\s]*(?=[/?#]|\z)|(?!//)))[^\x00-\x1f\x7f]*)\z",
+        AnyCase)]
+    private static partial Regex RequestUri();
+
+    /// <summary>RFC 5322, section 3.4, without comments: an address, alone or in angle brackets after a name.</summary>
+    [GeneratedRegex(
+        """^\s*([^<>@]*(?<open><))?("[^"]+"|[^\s()<>\[\]:;@\\,".]+(\.[^\s()<>\[\]:;@\\,".]+)*)"""
+            + """@([^\s()<>\[\]:;@\\,".]+(\.[^\s()<>\[\]:;@\\,".]+)*|\[[0-9.]+\])(?(open)>)\s*\z""",
+        Plain)]
+    private static partial Regex Email();
+
+    [GeneratedRegex(@"^[0-9\p{S}\p{L}]-?[0-9\p{S}\p{L}]*\z", Plain)]
+    private static partial Regex LoneLabel();
+
+    [GeneratedRegex(@"^(?!-)[-0-9\p{S}\p{L}]+(?<!-)\z", Plain)]
+    private static partial Regex Label();
+
+    /// <summary>6, 8 or 20 bytes, in pairs of digits or in groups of four.</summary>
+    [GeneratedRegex(
+        @"^([0-9a-f]{2}(?<gap>[:-])[0-9a-f]{2}((\k<gap>[0-9a-f]{2}){4}|(\k<gap>[0-9a-f]{2}){6}"
+            + @"|(\k<gap>[0-9a-f]{2}){18})|[0-9a-f]{4}((\.[0-9a-f]{4}){2,3}|(\.[0-9a-f]{4}){9}))\z",
+        AnyCase)]
+    private static partial Regex Mac();
+
+    [GeneratedRegex(@"^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}\z", AnyCase)]
+    private static partial Regex Uuid();
+
+    [GeneratedRegex(
+        "^((?=.{13}$|.{16}$)4|(?=.{16}$)(5[1-5]|6011|65|35)|(?=.{15}$)(3[47]|2131|1800)|(?=.{14}$)3(0[0-5]|[68]))",
+        Plain)]
+    private static partial Regex Issuers();
+
+    [GeneratedRegex(@"^[0-9]{3}[- ][0-9]{2}[- ][0-9]{4}\z", Plain)]
+    private static partial Regex Ssn();
+
+    [GeneratedRegex(@"^#?([0-9a-f]{3}){1,2}\z", AnyCase)]
+    private static partial Regex HexColor();
+
+    [GeneratedRegex(@"^rgb\((\s*(1?[0-9]{1,2}|2[0-4][0-9]|25[0-5])\s*(,(?!\))|(?=\)))){3}\)\z", Plain)]
+    private static partial Regex RgbColor();
+
+    /// <summary>Go's durations, and any text in which a number has a unit: "3 days".</summary>
+    [GeneratedRegex(
+        @"^[+-]?0\z|[0-9]\.?\s*((ns|us|µs|ms|s|m|h|hr|d|w|wk)(?![a-zµ])|nano|micro|milli|sec|min|hour|day|week)",
+        AnyCase)]
+    private static partial Regex Duration();
+
+    [GeneratedRegex(@"^([01][0-9]|2[0-3])(:[0-5][0-9]){2}(.[0-9]+)?(z|[+-][0-9]{2}:[0-9]{2})\z", AnyCase)]
+    private static partial Regex TimeOfDay();
+}

@@ -1,0 +1,221 @@
+using Keelson.Objects.ApiextensionsV1;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// A structural schema says the type of every value outside of allOf, anyOf, oneOf and not, and nothing but limits
+/// inside of them (apiextensions-apiserver, pkg/apiserver/schema: validation.go, complete.go).
+/// </summary>
+internal sealed class StructuralRules
+{
+    private const string Embedded = "x-kubernetes-embedded-resource";
+    private const string Preserves = "x-kubernetes-preserve-unknown-fields";
+    private const string IntOrString = "x-kubernetes-int-or-string";
+    private const string Root = "at the root";
+
+    private readonly FieldFaults _faults = new();
+
+    /// <summary>True if the schema is structural. Errors are sorted, as upstream's are.</summary>
+    public static bool Check(JSONSchemaProps root, FieldPath field, FieldFaults faults)
+    {
+        var rules = new StructuralRules();
+        rules.Check(root, field, Root);
+        rules.CheckComplete(root, root, field, field);
+        foreach (FieldFault fault in rules._faults.All.OrderBy(
+            static fault => $"{fault.Field}: {fault.Message}", StringComparer.Ordinal))
+        {
+            faults.Add(fault);
+        }
+
+        return rules._faults.Count == 0;
+    }
+
+    /// <summary>What may not stand in an alternative, and what it must be instead.</summary>
+    private static IEnumerable<(string Name, string Wanted)> FindStructure(JSONSchemaProps schema)
+    {
+        (string Name, string Wanted, bool IsSet)[] parts =
+        [
+            ("type", "empty", schema.Type.Length > 0),
+            ("additionalProperties", "undefined", schema.AdditionalProperties is { Allows: true }),
+            ("default", "undefined", schema.Default is not null),
+            ("title", "empty", schema.Title.Length > 0),
+            ("description", "empty", schema.Description.Length > 0),
+            ("nullable", "false", schema.Nullable),
+            (Preserves, "false", schema.XKubernetesPreserveUnknownFields == true),
+            (Embedded, "false", schema.XKubernetesEmbeddedResource),
+            (IntOrString, "false", schema.XKubernetesIntOrString),
+            ("x-kubernetes-list-map-keys", "empty", schema.XKubernetesListMapKeys is { Count: > 0 }),
+            ("x-kubernetes-list-type", "undefined", schema.XKubernetesListType is not null),
+            ("x-kubernetes-map-type", "undefined", schema.XKubernetesMapType is not null),
+            ("x-kubernetes-validations", "empty", schema.XKubernetesValidations is { Count: > 0 }),
+        ];
+        return parts.Where(static part => part.IsSet).Select(static part => (part.Name, part.Wanted));
+    }
+
+    private static bool SaysOnlyNames(JSONSchemaProps metadata)
+    {
+        JSONSchemaProps rest = metadata.Clone();
+        rest.Properties?.Remove("name");
+        rest.Properties?.Remove("generateName");
+        (rest.Type, rest.Default, rest.Example, rest.ExternalDocs) = ("", null, null, null);
+        return rest.DeepEquals(new JSONSchemaProps());
+    }
+
+    /// <param name="schema">Outside of all alternatives.</param>
+    /// <param name="field">Its path.</param>
+    /// <param name="place">For the error of a missing type.</param>
+    private void Check(JSONSchemaProps schema, FieldPath field, string place)
+    {
+        foreach ((JSONSchemaProps member, FieldPath own) in SchemaParts.Members(schema, field))
+        {
+            Check(
+                member,
+                own,
+                member == schema.Items?.Schema ? "for specified array items" : "for specified object fields");
+        }
+
+        CheckType(schema, field, place);
+        CheckLimits(schema, field, allowsIntOrString: true);
+        if (place == Root || schema.XKubernetesEmbeddedResource)
+        {
+            CheckResource(schema, field, place == Root);
+        }
+    }
+
+    private void CheckType(JSONSchemaProps schema, FieldPath field, string place)
+    {
+        if (schema is { Type: "array", Items.Schema: null } or { Type: "array", Items: null })
+        {
+            _faults.Required(field.Child("items"), "must be specified");
+        }
+
+        bool preserves = schema.XKubernetesPreserveUnknownFields == true;
+        if (schema.XKubernetesEmbeddedResource)
+        {
+            MergeMarkRules.Demand(schema.Type, "object", field.Child("type"), $"{Embedded} is true", _faults);
+        }
+        else if (schema.Type.Length == 0 && !schema.XKubernetesIntOrString && !preserves)
+        {
+            _faults.Required(field.Child("type"), $"must not be empty {place}");
+        }
+
+        if (schema.XKubernetesIntOrString && (preserves || schema.XKubernetesEmbeddedResource))
+        {
+            _faults.Invalid(
+                field.Child(preserves ? Preserves : Embedded), true, $"must be false if {IntOrString} is true");
+        }
+    }
+
+    /// <summary>The schema of a whole Kubernetes object.</summary>
+    private void CheckResource(JSONSchemaProps schema, FieldPath field, bool isRoot)
+    {
+        if (schema.AdditionalProperties is not null)
+        {
+            _faults.Forbidden(
+                field.Child("additionalProperties"), $"must not be used {(isRoot ? Root : $"if {Embedded} is set")}");
+        }
+
+        if (isRoot && schema.Type is not ("" or "object"))
+        {
+            _faults.Invalid(field.Child("type"), schema.Type, "must be object at the root");
+        }
+
+        FieldPath properties = field.Child("properties");
+        foreach ((string name, string type) in (ReadOnlySpan<(string, string)>)
+            [("kind", "string"), ("apiVersion", "string"), ("metadata", "object")])
+        {
+            if (schema.Properties?.GetValueOrDefault(name) is { } own && own.Type != type)
+            {
+                _faults.Invalid(properties.Key(name).Child("type"), own.Type, $"must be {type}");
+            }
+        }
+
+        if (isRoot && schema.Properties?.GetValueOrDefault("metadata") is { } metadata && !SaysOnlyNames(metadata))
+        {
+            _faults.Forbidden(
+                properties.Key("metadata"),
+                "must not specify anything other than name and generateName, but metadata is implicitly specified");
+        }
+
+        if (schema is { XKubernetesEmbeddedResource: true, XKubernetesPreserveUnknownFields: not true }
+            and not { Properties.Count: > 0 })
+        {
+            _faults.Required(properties, $"must not be empty if {Embedded} is true without {Preserves}");
+        }
+    }
+
+    /// <summary>
+    /// Only "an integer or a string" may be said by types in anyOf, directly or in the first of allOf.
+    /// </summary>
+    private void CheckLimits(JSONSchemaProps schema, FieldPath field, bool allowsIntOrString, bool isNested = false)
+    {
+        bool skipsAnyOf = allowsIntOrString && SchemaParts.IsIntOrString(schema.AnyOf);
+        foreach ((JSONSchemaProps alternative, FieldPath own) in SchemaParts.Alternatives(schema, field))
+        {
+            if (!skipsAnyOf || !schema.AnyOf!.Contains(alternative))
+            {
+                CheckAlternative(alternative, own, !isNested && schema.AllOf?.FirstOrDefault() == alternative);
+            }
+        }
+
+        if (schema.Pattern.Length > 0 && Patterns.FaultOf(schema.Pattern) is { } fault)
+        {
+            _faults.Invalid(
+                field.Child("pattern"), schema.Pattern, $"must be a valid regular expression, but isn't: {fault}");
+        }
+    }
+
+    private void CheckAlternative(JSONSchemaProps schema, FieldPath field, bool allowsIntOrString)
+    {
+        CheckLimits(schema, field, allowsIntOrString, isNested: true);
+        foreach ((JSONSchemaProps member, FieldPath own) in SchemaParts.Members(schema, field)
+            .Where(part => part.Schema != schema.AdditionalProperties?.Schema))
+        {
+            CheckAlternative(member, own, allowsIntOrString: false);
+        }
+
+        foreach ((string name, string wanted) in FindStructure(schema))
+        {
+            _faults.Forbidden(field.Child(name), $"must be {wanted} to be structural");
+        }
+
+        if (schema.Properties?.ContainsKey("metadata") == true)
+        {
+            _faults.Forbidden(field.Child("properties").Key("metadata"), "must not be specified in a nested context");
+        }
+    }
+
+    /// <summary>What the root's alternatives name must be declared outside of them.</summary>
+    private void CheckComplete(JSONSchemaProps named, JSONSchemaProps? declared, FieldPath from, FieldPath field)
+    {
+        if (declared is null)
+        {
+            _faults.Required(field, $"because it is defined in {from}");
+            return;
+        }
+
+        foreach ((JSONSchemaProps alternative, FieldPath own) in SchemaParts.Alternatives(named, from))
+        {
+            CheckComplete(alternative, declared, own, field);
+        }
+
+        if (named == declared)
+        {
+            return;
+        }
+
+        if (named.Items?.Schema is { } items)
+        {
+            CheckComplete(items, declared.Items?.Schema, from.Child("items"), field.Child("items"));
+        }
+
+        foreach ((string name, JSONSchemaProps property) in named.Properties ?? [])
+        {
+            CheckComplete(
+                property,
+                declared.Properties?.GetValueOrDefault(name),
+                from.Child("properties").Key(name),
+                field.Child("properties").Key(name));
+        }
+    }
+}

@@ -1,0 +1,70 @@
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// The errors of a value against a schema. They are formatted last, because most are dropped: those of an alternative
+/// that another one replaces, and those of values that an update leaves as they were.
+/// </summary>
+/// <param name="root">Of the checked value in its object; null for the whole object.</param>
+internal sealed class ValueFaults(FieldPath? root)
+{
+    /// <summary>More do not fit into an answer.</summary>
+    private const int CountMax = 4096;
+
+    private readonly List<(FieldPath? Path, Action<FieldFaults, FieldPath, string> Add)> _all = [];
+
+    public int Count => _all.Count;
+
+    /// <summary>
+    /// Values that were checked; of several alternatives that fail, the one that got furthest is shown.
+    /// </summary>
+    public int Visited { get; set; }
+
+    /// <summary>An empty one for the same value.</summary>
+    public ValueFaults Fork() => new(root);
+
+    /// <param name="path">From the checked value; null for that itself.</param>
+    /// <param name="add">Gets the path in the object, and the text of <paramref name="path"/>.</param>
+    public void Add(FieldPath? path, Action<FieldFaults, FieldPath, string> add)
+    {
+        if (_all.Count < CountMax)
+        {
+            _all.Add((path, add));
+        }
+    }
+
+    /// <summary>The usual error: <c>spec.size in body should be less than 10</c>.</summary>
+    public void Should(FieldPath? path, FieldValue value, string demand) =>
+        Add(path, (faults, field, name) => faults.Invalid(field, value, $"{name} in body should {demand}"));
+
+    public void WrongType(FieldPath? path, string found, string wanted) => Add(path, (faults, field, name) =>
+        faults.WrongType(field, found, $"{name} in body must be of type {wanted}: {GoStrings.Quote(found)}"));
+
+    /// <summary>Errors of allOf, anyOf, oneOf and not have their path in the text only.</summary>
+    public void Must(FieldPath? path, string demand) =>
+        Add(null, (faults, field, _) => faults.Invalid(field, "", $"{GoStrings.Quote($"{path}")} must {demand}"));
+
+    public void Merge(ValueFaults other)
+    {
+        _all.AddRange(other._all.Take(CountMax - _all.Count));
+        Visited += other.Visited;
+    }
+
+    public void DropAfter(int count) => _all.RemoveRange(count, _all.Count - count);
+
+    /// <summary>Each error once.</summary>
+    public void CopyTo(FieldFaults faults)
+    {
+        var formatted = new FieldFaults();
+        foreach ((FieldPath? path, Action<FieldFaults, FieldPath, string> add) in _all.TakeWhile(
+            _ => !formatted.IsFull))
+        {
+            string name = $"{path}";
+            add(formatted, path is null ? root ?? ValuePlaces.Root : ValuePlaces.Below(root, name), name);
+        }
+
+        foreach (FieldFault fault in formatted.All.Distinct())
+        {
+            faults.Add(fault);
+        }
+    }
+}

@@ -1,0 +1,204 @@
+using Keelson.Objects.Custom;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// Checks a value against its schema, in the order and words of kube-openapi (pkg/validation/validate). What an update
+/// leaves unchanged may stay invalid, so that a schema can become stricter (apiextensions-apiserver,
+/// pkg/apiserver/validation/ratcheting.go).
+/// </summary>
+internal sealed class ValueRules
+{
+    /// <summary>
+    /// About a second. The largest object needs a million, but each alternative in a schema multiplies the steps.
+    /// </summary>
+    private const long StepsMax = 20_000_000;
+
+    private long _steps;
+
+    /// <summary>Those left for regular expressions, which are much smaller.</summary>
+    private long _patternSteps = 10 * StepsMax;
+
+    /// <param name="value">A whole object, its status, or a default.</param>
+    /// <param name="before">The same before an update; else null.</param>
+    /// <param name="schema">Of the value.</param>
+    /// <param name="field">Of the value in its object; null for the whole.</param>
+    /// <param name="faults">Receives the errors.</param>
+    public static void Check(
+        DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults faults)
+    {
+        var rules = new ValueRules();
+        var found = new ValueFaults(field);
+        rules.Check(new Subject(value, Before: null, Path: null), schema, found);
+        if (found.Count > 0 && before is not null)
+        {
+            found = found.Fork();
+            rules.Check(new Subject(value, before, Path: null), schema, found);
+        }
+
+        if (rules._steps > StepsMax || rules._patternSteps < 0)
+        {
+            faults.Invalid(
+                field ?? ValuePlaces.Root,
+                FieldValue.Omitted,
+                "checking it takes too long: use a smaller object, or fewer alternatives and patterns in the schema");
+            return;
+        }
+
+        found.CopyTo(faults);
+    }
+
+    private void Check(Subject subject, Schema schema, ValueFaults found)
+    {
+        (DocumentNode value, DocumentNode? before, FieldPath? path) = subject;
+        SchemaLimits limits = schema.Limits;
+        _steps += 1 + limits.Enum.Count + limits.Required.Count
+            + (value is DocumentScalar text ? text.Text.Length / 16 : 0);
+        if (_steps > StepsMax)
+        {
+            return;
+        }
+
+        int start = found.Count;
+        found.Visited++;
+        ScalarRules.CheckType(value, schema, path, found);
+        if (!value.IsNull)
+        {
+            CheckAlternatives(subject, limits, found);
+            ScalarRules.Check(value, schema, path, found, ref _patternSteps);
+            CheckList(subject, schema, found);
+        }
+
+        ScalarRules.CheckEnum(value, limits.Enum, path, found);
+        CheckObject(subject, schema, found);
+        if (found.Count > start && before is not null && value.DeepEquals(before))
+        {
+            found.DropAfter(start);
+        }
+    }
+
+    private void CheckList(Subject subject, Schema schema, ValueFaults found)
+    {
+        if (subject.Value is not DocumentList { Elements: var items })
+        {
+            return;
+        }
+
+        // Only the items of a keyed list can be found again.
+        ILookup<string, DocumentNode>? old = schema.ListType == ListType.Map && subject.Before is DocumentList before
+            ? before.Elements.ToLookup(item => Documents.TextOf(ListKeys.Of(item, schema)))
+            : null;
+        FieldPath path = subject.Path ?? FieldPath.Of("");
+        for (int index = 0; schema.Items is not null && index < items.Count && _steps <= StepsMax; index++)
+        {
+            DocumentNode? same = old?[Documents.TextOf(ListKeys.Of(items[index], schema))].FirstOrDefault();
+            Check(new Subject(items[index], same, path.At(index)), schema.Items, found);
+        }
+
+        ScalarRules.CheckCount(
+            items.Count, (schema.Limits.MinItems, schema.Limits.MaxItems), "items", subject.Path, found);
+    }
+
+    private void CheckObject(Subject subject, Schema schema, ValueFaults found)
+    {
+        if (subject.Value is not DocumentObject value)
+        {
+            return;
+        }
+
+        SchemaLimits limits = schema.Limits;
+        ScalarRules.CheckCount(
+            value.Members.Count, (limits.MinProperties, limits.MaxProperties), "properties", subject.Path, found);
+        _steps += value.Members.Count;
+        foreach ((string name, DocumentNode member) in value.Members)
+        {
+            if (schema.Member(name) is { } own)
+            {
+                DocumentNode? before = (subject.Before as DocumentObject)?.Find(name);
+                Check(new Subject(member, before, ValuePlaces.Below(subject.Path, name)), own, found);
+            }
+            else if (schema.AllowsOthers == false)
+            {
+                Forbid(name, subject.Path, found);
+            }
+        }
+
+        foreach (string name in limits.Required)
+        {
+            if (!value.Members.ContainsKey(name))
+            {
+                found.Add(ValuePlaces.Below(subject.Path, name), static (faults, field, _) => faults.Required(field));
+            }
+        }
+    }
+
+    private static void Forbid(string member, FieldPath? path, ValueFaults found) => found.Add(
+        path, (faults, field, name) => faults.Invalid(
+            field, member, $"{name}.{member} in body is a forbidden property"));
+
+    private void CheckAlternatives(Subject subject, SchemaLimits limits, ValueFaults found)
+    {
+        if (ReferenceEquals(limits, SchemaLimits.None))
+        {
+            return;
+        }
+
+        if (limits.AnyOf.Count > 0 && Try(subject, limits.AnyOf, found) is (0, { } closest))
+        {
+            found.Must(subject.Path, "validate at least one schema (anyOf)");
+            found.Merge(closest);
+        }
+
+        if (limits.OneOf.Count > 0 && Try(subject, limits.OneOf, found) is (not 1 and var valid, var best))
+        {
+            string how = valid == 0 ? "Found none valid" : $"Found {valid} valid alternatives";
+            found.Must(subject.Path, $"validate one and only one schema (oneOf). {how}");
+            found.Merge(valid == 0 ? best! : found.Fork());
+        }
+
+        CheckAll(subject, limits.AllOf, found);
+        if (limits.Not is { } not && Try(subject, [not], found).Valid == 1)
+        {
+            found.Must(subject.Path, "not validate the schema (not)");
+        }
+    }
+
+    private void CheckAll(Subject subject, IReadOnlyList<Schema> all, ValueFaults found)
+    {
+        int failed = 0;
+        foreach (Schema schema in all)
+        {
+            int start = found.Count;
+            Check(subject, schema, found);
+            failed += found.Count > start ? 1 : 0;
+        }
+
+        if (failed > 0)
+        {
+            found.Must(
+                subject.Path, $"validate all the schemas (allOf){(failed == all.Count ? ". None validated" : "")}");
+        }
+    }
+
+    /// <summary>How many alternatives hold, and the errors of the one that came closest among the others.</summary>
+    private (int Valid, ValueFaults? Closest) Try(Subject subject, IReadOnlyList<Schema> all, ValueFaults found)
+    {
+        (int valid, ValueFaults? closest) = (0, null);
+        foreach (Schema schema in all.TakeWhile(_ => _steps <= StepsMax))
+        {
+            ValueFaults own = found.Fork();
+            Check(subject with { Before = null }, schema, own);
+            valid += own.Count == 0 ? 1 : 0;
+            closest = own.Count > 0 && own.Visited > (closest?.Visited ?? 0) ? own : closest;
+        }
+
+        return (valid, closest ?? found.Fork());
+    }
+
+    /// <param name="Value">To be checked.</param>
+    /// <param name="Before">The stored value at the same place, if there is one.</param>
+    /// <param name="Path">From the value at which the check began.</param>
+    private readonly record struct Subject(DocumentNode Value, DocumentNode? Before, FieldPath? Path);
+}

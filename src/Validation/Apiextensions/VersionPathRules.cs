@@ -1,0 +1,114 @@
+using Keelson.Objects.ApiextensionsV1;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>The parts of a definition's version that point into its objects.</summary>
+internal static class VersionPathRules
+{
+    private const int SelectableMax = 8;
+    private const string NoSimplePath = "must be a simple json path starting with .";
+
+    private static readonly string[] ColumnTypes = ["boolean", "date", "integer", "number", "string"];
+
+    private static readonly string[] ColumnFormats =
+        ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
+
+    public static void CheckScale(CustomResourceSubresourceScale scale, FieldPath field, FieldFaults faults)
+    {
+        CheckBelow(scale.SpecReplicasPath, field.Child("specReplicasPath"), faults, ".spec");
+        CheckBelow(scale.StatusReplicasPath, field.Child("statusReplicasPath"), faults, ".status");
+        if (scale.LabelSelectorPath is { Length: > 0 } selector)
+        {
+            CheckBelow(selector, field.Child("labelSelectorPath"), faults, ".spec", ".status");
+        }
+    }
+
+    public static void CheckColumns(List<CustomResourceColumnDefinition> columns, FieldPath field, FieldFaults faults)
+    {
+        foreach ((int index, CustomResourceColumnDefinition column) in columns.Index())
+        {
+            FieldPath place = field.At(index);
+            if (column.Name.Length == 0)
+            {
+                faults.Required(place.Child("name"));
+            }
+
+            if (column.Type.Length == 0)
+            {
+                faults.Required(place.Child("type"), OneOf(ColumnTypes));
+            }
+
+            CheckChoice(column.Type, ColumnTypes, place.Child("type"), faults);
+            CheckChoice(column.Format, ColumnFormats, place.Child("format"), faults);
+            CheckBelow(column.JsonPath, place.Child("JSONPath"), faults);
+        }
+    }
+
+    public static void CheckSelectable(CustomResourceDefinitionVersion version, FieldPath field, FieldFaults faults)
+    {
+        HashSet<string> seen = [];
+        foreach ((int index, SelectableField selectable) in (version.SelectableFields ?? []).Index())
+        {
+            FieldPath place = field.At(index).Child("jsonPath");
+            string path = selectable.JsonPath;
+            if (path.Length == 0)
+            {
+                faults.Required(place);
+            }
+            else if (FaultOfSelectable(path, version.Schema?.OpenAPIV3Schema) is { } fault)
+            {
+                faults.Invalid(place, path, fault);
+            }
+            else if (!seen.Add(path))
+            {
+                faults.Duplicate(place, path);
+            }
+        }
+
+        if (seen.Count > SelectableMax)
+        {
+            faults.TooMany(field, seen.Count, SelectableMax);
+        }
+    }
+
+    private static string? FaultOfSelectable(string path, JSONSchemaProps? schema)
+    {
+        string[] steps = path.Split('.');
+        foreach (string name in steps.Skip(1))
+        {
+            schema = schema?.Properties is { Count: > 0 } named
+                ? named.GetValueOrDefault(name)
+                : schema?.AdditionalProperties?.Schema;
+        }
+
+        return path.Contains('[', StringComparison.Ordinal) ? "is an invalid path: array notation is not allowed"
+            : steps[0].Length > 0 ? $"is an invalid path: expected [ or . but got: {steps[0]}"
+            : schema is null ? "is an invalid path: does not refer to a valid field"
+            : steps[1] == "metadata" ? "must not point to fields in metadata"
+            : schema.Type is "string" or "boolean" or "integer" ? null
+            : "must point to a field of type string, boolean or integer. Enum string fields and strings with formats "
+                + "are allowed.";
+    }
+
+    private static void CheckBelow(string path, FieldPath field, FieldFaults faults, params string[] roots)
+    {
+        if (path.Length == 0)
+        {
+            faults.Required(field);
+        }
+        else if (path[0] != '.')
+        {
+            faults.Invalid(field, path, NoSimplePath);
+        }
+        else if (roots.Length > 0 && !roots.Any(root => path.StartsWith($"{root}.", StringComparison.Ordinal)))
+        {
+            string either = roots.Length > 1 ? "either " : "";
+            faults.Invalid(field, path, $"should be a json path under {either}{string.Join(" or ", roots)}");
+        }
+    }
+
+    private static void CheckChoice(string value, string[] allowed, FieldPath field, FieldFaults faults) =>
+        faults.InvalidIf(field, value, value.Length == 0 || allowed.Contains(value) ? null : OneOf(allowed));
+
+    private static string OneOf(string[] allowed) => $"must be one of {string.Join(',', allowed)}";
+}

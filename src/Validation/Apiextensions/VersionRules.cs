@@ -1,0 +1,152 @@
+using System.Text;
+using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Codecs;
+using Keelson.Objects.Json;
+
+namespace Keelson.Validation.Apiextensions;
+
+/// <summary>
+/// Schema, subresources, columns and selectable fields of a definition's versions. A part that is equal in all of them
+/// is checked once.
+/// </summary>
+/// <param name="spec">The definition.</param>
+/// <param name="before">The stored one; null if it is new.</param>
+/// <param name="faults">Receives the errors.</param>
+internal sealed class VersionRules(
+    CustomResourceDefinitionSpec spec, CustomResourceDefinitionSpec? before, FieldFaults faults)
+{
+    private const int WarningBytesMax = 256;
+
+    private static readonly FieldPath Spec = FieldPath.Of("spec");
+
+    private readonly List<CustomResourceDefinitionVersion> _all = spec.Versions ?? [];
+    private readonly Parts _common = FindCommon(spec.Versions ?? []);
+
+    private readonly ILookup<string, CustomResourceDefinitionVersion> _before =
+        (before?.Versions ?? []).ToLookup(static version => version.Name);
+
+    [Flags]
+    private enum Parts
+    {
+        None = 0,
+        Schema = 1,
+        Subresources = 2,
+        Columns = 4,
+        Selectable = 8,
+    }
+
+    /// <summary>The versions as upstream's errors show them, but without their large parts.</summary>
+    public FieldValue Shown => FieldValue.Of(_all, static (json, all) => ListCodec.WriteJson(json, all, Show));
+
+    public void CheckEach()
+    {
+        FieldPath versions = Spec.Child("versions");
+        foreach ((int index, CustomResourceDefinitionVersion version) in _all.Index())
+        {
+            if (version.Schema?.OpenAPIV3Schema is null && FindBefore(version) is not { Schema: null })
+            {
+                faults.Required(versions.At(index).Child("schema").Child("openAPIV3Schema"));
+            }
+        }
+
+        foreach ((int index, CustomResourceDefinitionVersion version) in _all.Index())
+        {
+            FieldPath field = versions.At(index);
+            DefinitionNameRules.CheckLabel(version.Name, field.Child("name"), faults);
+            if (version.DeprecationWarning is { } warning)
+            {
+                faults.InvalidIf(field.Child("deprecationWarning"), warning, FaultOf(warning, version.Deprecated));
+            }
+
+            Check(version, ~_common, field, field.Child("schema"));
+        }
+    }
+
+    public void CheckCommon()
+    {
+        if (_all is [var first, ..])
+        {
+            Check(_all.Find(HasStatus) ?? first, _common, Spec, Spec.Child("validation"));
+        }
+    }
+
+    private static bool HasStatus(CustomResourceDefinitionVersion version) => version.Subresources?.Status is not null;
+
+    private static Parts FindCommon(List<CustomResourceDefinitionVersion> all) =>
+        all.Skip(1).Aggregate(~Parts.None, (common, version) => common & FindEqual(version, all[0]));
+
+    private static Parts FindEqual(CustomResourceDefinitionVersion left, CustomResourceDefinitionVersion right) =>
+        (left.Schema?.DeepEquals(right.Schema) ?? right.Schema is null ? Parts.Schema : 0)
+        | (left.Subresources?.DeepEquals(right.Subresources) ?? right.Subresources is null ? Parts.Subresources : 0)
+        | (AreEqual(left.AdditionalPrinterColumns, right.AdditionalPrinterColumns, static (a, b) => a.DeepEquals(b))
+            ? Parts.Columns
+            : 0)
+        | (AreEqual(left.SelectableFields, right.SelectableFields, static (a, b) => a.DeepEquals(b))
+            ? Parts.Selectable
+            : 0);
+
+    private static bool AreEqual<T>(List<T>? left, List<T>? right, Func<T, T, bool> equal) =>
+        (left?.Count ?? 0) == (right?.Count ?? 0) && (left ?? []).Zip(right ?? [], equal).All(static same => same);
+
+    private static string? FaultOf(string warning, bool isDeprecated) =>
+        !isDeprecated ? "can only be set for deprecated versions"
+        : Encoding.UTF8.GetByteCount(warning) > WarningBytesMax ? $"must be <= {WarningBytesMax} characters long"
+        : warning.Length == 0 ? "must not be an empty string"
+        : warning.TakeWhile(static letter => !char.IsControl(letter)).Count() is var index && index < warning.Length
+            ? $"must only contain printable UTF-8 characters; non-printable character found at index {index}"
+        : null;
+
+    private static void Show(JsonWriter json, CustomResourceDefinitionVersion version)
+    {
+        json.Raw("{\"Name\":"u8);
+        json.Text(version.Name);
+        foreach ((string name, bool value) in (ReadOnlySpan<(string, bool)>)
+            [("Served", version.Served), ("Storage", version.Storage), ("Deprecated", version.Deprecated)])
+        {
+            json.Property(name);
+            json.Bool(value);
+        }
+
+        json.Raw(",\"DeprecationWarning\":null,\"Schema\":null,\"Subresources\":null"u8);
+        json.Raw(",\"AdditionalPrinterColumns\":null,\"SelectableFields\":null}"u8);
+    }
+
+    private CustomResourceDefinitionVersion? FindBefore(CustomResourceDefinitionVersion version) =>
+        _before[version.Name].FirstOrDefault();
+
+    private void Check(CustomResourceDefinitionVersion version, Parts parts, FieldPath field, FieldPath schemaField)
+    {
+        JSONSchemaProps? schema = version.Schema?.OpenAPIV3Schema;
+        if (parts.HasFlag(Parts.Schema) && schema is not null)
+        {
+            FieldPath root = schemaField.Child("openAPIV3Schema");
+            SchemaRules.CheckRoot(schema, HasStatus(version), root, faults);
+            // What was accepted once stays valid, also if it was written under older rules.
+            if (!schema.DeepEquals(FindBefore(version)?.Schema?.OpenAPIV3Schema))
+            {
+                SchemaRules.Check(schema, root, faults);
+            }
+        }
+
+        if (parts.HasFlag(Parts.Subresources) && version.Subresources?.Scale is { } scale)
+        {
+            VersionPathRules.CheckScale(scale, field.Child("subresources").Child("scale"), faults);
+        }
+
+        if (parts.HasFlag(Parts.Columns))
+        {
+            VersionPathRules.CheckColumns(
+                version.AdditionalPrinterColumns ?? [], field.Child("additionalPrinterColumns"), faults);
+        }
+
+        if (parts.HasFlag(Parts.Selectable))
+        {
+            // Equal fields may meet different schemas.
+            foreach (CustomResourceDefinitionVersion each in
+                _common.HasFlag(Parts.Selectable) && !_common.HasFlag(Parts.Schema) ? _all : [version])
+            {
+                VersionPathRules.CheckSelectable(each, field.Child("selectableFields"), faults);
+            }
+        }
+    }
+}
