@@ -33,6 +33,10 @@ public sealed class ApiClient(IApiConnection connection)
     public static ApiClient InCluster() => Connect(ConfigurationFiles.ReadInCluster(
         Environment.GetEnvironmentVariable, ConfigurationFiles.ServiceAccountFolder));
 
+    /// <summary>A client whose writes stand in managedFields under this name instead of the program's.</summary>
+    public ApiClient WithFieldManager(string manager) =>
+        new(new ManagerConnection(Connection, manager)) { DefaultNamespace = DefaultNamespace };
+
     /// <exception cref="ApiException">There is no such object, or the user may not read it.</exception>
     public async Task<T> GetAsync<T>(string space, string name, CancellationToken cancellation = default)
         where T : KubernetesObject, IDescribedKind =>

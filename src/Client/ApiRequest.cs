@@ -27,6 +27,12 @@ public sealed record ApiRequest(ApiVerb Verb, KindDescription Kind)
     /// <summary>The patch as JSON.</summary>
     public ReadOnlyMemory<byte> Patch { get; init; }
 
+    /// <summary>Who owns the fields that the write sets; if empty, the program, by its name.</summary>
+    public string FieldManager { get; init; } = "";
+
+    /// <summary>A server-side apply takes over the fields of other managers instead of failing.</summary>
+    public bool Force { get; init; }
+
     /// <summary>The kind of the answer, if it is not that of the path: a Scale, for example.</summary>
     public KindDescription? Answer { get; init; }
 

@@ -11,4 +11,7 @@ public enum PatchType
 
     /// <summary>RFC 6902: a list of operations.</summary>
     Json,
+
+    /// <summary>Server-side apply: all that one manager wants of the object, which is created if need be.</summary>
+    Apply,
 }

@@ -33,6 +33,7 @@ public sealed class NodeLinkTests
         {
             Cancellation = CancellationToken.None,
             Unsent = new AdmissionGate(1, 1),
+            Authorize = static (_, _, _) => default,
         };
         using var nodes = new NodeLink(new SslClientAuthenticationOptions(), TimeSpan.FromMilliseconds(100));
         Answer? answer = await nodes.AskAsync(node, pod, call);

@@ -35,7 +35,7 @@ public sealed class PatchTests
     }
 
     [TestCase("application/json")]
-    [TestCase("application/apply-patch+yaml")]
+    [TestCase("application/apply-patch+cbor")]
     public async Task Patch_OfAnotherFormat_IsToldWhichThereAre(string format)
     {
         (string path, _) = await CreateAsync();
@@ -43,7 +43,7 @@ public sealed class PatchTests
         Assert.That(reply.Code, Is.EqualTo(415));
         Assert.That((string?)reply.Body["message"], Is.EqualTo(
             "the body of the request was in an unknown format - accepted media types include: "
-            + $"{Json}, {Merge}, {Strategic}"));
+            + $"{Json}, {Merge}, {Strategic}, application/apply-patch+yaml"));
     }
 
     [TestCase(Json, """[{"op":"test","path":"/data/a","value":"2"}]""", 422,

@@ -203,6 +203,7 @@ internal sealed class ApiApplication(
         {
             Cancellation = cancellation,
             Unsent = server.UnsentAnswers,
+            Authorize = access.CheckAsync,
         };
         if (info.Verb == "watch")
         {

@@ -39,6 +39,8 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
     public bool PrepareDelete(KubernetesObject value, DeleteOptions options, ObjectStrategy strategy) =>
         Deletion.Apply(value, options, strategy, Now(time));
 
+    public DateTimeOffset Now() => Now(time);
+
     /// <summary>Kubernetes' times have whole seconds.</summary>
     public static DateTimeOffset Now(TimeProvider time)
     {

@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Managers;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
@@ -16,6 +17,8 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
 {
     /// <summary>Attempts to find a free generated name (apiserver, pkg/registry/generic/registry/store.go).</summary>
     private const int NameTriesMax = 8;
+
+    private const int TooLargeCode = 413;
 
     private readonly WritePreparation _preparation = new(life, admission);
     private readonly WriteCommit _commit = new(storage, admission);
@@ -50,6 +53,10 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
     public ValueTask<ApiResult<WriteResult>> UpdateAsync(ObjectChange change, WriteRequest request) =>
         WriteAsync(new WriteIntent { Change = change }, request);
 
+    /// <summary>Merges a manager's configuration into an object, or creates the object from it.</summary>
+    public ValueTask<ApiResult<WriteResult>> ApplyAsync(AppliedConfiguration applied, WriteRequest request) =>
+        WriteAsync(new WriteIntent { Apply = applied }, request);
+
     /// <summary>
     /// Deletes an object. One with finalizers or a grace period is only marked as deleted, and removed later.
     /// </summary>
@@ -67,6 +74,10 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
         return first;
     }
 
+    /// <summary>An object that fits without managedFields is stored so, unless its client relies on them.</summary>
+    private static bool MayDropOwners(WriteAttempt attempt) =>
+        attempt is { Intent: { DropsOwners: false, Apply: null }, Admitted.Value.Metadata.ManagedFields: not null };
+
     /// <summary>Null if another generated name is worth a try.</summary>
     private static StatusError? RefuseTaken(WriteAttempt attempt, int count)
     {
@@ -82,7 +93,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
 
     private async ValueTask<ApiResult<WriteResult>> WriteThroughAsync(
         ObjectView view, WriteIntent intent, WriteRequest request) =>
-        view.Show(await RepeatAsync(intent.Through(view), request.Without(view)));
+        view.Show(await RepeatAsync(intent, request));
 
     private async ValueTask<ApiResult<WriteResult>> RepeatAsync(WriteIntent intent, WriteRequest request)
     {
@@ -100,18 +111,27 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
         }
 
         int taken = 0;
-        for (bool isRetry = false; current is not null || intent.Create is not null;)
+        bool creates = intent.Create is not null
+            || (intent.Apply is not null && request is { Subresource: "", View: not ScaleView });
+        for (bool isRetry = false; current is not null || creates;)
         {
-            ApiResult<WriteAttempt> begun = await WriteAttempt.BeginAsync(intent, request, current, isRetry);
+            ApiResult<WriteAttempt> begun = await _preparation.BeginAsync(intent, request, current, isRetry);
             if (!begun.IsOK)
             {
                 return begun.Error;
             }
 
             WriteAttempt attempt = begun.Value;
-            if (await TryAsync(attempt) is { } end)
+            ApiResult<WriteResult>? end = await TryAsync(attempt);
+            if (end?.Error?.Code == TooLargeCode && MayDropOwners(attempt))
             {
-                return end;
+                intent = intent with { DropsOwners = true };
+                continue;
+            }
+
+            if (end is not null)
+            {
+                return end.Value;
             }
 
             // The change is applied to the newer object. A client that named a version gets a conflict then.

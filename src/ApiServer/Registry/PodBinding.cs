@@ -16,7 +16,8 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
     public async ValueTask<ApiResult<WriteResult>> BindAsync(Binding binding, WriteRequest request) =>
         FaultOf(binding.Target) is { } fault
             ? new StatusError(FailureCode, "", fault)
-            : await writer.UpdateAsync(before => Bind(binding, (Pod)before), request with { Subresource = Part });
+            : await writer.UpdateAsync(
+                before => Bind(binding, (Pod)before), request with { Subresource = Part, Manager = null });
 
     /// <summary>kubernetes, pkg/apis/core/validation: ValidatePodBinding.</summary>
     private static string? FaultOf(ObjectReference target) =>

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Managers;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.Objects.MetaV1;
@@ -18,16 +19,12 @@ internal sealed record WriteIntent
     /// <summary>Set for a deletion.</summary>
     public DeleteOptions? Delete { get; init; }
 
+    /// <summary>Set for a server-side apply.</summary>
+    public AppliedConfiguration? Apply { get; init; }
+
+    /// <summary>The object was too large for the store with its managedFields.</summary>
+    public bool DropsOwners { get; init; }
+
     /// <summary>The name must be free.</summary>
-    public bool IsCreation => Change is null && Delete is null;
-
-    /// <summary>The same for the stored form, if this one is about a view's.</summary>
-    public WriteIntent Through(ObjectView view) => this with
-    {
-        Create = Create is null ? null : () => Take(view, Create()),
-        Change = Change is null ? null : view.Through(Change),
-    };
-
-    private static ApiResult<KubernetesObject> Take(ObjectView view, ApiResult<KubernetesObject> shown) =>
-        shown.IsOK ? view.Take(shown.Value, before: null) : shown;
+    public bool IsCreation => Change is null && Delete is null && Apply is null;
 }

@@ -1,18 +1,54 @@
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Managers;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
+using Keelson.Etcd;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Registry;
 
 /// <summary>
-/// Turns the object that a client asks for into the one to store, in upstream's order: defaults, mutating plugins, what
-/// the server decides, the kind's rules, validating plugins (apiserver, pkg/endpoints/handlers: create.go, update.go,
-/// patch.go, delete.go; pkg/registry/generic/registry/store.go).
+/// Turns the object that a client asks for into the one to store, in upstream's order: defaults, owners, mutating
+/// plugins, what the server decides, the kind's rules, validating plugins (apiserver, pkg/endpoints/handlers:
+/// create.go, update.go, patch.go, delete.go; pkg/registry/generic/registry/store.go).
 /// </summary>
 internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admission)
 {
+    /// <summary>Makes the object that the client asks for, from what is stored or from nothing.</summary>
+    public async ValueTask<ApiResult<WriteAttempt>> BeginAsync(
+        WriteIntent intent, WriteRequest request, StoredValue? current, bool isRetry)
+    {
+        KubernetesObject? before = null;
+        if (current is not null)
+        {
+            ApiResult<KubernetesObject> stored =
+                await request.Kind.Form.DecodeAsync(current.Value, current.ModRevision, request.Cancellation);
+            if (!stored.IsOK)
+            {
+                return stored.Error;
+            }
+
+            before = stored.Value;
+        }
+        else if (request.AuthorizeCreation is { } authorize && await authorize() is { } refusal)
+        {
+            return refusal;
+        }
+
+        bool isDelete = intent.Delete is not null;
+        ApiResult<KubernetesObject> asked =
+            isDelete ? before! : await new WriteDraft(intent, request, life.Now()).MakeAsync(before);
+        if (!asked.IsOK)
+        {
+            return asked.Error;
+        }
+
+        WriteRequest write = request.View is { } view ? request.Without(view) : request;
+        var admitted = new AdmissionRequest(write, asked.Value, before) { IsDelete = isDelete, IsRetry = isRetry };
+        return new WriteAttempt(intent, admitted) { Current = current };
+    }
+
     /// <summary>Null if the attempt's object may be stored.</summary>
     public ValueTask<StatusError?> RunAsync(WriteAttempt attempt) =>
         attempt.Intent.Delete is { } options ? DeleteAsync(attempt, options) : ChangeAsync(attempt);
@@ -59,12 +95,12 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
         AdmissionRequest admitted = attempt.Admitted;
         (KubernetesObject sent, KubernetesObject? before, WriteRequest request) =
             (admitted.Value, admitted.Before, admitted.Write);
-        ObjectDefaults.Apply(sent);
         StatusError? refusal = await admission.MutateAsync(admitted);
         if (refusal is null && !ReferenceEquals(admitted.Value, sent))
         {
             // A plugin that replaces the object has no more say in the server's metadata than the client.
             refusal = ObjectLifecycle.Receive(admitted.Value, before, request);
+            OwnerTracking.Repair(admitted.Value, sent, request);
         }
 
         if (refusal is not null)
@@ -82,6 +118,7 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
         else
         {
             admitted.Value = Restrict(admitted.Value, before, request);
+            OwnerTracking.KeepTimes(admitted.Value, before);
         }
 
         if ((Check(admitted.Value, before, request) ?? await admission.ValidateAsync(admitted)) is { } fault)

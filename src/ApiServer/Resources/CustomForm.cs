@@ -17,6 +17,12 @@ internal sealed class CustomForm(KindDescription kind, CustomVersions versions) 
 
     public override bool Converts => versions.Converter is not null;
 
+    public override KindDescription? FindVersion(string apiVersion) => versions.All.GetValueOrDefault(apiVersion);
+
+    public override ValueTask<ApiResult<KubernetesObject>> ToVersionAsync(
+        KubernetesObject value, KindDescription target, CancellationToken cancellation) =>
+        versions.ConvertAsync((CustomObject)value, target, cancellation);
+
     public override async ValueTask<ApiResult<ReadOnlyMemory<byte>>> EncodeAsync(
         KubernetesObject value, CancellationToken cancellation)
     {

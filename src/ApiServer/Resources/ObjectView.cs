@@ -35,13 +35,6 @@ internal abstract class ObjectView
     /// <param name="before">The stored object; null for a creation.</param>
     public abstract ApiResult<KubernetesObject> Take(KubernetesObject shown, KubernetesObject? before);
 
-    /// <summary>Turns a change in this form into a change of the stored object.</summary>
-    public ObjectChange Through(ObjectChange change) => before =>
-    {
-        ApiResult<KubernetesObject> changed = change(Show(before));
-        return changed.IsOK ? Take(changed.Value, before) : changed;
-    };
-
     public ApiResult<WriteResult> Show(ApiResult<WriteResult> written)
     {
         if (!written.IsOK)

@@ -96,6 +96,17 @@ internal class StoredForm
     /// <summary>Whether a stored value is what clients receive, but for its version.</summary>
     public bool IsOwn(ReadOnlySpan<byte> stored) => stored.StartsWith(_storedHead);
 
+    /// <summary>A version of this kind; null if it has none of that name.</summary>
+    public virtual KindDescription? FindVersion(string apiVersion) =>
+        _kind.ApiVersion == apiVersion ? _kind
+        : Other?.Shown.Description.ApiVersion == apiVersion ? Other.Shown.Description
+        : null;
+
+    /// <summary>An object in a version from <see cref="FindVersion"/>. The two may share parts.</summary>
+    public virtual ValueTask<ApiResult<KubernetesObject>> ToVersionAsync(
+        KubernetesObject value, KindDescription target, CancellationToken cancellation) =>
+        new(value.Kind == target ? value : target == _kind ? Other!.Take(value, before: null) : Other!.Show(value));
+
     /// <summary>Decodes a stored object.</summary>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
     public KubernetesObject Decode(ReadOnlySpan<byte> stored, Revision revision)

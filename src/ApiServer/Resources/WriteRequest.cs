@@ -33,6 +33,12 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     /// </summary>
     public ApiDocument? Options { get; init; }
 
+    /// <summary>Who gets the fields that the write sets; null if managedFields do not note it.</summary>
+    public string? Manager { get; init; }
+
+    /// <summary>Set for an update or a patch: whether its user may create the object, should it be missing.</summary>
+    public Func<ValueTask<StatusError?>>? AuthorizeCreation { get; init; }
+
     /// <summary>Takes warnings for the client; null if there is none.</summary>
     public AnswerWarnings? Warnings { get; init; }
 

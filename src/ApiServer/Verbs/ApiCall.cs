@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Managers;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
@@ -15,6 +16,12 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
 
     /// <summary>Counts responses that are buffered before they are sent.</summary>
     public required AdmissionGate Unsent { get; init; }
+
+    /// <summary>Checks a further permission; null if the user has it.</summary>
+    public required Func<UserInfo, RequestInfo, CancellationToken, ValueTask<StatusError?>> Authorize { get; init; }
+
+    /// <summary>The media type of the body, without parameters.</summary>
+    public string BodyType => (Http.Request.ContentType ?? "").Split(';')[0].Trim();
 
     /// <summary>A query parameter; empty if missing.</summary>
     public string Query(string name) => Http.Request.Parameter(name);
@@ -57,6 +64,13 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
             IsDryRun = dryRun.Length > 0,
             Options = RequestOptions.Read(this, dryRun),
             Warnings = new AnswerWarnings(Http),
+            // An eviction changes its pod on behalf of nobody.
+            Manager = Info.Verb is "update" or "patch" || (Info.Verb == "create" && Info.Subresource.Length == 0)
+                ? ManagerNames.Of(Query("fieldManager"), Http.Request.Headers.UserAgent.ToString())
+                : null,
+            AuthorizeCreation = Info.Verb is "update" or "patch"
+                ? () => Authorize(User, Info with { Verb = "create" }, Cancellation)
+                : null,
             LeaseTerm = Http.Request.Headers[LeaseTerms.Header].ToString(),
             Cancellation = Cancellation,
         };

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Managers;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
@@ -10,7 +11,7 @@ internal sealed class PatchVerb(ObjectWriter writer) : IResourceVerb
 {
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
-        string format = (call.Http.Request.ContentType ?? "").Split(';')[0].Trim();
+        string format = call.BodyType;
         // Custom kinds do not say how their lists are patched.
         IEnumerable<string> formats = kind.Description.Custom is null
             ? PatchFormat.All
@@ -34,6 +35,14 @@ internal sealed class PatchVerb(ObjectWriter writer) : IResourceVerb
 
         try
         {
+            if (format == PatchFormat.Apply)
+            {
+                ApiResult<AppliedConfiguration> applied = ApplyBody.Read(call, request.Value.Shown, body.Value.Written);
+                return applied.IsOK
+                    ? ObjectAnswers.Of(call, await writer.ApplyAsync(applied.Value, request.Value))
+                    : applied.Error;
+            }
+
             var patch =
                 new ObjectPatch(format, body.Value.WrittenMemory) { Validation = call.Query("fieldValidation") };
             ApiResult<WriteResult> written = await writer.UpdateAsync(patch.Apply, request.Value);

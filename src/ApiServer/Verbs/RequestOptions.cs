@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.ApiServer.Managers;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
 
@@ -8,9 +9,6 @@ namespace Keelson.ApiServer.Verbs;
 internal static class RequestOptions
 {
     public const string All = "All";
-
-    /// <summary>apimachinery, apis/meta/v1/validation: FieldManagerMaxLength.</summary>
-    private const int ManagerBytesMax = 128;
 
     private const string IgnoreReadError = "ignoreStoreReadErrorWithClusterBreakingPotential";
 
@@ -118,9 +116,13 @@ internal static class RequestOptions
         return others.Where(static other => other.IsSet).Select(static other => other.Name);
     }
 
+    private static bool IsApply(ApiCall call) => call.Info.Verb == "patch" && call.BodyType == PatchFormat.Apply;
+
     /// <summary>Only server-side apply accepts "force".</summary>
     private static StatusCause? CheckForce(ApiCall call) =>
-        call.Info.Verb != "patch" || !call.Http.Request.Query.ContainsKey("force") ? null : new StatusCause
+        call.Info.Verb != "patch" || IsApply(call) || !call.Http.Request.Query.ContainsKey("force")
+        ? null
+        : new StatusCause
         {
             Reason = "FieldValueForbidden",
             Message = "Forbidden: may not be specified for non-apply patch",
@@ -133,12 +135,22 @@ internal static class RequestOptions
     private static StatusCause? CheckManager(ApiCall call)
     {
         string name = call.Query("fieldManager");
-        if (Encoding.UTF8.GetByteCount(name) > ManagerBytesMax)
+        if (name.Length == 0 && IsApply(call))
+        {
+            return new StatusCause
+            {
+                Reason = "FieldValueRequired",
+                Message = "Required value: is required for apply patch",
+                Field = "fieldManager",
+            };
+        }
+
+        if (Encoding.UTF8.GetByteCount(name) > ManagerNames.BytesMax)
         {
             return new StatusCause
             {
                 Reason = "FieldValueTooLong",
-                Message = $"Too long: may not be more than {ManagerBytesMax} bytes",
+                Message = $"Too long: may not be more than {ManagerNames.BytesMax} bytes",
                 Field = "fieldManager",
             };
         }

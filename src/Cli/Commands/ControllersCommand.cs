@@ -5,7 +5,6 @@ using Keelson.Cli.Cloud;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
 using Keelson.Client;
-using Keelson.Client.Caches;
 using Keelson.Controllers;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
@@ -26,7 +25,7 @@ internal static class ControllersCommand
 
     public static Command Create()
     {
-        var options = new ClusterOptions();
+        var options = new ClusterOptions(OwnPrograms.Controllers);
         var evictions = new EvictionOptions();
         var signing = new SigningFlags();
         var roots = new Option<string?>("--root-ca-file")
@@ -73,7 +72,7 @@ internal static class ControllersCommand
     private static async Task WorkAsync(
         ClusterSession session, ApiClient client, Settings settings, Keys keys, CancellationToken term)
     {
-        await using var informers = new SharedInformers(session.Client, TimeProvider.System, session.Logger);
+        await using var informers = OwnPrograms.CreateCaches(session.Client, session.Logger);
         await using LocalCloud? cloud = settings.CloudConfig is { } file ? new LocalCloud(file, session.Logger) : null;
         await using var controllers = new ControllerHost(new ControllerHostOptions
         {

@@ -13,7 +13,7 @@ internal static class NodeCommand
 {
     public static Command Create()
     {
-        var options = new ClusterOptions();
+        var options = new ClusterOptions(OwnPrograms.NodeAgent);
         var server = new NodeServerFlags();
         var pods = new NodePodFlags();
         var network = new NetworkFlags(hasAll: true, hasPages: true);
@@ -46,7 +46,7 @@ internal static class NodeCommand
             string node = flags.GetRequiredValue(name);
             (NetworkChoices choices, ApiClient reader) = await MachineNetwork.FindReaderAsync(
                 network.Read(flags), session, () => options.ConnectAs(MachineNetwork.User, flags));
-            await using var ofNetwork = new SharedInformers(reader, TimeProvider.System, session.Logger);
+            await using var ofNetwork = OwnPrograms.CreateCaches(reader, session.Logger);
             await using MachineNode running = await MachineNode.StartAsync(
                 pods.Read(flags, new MachineNodeOptions(node, flags.GetRequiredValue(runtime))
                 {

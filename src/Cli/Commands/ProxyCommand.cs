@@ -11,7 +11,7 @@ internal static class ProxyCommand
 {
     public static Command Create()
     {
-        var options = new ClusterOptions();
+        var options = new ClusterOptions(OwnPrograms.Proxy);
         var network = new NetworkFlags(hasAll: false, hasPages: true);
         Option<string> name = NodeCommand.NodeName();
         Option<string> data = RoleOptions.Text(

@@ -14,7 +14,7 @@ internal static class SchedulerCommand
 
     public static Command Create()
     {
-        var options = new ClusterOptions();
+        var options = new ClusterOptions(OwnPrograms.Scheduler);
         Option<string> name = RoleOptions.Text(
             "--scheduler-name", UsualName, "Places the pods that name it; another name makes it a second scheduler.");
         var command = new Command("scheduler", "The scheduler alone; several may run, and one of them works.") { name };

@@ -12,7 +12,7 @@ internal sealed class ClusterSession(ApiClient client, ILogger logger) : IAsyncD
 
     public ILogger Logger { get; } = logger;
 
-    public SharedInformers Informers { get; } = new(client, TimeProvider.System, logger);
+    public SharedInformers Informers { get; } = OwnPrograms.CreateCaches(client, logger);
 
     /// <summary>
     /// Works whenever this process holds the lease, until it is cancelled. The leases are upstream's, so that of

@@ -38,7 +38,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         _server = server;
         _logger = logger;
         // Caches serve all controllers, and no controller may read everything.
-        _informers = new SharedInformers(ClientOf("system:apiserver", "system:masters"), TimeProvider.System, logger);
+        _informers = OwnPrograms.CreateCaches(ClientOf("system:apiserver", "system:masters"), logger);
     }
 
     private static string MachineName => Environment.MachineName.ToLowerInvariant();
@@ -97,7 +97,8 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         X509Certificate2? clients = options.Certificates?.Clients.Certificate;
         _controllers = new ControllerHost(new ControllerHostOptions
         {
-            ClientOf = name => ClientOf($"system:serviceaccount:kube-system:{name}"),
+            ClientOf = name =>
+                ClientOf($"system:serviceaccount:kube-system:{name}").WithFieldManager(OwnPrograms.Controllers),
             Informers = _informers,
             RootCertificates = _server.RootCertificates,
             Signers = new SigningAuthorities
@@ -123,7 +124,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     {
         var scheduler = new PodScheduler(new SchedulerOptions
         {
-            Client = ClientOf("system:kube-scheduler"),
+            Client = ClientOf("system:kube-scheduler").WithFieldManager(OwnPrograms.Scheduler),
             Informers = _informers,
             Random = new SystemRandom(),
             Logger = _logger,
@@ -163,5 +164,6 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         }
     }
 
-    private ApiClient ClientOfNode(string name) => ClientOf($"system:node:{name}", "system:nodes");
+    private ApiClient ClientOfNode(string name) =>
+        ClientOf($"system:node:{name}", "system:nodes").WithFieldManager(OwnPrograms.NodeAgent);
 }

@@ -4,7 +4,8 @@ using Keelson.Client;
 namespace Keelson.Cli.Tools;
 
 /// <summary>The options of commands that work at an API server, as Kubernetes' programs name them.</summary>
-internal sealed class ClusterOptions
+/// <param name="manager">Names the command in managedFields.</param>
+internal sealed class ClusterOptions(string manager)
 {
     private readonly Option<string?> _kubeconfig = new("--kubeconfig")
     {
@@ -22,9 +23,10 @@ internal sealed class ClusterOptions
     public string LogLevelOf(ParseResult flags) => flags.GetRequiredValue(_level);
 
     /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
-    public ApiClient Connect(ParseResult flags) => ApiClient.FromKubeconfig(flags.GetValue(_kubeconfig));
+    public ApiClient Connect(ParseResult flags) =>
+        ApiClient.FromKubeconfig(flags.GetValue(_kubeconfig)).WithFieldManager(manager);
 
     /// <inheritdoc cref="Connect"/>
     public ApiClient ConnectAs(string user, ParseResult flags) =>
-        ApiClient.FromKubeconfigAs(user, flags.GetValue(_kubeconfig));
+        ApiClient.FromKubeconfigAs(user, flags.GetValue(_kubeconfig)).WithFieldManager(manager);
 }

@@ -9,4 +9,7 @@ namespace Keelson.Client.Caches;
 /// <param name="DetectsChanges">Whether to find out who changes cached objects.</param>
 /// <param name="Stop">Ends all informers.</param>
 internal sealed record InformerServices(
-    IApiConnection Connection, TimeProvider Time, ILogger Logger, bool DetectsChanges, CancellationToken Stop);
+    IApiConnection Connection, TimeProvider Time, ILogger Logger, bool DetectsChanges, CancellationToken Stop)
+{
+    public bool DropsManagedFields { get; init; }
+}

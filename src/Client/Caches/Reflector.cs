@@ -27,6 +27,8 @@ internal sealed class Reflector<T>(
     /// </summary>
     private bool _isPaged;
 
+    public bool DropsManagedFields { get; init; }
+
     /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -71,6 +73,11 @@ internal sealed class Reflector<T>(
         }
 
         _isVersionLost = false;
+        foreach (KubernetesObject item in list.Items)
+        {
+            Trim(item);
+        }
+
         cache.Replace(list);
         _version = list.Metadata.ResourceVersion;
     }
@@ -115,6 +122,7 @@ internal sealed class Reflector<T>(
             await foreach (WatchEvent<KubernetesObject> next in connection.WatchAsync(NextWatch(), cancellation))
             {
                 isEmpty = false;
+                Trim(next.Object);
                 cache.Apply(next);
                 _version = next.Object.Metadata.ResourceVersion;
             }
@@ -131,6 +139,14 @@ internal sealed class Reflector<T>(
         }
 
         return !isShort;
+    }
+
+    private void Trim(KubernetesObject value)
+    {
+        if (DropsManagedFields)
+        {
+            value.Metadata.ManagedFields = null;
+        }
     }
 
     private ListRequest NextWatch()

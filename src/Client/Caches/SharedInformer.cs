@@ -19,7 +19,10 @@ public sealed class SharedInformer<T> : IInformer
     {
         _services = services;
         _cache = new InformerCache<T>(services.Logger, services.DetectsChanges);
-        _reflector = new Reflector<T>(services.Connection, request, _cache, services.Time, services.Logger);
+        _reflector = new Reflector<T>(services.Connection, request, _cache, services.Time, services.Logger)
+        {
+            DropsManagedFields = services.DropsManagedFields,
+        };
     }
 
     public ILister<T> Lister => _cache.Objects;

@@ -17,6 +17,12 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     /// </summary>
     public bool DetectsChanges { get; init; } = BuildKind.IsDebug();
 
+    /// <summary>
+    /// Caches objects without their managedFields, which are often half of them. An update of such an object leaves the
+    /// stored ones in place.
+    /// </summary>
+    public bool DropsManagedFields { get; init; }
+
     /// <summary>The informer of all objects of a kind; the same for everybody.</summary>
     public SharedInformer<T> For<T>()
         where T : KubernetesObject, IDescribedKind => For<T>("", new ListOptions());
@@ -124,7 +130,10 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
             if (!_informers.TryGetValue(key, out Entry? entry))
             {
                 var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-                var services = new InformerServices(client.Connection, time, logger, DetectsChanges, stop.Token);
+                var services = new InformerServices(client.Connection, time, logger, DetectsChanges, stop.Token)
+                {
+                    DropsManagedFields = DropsManagedFields,
+                };
                 entry = new Entry(new SharedInformer<T>(key.ToRequest(), services), stop, stop.Token)
                 {
                     IsBuiltIn =

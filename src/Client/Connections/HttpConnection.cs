@@ -117,6 +117,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
     {
         PatchType.Merge => "application/merge-patch+json",
         PatchType.StrategicMerge => "application/strategic-merge-patch+json",
+        PatchType.Apply => "application/apply-patch+yaml",
         _ => "application/json-patch+json",
     };
 

@@ -28,6 +28,8 @@ internal static class RequestUri
             uri.Parameter("dryRun", "All");
         }
 
+        uri.Parameter("fieldManager", request.FieldManager);
+        uri.Parameter("force", request.Force ? "true" : "");
         if (request.Selection is { } selection)
         {
             Select(uri, selection);

@@ -1,3 +1,4 @@
+using Keelson.Objects.Patches;
 using Keelson.Objects.Tables;
 
 namespace Keelson.Objects.Schemas;
@@ -6,6 +7,7 @@ namespace Keelson.Objects.Schemas;
 internal static class TableSchemas
 {
     private static readonly Schema Text = new() { Type = SchemaType.String };
+    private static readonly Schema Json = new() { PreservesUnknown = true, IsNullable = true, IsAtomic = true };
     private static readonly Lock Building = new();
     private static readonly Dictionary<(TypeTable Table, bool IsAtomic), Schema> Built = [];
     private static readonly Lazy<Schema> OfMetadata = new(static () => Of(MetaV1.ObjectMeta.Table));
@@ -45,7 +47,9 @@ internal static class TableSchemas
         };
         foreach (FieldRow field in table.Fields)
         {
-            properties.Add(field.Name, Build(field));
+            // The one reference whose fields have different owners: users name a claim, the controller adds its uid.
+            bool isGranular = (table.Name, field.Name) is ("PersistentVolumeSpec", "claimRef");
+            properties.Add(field.Name, isGranular ? Build(field.Object!, isAtomic: false) : Build(field));
         }
 
         return schema;
@@ -56,7 +60,7 @@ internal static class TableSchemas
         FieldShape.List => new Schema
         {
             Type = SchemaType.Array,
-            Items = BuildValue(field, isAtomic: false),
+            Items = field.ListKeys.Count > 0 ? BuildKeyed(field) : BuildValue(field, isAtomic: false),
             ListType = field.ListKeys.Count > 0 ? ListType.Map : field.IsSet ? ListType.Set : ListType.Atomic,
             ListKeys = field.ListKeys,
         },
@@ -82,6 +86,27 @@ internal static class TableSchemas
         FieldType.Time or FieldType.MicroTime => new Schema { Type = SchemaType.String, Format = "date-time" },
         FieldType.Quantity or FieldType.IntOrString => new Schema { Type = SchemaType.IntOrString },
         FieldType.Strings => new Schema { Type = SchemaType.Array, Items = Text },
-        _ => Schema.Anything,
+        _ => Json,
     };
+
+    /// <summary>The items of a list with keys. An applied item may leave out a key that has a default.</summary>
+    private static Schema BuildKeyed(FieldRow list)
+    {
+        Schema item = BuildValue(list, isAtomic: false);
+        var properties = new Dictionary<string, Schema>(item.Properties);
+        foreach (string key in list.ListKeys)
+        {
+            Schema plain = properties[key];
+            DocumentScalar? given = (list.Object!.Name, key) switch
+            {
+                ("ContainerPort" or "ServicePort", "protocol") => new(ScalarKind.Text, "TCP"),
+                ("AllocatedDeviceStatus", "shareID") or ("ObjectReference", _) => null,
+                ("FlowSchemaCondition" or "PriorityLevelConfigurationCondition", _) => null,
+                _ => plain.Type == SchemaType.Integer ? new(ScalarKind.Number, "0") : new(ScalarKind.Text, ""),
+            };
+            properties[key] = new Schema { Type = plain.Type, Format = plain.Format, Default = given };
+        }
+
+        return new Schema { Type = SchemaType.Object, Properties = properties, IsAtomic = item.IsAtomic };
+    }
 }

@@ -17,7 +17,8 @@ internal static class FloorLaw
     private static readonly Floors[] All =
     [
         new("Keelson.ApiServer",
-            ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"], ["Admission", "Tokens"],
+            ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"],
+            ["Admission", "Managers", "Tokens"],
             ["Outbound"], ["Hub", "Registry", "Representations"], ["Addresses", "Discovery", "Quotas", "Verbs"],
             ["Access", "Aggregation", "Definitions", "OpenApi", "Usage"], ["Metrics"], ["Edge"], [Floors.Top]),
         new("Keelson.Cel",

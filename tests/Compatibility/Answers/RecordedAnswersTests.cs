@@ -32,15 +32,18 @@ public sealed partial class RecordedAnswersTests
     [TestCase("tables")]
     [TestCase("access")]
     [TestCase("services")]
+    [TestCase("apply")]
     public void Requests_OfARecording_AreAnsweredAsByKubernetes(string recording)
     {
         string shared = FindShared();
         using ApiServerProcess server = ApiServerProcess.Start();
+        // Only this recording has managedFields.
+        string[] wrapper = recording == "apply" ? [PeerPrograms.TestData("answers/unordered.py")] : [];
         CommandResult result = RunningCommand.Run(
             PeerPrograms.Python,
             [
-                Path.Combine(shared, "tools/replay-answers"), $"https://{server.EndPoint}", MasterToken, "--skip-text",
-                "--show", "100000", Path.Combine(shared, Recordings, $"{recording}.jsonl"),
+                .. wrapper, Path.Combine(shared, "tools/replay-answers"), $"https://{server.EndPoint}", MasterToken,
+                "--skip-text", "--show", "100000", Path.Combine(shared, Recordings, $"{recording}.jsonl"),
             ],
             deadline: Deadline);
         Match summary = Summary().Match(result.Output);

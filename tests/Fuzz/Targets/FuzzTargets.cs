@@ -25,6 +25,7 @@ internal static class FuzzTargets
         new YamlBodyTarget(),
         new ProtobufBodyTarget(),
         new PatchTarget(),
+        new ManagedFieldsTarget(),
         new SelectorTarget(),
         new ContinueTokenTarget(),
         new AcceptTarget(),

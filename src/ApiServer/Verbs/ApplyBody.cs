@@ -1,0 +1,68 @@
+using System.Text.Json;
+using Keelson.ApiServer.Managers;
+using Keelson.ApiServer.Representations;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
+
+namespace Keelson.ApiServer.Verbs;
+
+/// <summary>Reads the body of a server-side apply, YAML or JSON (apiserver, pkg/endpoints/handlers/patch.go).</summary>
+internal static class ApplyBody
+{
+    public static ApiResult<AppliedConfiguration> Read(ApiCall call, KindDescription kind, ReadOnlySpan<byte> body)
+    {
+        var converted = new PooledBuffer();
+        try
+        {
+            if (!IsJson(body))
+            {
+                YamlReader.CopyTo(new JsonWriter(converted), body);
+                body = converted.Written;
+            }
+
+            string validation = call.Query("fieldValidation");
+            List<FieldProblem> duplicates = [];
+            DocumentNode value = DocumentNode.Parse(body, validation == "Ignore" ? null : duplicates);
+            IReadOnlyList<string> texts = duplicates.Count == 0 ? [] : FieldProblems.Describe(body, duplicates);
+            if (texts.Count > 0 && validation == "Strict")
+            {
+                return StatusErrors.BadRequest($"error strict decoding YAML: {string.Join(", ", texts)}");
+            }
+
+            Warnings.Add(call.Http, texts);
+            return (value.IsNull ? new DocumentObject() : value) is DocumentObject members
+                ? AppliedConfiguration.Read(members, kind, call.IsTrue("force"))
+                : StatusErrors.BadRequest($"error decoding YAML: expected an object, found {GoText.JsonTypeOf(value)}");
+        }
+        catch (ObjectFormatException exception)
+        {
+            return StatusErrors.BadRequest($"error decoding YAML: {exception.Message}");
+        }
+        finally
+        {
+            converted.Release();
+        }
+    }
+
+    /// <summary>Programs send JSON, which is read many times faster than the YAML that it also is.</summary>
+    private static bool IsJson(ReadOnlySpan<byte> body)
+    {
+        if (!body.TrimStart(" \t\r\n"u8).StartsWith((byte)'{'))
+        {
+            return false;
+        }
+
+        try
+        {
+            var reader = new Utf8JsonReader(body, JsonObjectReader.Options);
+            reader.Read();
+            reader.Skip();
+            return !reader.Read();
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,20 @@
+using Keelson.Client;
+using Keelson.Client.Caches;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Cli.ControlPlane;
+
+/// <summary>What the controllers, the scheduler and the node agent have in common as clients.</summary>
+internal static class OwnPrograms
+{
+    // Their names in managedFields are those of Kubernetes' programs: people tell Argo CD, for example, to ignore the
+    // fields of "kube-controller-manager".
+    public const string Controllers = "kube-controller-manager";
+    public const string Scheduler = "kube-scheduler";
+    public const string NodeAgent = "kubelet";
+    public const string Proxy = "kube-proxy";
+
+    /// <summary>None of them reads managedFields.</summary>
+    public static SharedInformers CreateCaches(ApiClient client, ILogger logger) =>
+        new(client, TimeProvider.System, logger) { DropsManagedFields = true };
+}

@@ -1,0 +1,23 @@
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
+
+namespace Keelson.Objects.Owners;
+
+/// <summary>
+/// Tells the entries of managedFields apart (apimachinery, util/managedfields/internal/managedfields.go).
+/// </summary>
+/// <param name="Manager">As the client named itself.</param>
+/// <param name="Subresource">Empty for the whole object.</param>
+/// <param name="UpdatedVersion">The apiVersion of ordinary writes; null for one who applies, in any version.</param>
+internal readonly record struct OwnerName(string Manager, string Subresource, string? UpdatedVersion)
+{
+    public bool Applies => UpdatedVersion is null;
+
+    public static OwnerName Of(ManagedFieldsEntry entry) =>
+        new(entry.Manager, entry.Subresource, entry.Operation == "Apply" ? null : entry.ApiVersion);
+
+    /// <summary>As conflicts name it.</summary>
+    public override string ToString() => GoStrings.Quote(Manager)
+        + (Subresource.Length > 0 ? $" with subresource {GoStrings.Quote(Subresource)}" : "")
+        + (Applies ? "" : $" using {UpdatedVersion}");
+}

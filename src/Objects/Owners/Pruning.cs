@@ -1,0 +1,56 @@
+using System.Text.Json;
+using Keelson.Objects.Json;
+
+namespace Keelson.Objects.Owners;
+
+/// <summary>
+/// Removes what a manager applied last time and nobody owns any more, in three steps, between which the values can be
+/// converted to the versions that owners use (structured-merge-diff, merge/update.go: prune; typed/remove.go).
+/// </summary>
+internal static class Pruning
+{
+    /// <summary>First, all that the manager had goes.</summary>
+    public static JsonElement Begin(JsonElement merged, FieldSet last, MergeType type) =>
+        Remove(merged, ValueFields.WithParents(last, type), type);
+
+    /// <summary>Then what somebody owns comes back.</summary>
+    public static JsonElement Restore(JsonElement merged, JsonElement pruned, FieldSet owned, MergeType type) =>
+        Remove(merged, Lost(merged, pruned, type).Except(ValueFields.WithParents(owned, type)), type);
+
+    /// <summary>At last that comes back which only went with its parent, defaults for example.</summary>
+    public static JsonElement End(JsonElement merged, JsonElement pruned, FieldSet last, MergeType type) =>
+        Remove(merged, Lost(merged, pruned, type).Intersect(ValueFields.WithParents(last, type)), type);
+
+    private static FieldSet Lost(JsonElement merged, JsonElement pruned, MergeType type) =>
+        ValueFields.WithParents(ValueFields.Of(merged, type), type)
+            .Except(ValueFields.WithParents(ValueFields.Of(pruned, type), type));
+
+    private static JsonElement Remove(JsonElement value, FieldSet paths, MergeType type) =>
+        JsonValues.Write(json => Write(json, value, paths, type));
+
+    private static void Write(JsonWriter json, JsonElement value, FieldSet paths, MergeType type)
+    {
+        if (paths.IsEmpty || !type.Divides(value))
+        {
+            json.Raw(JsonValues.BytesOf(value));
+            return;
+        }
+
+        List<ValuePart> kept = type.Divide(value).FindAll(part => !paths[part.Step].IsMember);
+        if (kept.Count == 0)
+        {
+            json.Null();
+            return;
+        }
+
+        bool isList = value.ValueKind == JsonValueKind.Array;
+        json.Raw(isList ? "["u8 : "{"u8);
+        foreach (ValuePart part in kept)
+        {
+            JsonValues.Begin(json, part);
+            Write(json, part.Value, paths[part.Step], part.Type);
+        }
+
+        json.Raw(isList ? "]"u8 : "}"u8);
+    }
+}
