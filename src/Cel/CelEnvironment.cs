@@ -10,32 +10,42 @@ namespace Keelson.Cel;
 internal sealed class CelEnvironment
 {
     /// <summary>For expressions that are being written: Kubernetes 1.34 allows them what 1.33 can evaluate.</summary>
-    public static readonly CelEnvironment ForNew = new(Library.Version133, []);
+    public static readonly CelEnvironment ForNew = new(Library.Version133, Macros.Extras.None, []);
 
     /// <summary>For expressions that are stored: it has CEL's extension for lists too.</summary>
-    public static readonly CelEnvironment ForStored = new(Library.Version134, []);
+    public static readonly CelEnvironment ForStored = new(Library.Version134, Macros.Extras.SortBy, []);
 
     private readonly Library _library;
+    private readonly Macros.Extras _macros;
     private readonly ImmutableDictionary<string, CelType> _variables;
 
-    private CelEnvironment(Library library, ImmutableDictionary<string, CelType> variables)
+    private CelEnvironment(Library library, Macros.Extras macros, ImmutableDictionary<string, CelType> variables)
     {
         _library = library;
+        _macros = macros;
         _variables = variables;
     }
 
     /// <param name="name">May have dots, as authorizer.requestResource has.</param>
     /// <param name="type">Dyn for JSON without a schema.</param>
-    public CelEnvironment With(string name, CelType type) => new(_library, _variables.SetItem(name, type));
+    public CelEnvironment With(string name, CelType type) => new(_library, _macros, _variables.SetItem(name, type));
+
+    /// <summary>With cel.bind(name, value, result), which only selectors of devices have.</summary>
+    public CelEnvironment WithBind() => new(_library, _macros | Macros.Extras.Bind, _variables);
 
     public CelCompilation Compile(string source)
     {
         var faults = new SourceFaults(source);
+        var checker = new Checker(_variables, _library, faults);
         try
         {
-            if (Compile(source, faults) is { } compilation)
+            if (Check(source, checker, faults) is { } root)
             {
-                return compilation;
+                return Planner.Plan(root) is { } fault
+                    ? new CelCompilation(null, [fault], checker.Steps, IsWellTyped: true)
+                    : new CelCompilation(
+                        new CelProgram(root, checker.SlotCount, [.. checker.Used]), [], checker.Steps,
+                        IsWellTyped: true);
             }
         }
         catch (CompilationStoppedException stop)
@@ -48,21 +58,19 @@ internal sealed class CelEnvironment
             faults.Add(SourceFaults.Nowhere, "max recursion depth exceeded");
         }
 
-        return new CelCompilation(null, [.. faults.Each()]);
+        return new CelCompilation(null, [.. faults.Each()], checker.Steps);
     }
 
-    private CelCompilation? Compile(string source, SourceFaults faults)
+    /// <summary>Each pass runs only if those before it found nothing.</summary>
+    private Expr? Check(string source, Checker checker, SourceFaults faults)
     {
-        Expr root = Parser.Parse(source, faults, hasSortBy: _library == Library.Version134);
-        var checker = new Checker(_variables, _library, faults);
+        Expr root = Parser.Parse(source, faults, _macros);
         root = faults.Count == 0 ? checker.CheckAll(root) : root;
         if (faults.Count == 0)
         {
             LiteralRules.Check(root, faults);
         }
 
-        return faults.Count > 0 ? null
-            : Planner.Plan(root) is { } fault ? new CelCompilation(null, [fault], IsWellTyped: true)
-            : new CelCompilation(new CelProgram(root, checker.SlotCount, [.. checker.Used]), [], IsWellTyped: true);
+        return faults.Count == 0 ? root : null;
     }
 }

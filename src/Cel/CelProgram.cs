@@ -11,7 +11,7 @@ internal sealed class CelProgram(Expr root, int slotCount, string[] variables)
     /// <summary>For one evaluation (apiserver, pkg/apis/cel/config.go).</summary>
     public const long CostMax = 1_000_000;
 
-    /// <summary>For one evaluation: less than a second, and 128 MB. See <see cref="Meter"/>.</summary>
+    /// <summary>For one evaluation: about a second, and 128 MB. See <see cref="Meter"/>.</summary>
     public const long WorkMax = 32_000_000;
 
     public CelType OutputType => root.Type;

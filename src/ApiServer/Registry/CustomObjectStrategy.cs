@@ -54,8 +54,8 @@ internal sealed class CustomObjectStrategy : ObjectStrategy
     }
 
     public override IReadOnlyList<FieldFault> Check(
-        KubernetesObject value, KubernetesObject? before, string subresource) =>
-        CustomObjectRules.Check((CustomObject)value, (CustomObject?)before, subresource == Status);
+        KubernetesObject value, KubernetesObject? before, WriteRequest request) => CustomObjectRules.Check(
+        (CustomObject)value, (CustomObject?)before, request.Subresource == Status, text => request.Warnings?.Add(text));
 
     public override IEnumerable<string> WarnOfNew(KubernetesObject value) =>
         DefinitionWarnings.OfFinalizers(value.Metadata.Finalizers ?? []);

@@ -76,7 +76,7 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
     {
         IReadOnlyList<FieldFault> faults = request.Rules is { } view
             ? KindRules.Check(view.Show(value), before is null ? null : view.Show(before), Names.FaultsOfSubdomain)
-            : request.Kind.Strategy.Check(value, before, request.Subresource);
+            : request.Kind.Strategy.Check(value, before, request);
         return faults.Count == 0 ? null : StatusErrors.Invalid(
             value.Kind,
             value.Metadata.Name,

@@ -86,6 +86,11 @@ internal class ObjectStrategy
             : CheckPart(subresource, value, before);
     }
 
+    /// <summary>The same, for a kind whose rules also warn the client.</summary>
+    public virtual IReadOnlyList<FieldFault> Check(
+        KubernetesObject value, KubernetesObject? before, WriteRequest request) =>
+        Check(value, before, request.Subresource);
+
     /// <summary>Validates the result of an update through a subresource, "status" included.</summary>
     public virtual IReadOnlyList<FieldFault> CheckPart(
         string part, KubernetesObject value, KubernetesObject before) => [];

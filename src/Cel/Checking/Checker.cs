@@ -18,6 +18,8 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
 
     public int SlotCount { get; private set; }
 
+    public int Steps => _unifier.Steps;
+
     /// <summary>The variables of the environment that the expression names.</summary>
     public HashSet<string> Used { get; } = [];
 

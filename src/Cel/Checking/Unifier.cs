@@ -7,14 +7,16 @@ internal sealed class Unifier
 {
     /// <summary>{x: x} doubles a type, so a short expression could have one that no memory holds.</summary>
     private const int TypeSizeMax = 1000;
-    private const int StepsMax = 5_000_000;
+    private const int StepsMax = 2_000_000;
 
     private readonly Dictionary<CelType, CelType> _meanings = [];
 
     /// <summary>Earlier meanings, to take back an attempt that fails.</summary>
     private readonly Stack<(CelType Parameter, CelType? Meaning)> _changes = [];
     private int _parameterCount;
-    private int _steps;
+
+    /// <summary>A measure of the time that checking has taken.</summary>
+    public int Steps { get; private set; }
 
     public static CelType MostGeneral(CelType first, CelType second) => IsAsGeneral(first, second) ? first : second;
 
@@ -78,7 +80,7 @@ internal sealed class Unifier
 
     private void Step()
     {
-        if (++_steps > StepsMax || !System.Runtime.CompilerServices.RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        if (++Steps > StepsMax || !System.Runtime.CompilerServices.RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
             throw TooComplex();
         }

@@ -10,7 +10,7 @@ namespace Keelson.Cel.Functions;
 /// <param name="isInteger">Kubernetes would hold it in an int64 without decimals: so it does 1k, but not 1000m.</param>
 internal sealed class CelQuantity(Quantity value, bool isInteger) : CelValue
 {
-    private static readonly T Self = T.Object("kubernetes.Quantity");
+    public static readonly T Self = T.Object("kubernetes.Quantity");
 
     public override T Type => Self;
 

@@ -24,7 +24,8 @@ internal static class ListExtension
 
     private static Overload Sorting(string function, T[] signature, T key) =>
         Member(function, signature, Sort,
-            Prices.Pairs(key == T.String || key == T.Bytes)) with { TakesAnything = true };
+            Prices.Pairs(key == T.String || key == T.Bytes)) with
+        { TakesAnything = true };
 
     private static CelValue Slice(Operands x)
     {
@@ -60,8 +61,9 @@ internal static class ListExtension
 
     private static void Flatten(CelList list, long levels, List<CelValue> flat, Meter meter)
     {
-        foreach (CelValue item in list.Items)
+        for (int index = 0; index < list.Count; index++)
         {
+            CelValue item = list[index];
             meter.Descend();
             if (item is CelList inner && levels > 0)
             {

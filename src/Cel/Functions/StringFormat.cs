@@ -143,7 +143,7 @@ internal static class StringFormat
         if (clause.Letter == 'e' && text.Split('e') is [var digits, var exponent])
         {
             string power = exponent[1..].TrimStart('0').PadLeft(2, '0');
-            text = $"{digits}\u202f×\u202f10{(exponent[0] == '-' ? "⁻" : "")}"
+            text = $"{digits}×10{(exponent[0] == '-' ? "⁻" : "")}"
                 + string.Concat(power.Select(static digit => "⁰¹²³⁴⁵⁶⁷⁸⁹"[digit - '0']));
         }
 
@@ -170,7 +170,7 @@ internal static class StringFormat
                 ? Conversions.ToText(value)
                 : new CelError($"no formatting function for {value.Type.Name}"),
         };
-        meter.AllocateText(16 + text.Size);
+        meter.AllocateText(128 + text.Size);
         return text;
 
         string Quoted() => GoStrings.Quote(value.ToString() ?? "");

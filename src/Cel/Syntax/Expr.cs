@@ -55,14 +55,17 @@ internal abstract class Expr
     /// <summary>a.b, or has(a.b) if it is a test.</summary>
     public sealed class Selection(int offset, Expr operand, string name, bool isTest) : Expr(offset, operand)
     {
+        /// <summary>No variable, type or function has a longer one, such as google.protobuf.</summary>
+        private const int PrefixLengthMax = 32;
+
         public Expr Operand => Parts[0];
 
         public CelString Field { get; } = new(name);
 
         public bool IsTest => isTest;
 
-        public override string? QualifiedName =>
-            !isTest && Operand.QualifiedName is { } prefix ? $"{prefix}.{Field.Value}" : null;
+        public override string? QualifiedName { get; } =
+            !isTest && operand.QualifiedName is { Length: < PrefixLengthMax } prefix ? $"{prefix}.{name}" : null;
     }
 
     /// <summary>Of a function or an operator. The target of a member function is the first part.</summary>

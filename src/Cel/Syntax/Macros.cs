@@ -4,7 +4,7 @@ namespace Keelson.Cel.Syntax;
 /// Expands macros to the trees that cel-go makes of them (parser/macro.go, ext/comprehensions.go), since costs are
 /// counted by their nodes.
 /// </summary>
-internal sealed class Macros(SourceFaults faults, bool hasSortBy)
+internal sealed class Macros(SourceFaults faults, Macros.Extras extras)
 {
     /// <summary>No source can name it.</summary>
     public const string Accumulator = "@result";
@@ -13,6 +13,15 @@ internal sealed class Macros(SourceFaults faults, bool hasSortBy)
 
     /// <summary>Of the call that is being expanded.</summary>
     private int _offset;
+
+    /// <summary>The macros that only some environments have.</summary>
+    [Flags]
+    public enum Extras
+    {
+        None = 0,
+        SortBy = 1,
+        Bind = 2,
+    }
 
     private Expr.Identifier Result => new(_offset, Accumulator);
 
@@ -34,7 +43,7 @@ internal sealed class Macros(SourceFaults faults, bool hasSortBy)
         ("exists", 2 or 3) => Loop(
             target, Names(arguments[..^1], NoName), Constant(CelBool.False),
             Global("_||_", Result, arguments[^1]), Global("@not_strictly_false", Global("!_", Result))),
-        ("exists_one" or "existsOne", 2 or 3) => ExistsOne(target, arguments),
+        ("exists_one", 2 or 3) or ("existsOne", 3) => ExistsOne(target, arguments),
         ("map", 2 or 3) => Map(target, arguments),
         ("filter", 2) => Map(target, [.. arguments, new Expr.Identifier(arguments[0].Offset, NameOf(arguments[0]))]),
         ("transformList", 3 or 4) => Loop(
@@ -44,7 +53,10 @@ internal sealed class Macros(SourceFaults faults, bool hasSortBy)
             target, arguments, new Expr.Identifier(_offset, NameOf(arguments[0])), arguments[^1]),
         ("transformMapEntry", 3 or 4) => Insert(target, arguments, arguments[^1]),
         ("optMap" or "optFlatMap", 2) => MapOptional(function, target, arguments),
-        ("sortBy", 2) when hasSortBy => SortBy(target, arguments),
+        ("sortBy", 2) when extras.HasFlag(Extras.SortBy) => SortBy(target, arguments),
+        ("bind", 3) when extras.HasFlag(Extras.Bind) && target is Expr.Identifier { Name: "cel" } => Bind(
+            Names(arguments[..1], "cel.bind() variable names must be simple identifiers")[0], arguments[1],
+            arguments[2]),
         _ => null,
     };
 

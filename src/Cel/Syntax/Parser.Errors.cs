@@ -33,21 +33,18 @@ internal sealed partial class Parser
         : Error($"extraneous input {Next} expecting {Expected(["[", "{", "(", ".", "-", symbol.Text])}");
 
     private CompilationStoppedException NoField(Token dot) =>
-        Next is { Kind: TokenKind.Symbol, Text: "true" or "false" or "null" } && _tokens[_position - 1] == dot
-            ? Error($"mismatched input {Next} expecting IDENTIFIER")
-            : NoAlternative(dot);
+        _tokens[_position - 1] != dot ? Unexpected("{IDENTIFIER, ESC_IDENTIFIER}", Ahead(1).Kind == TokenKind.Name)
+        : Next.Is("true") || Next.Is("false") || Next.Is("null") ? Unexpected("IDENTIFIER", nextWouldFit: false)
+        : NoAlternative(dot);
 
     private CompilationStoppedException NoAlternative(Token first) =>
-        Error("no viable alternative at input " + Token.Quote(
-        string.Concat(
-            _tokens.Take(_position + 1).Where(token => token.Offset >= first.Offset)
-                .Select(static token => token.Text))));
+        Error($"no viable alternative at input {Token.Quote(_source[first.Offset..(Next.Offset + Next.Text.Length)])}");
 
     private CompilationStoppedException Missing(string closer)
     {
         bool couldFollow = closer == ":" ? Next.BeginsExpression
             : _closers.Count == 0 ? Next.Kind == TokenKind.End
-            : Next.Is(_closers[^1]);
+            : Next.Is(_closers[^1]) || (Next.Is(",") && _closers[^1] != ":");
         return couldFollow && !Ahead(1).Is(closer)
             ? Error($"missing '{closer}' at {Next}")
             : Unexpected($"'{closer}'", Ahead(1).Is(closer));

@@ -10,12 +10,13 @@ internal sealed partial class Parser
 {
     private const int CodePointsMax = 100_000;
     private const int DepthMax = 250;
-    private const int NodesMax = 500_000;
+    private const int NodesMax = 200_000;
 
     /// <summary>From the weakest to the strongest.</summary>
     private static readonly string[][] BinaryOperators =
         [["<", "<=", ">=", ">", "==", "!=", "in"], ["+", "-"], ["*", "/", "%"]];
 
+    private readonly string _source;
     private readonly List<Token> _tokens;
     private readonly SourceFaults _faults;
     private readonly Macros _macros;
@@ -28,17 +29,18 @@ internal sealed partial class Parser
     /// <summary>The longest chain of operators, selections and member calls in what was read last.</summary>
     private int _height;
 
-    private Parser(string source, SourceFaults faults, bool hasSortBy)
+    private Parser(string source, SourceFaults faults, Macros.Extras extras)
     {
+        _source = source;
         _tokens = new Lexer(source, faults).ReadAll();
         _faults = faults;
-        _macros = new Macros(faults, hasSortBy);
+        _macros = new Macros(faults, extras);
     }
 
     private Token Next => _tokens[_position];
 
     /// <exception cref="CompilationStoppedException">A syntax error, or a limit is exceeded.</exception>
-    public static Expr Parse(string source, SourceFaults faults, bool hasSortBy)
+    public static Expr Parse(string source, SourceFaults faults, Macros.Extras extras)
     {
         int size = CelString.CountCodePoints(source);
         if (size > CodePointsMax)
@@ -46,7 +48,7 @@ internal sealed partial class Parser
             throw Limit($"expression code point size exceeds limit: size: {size}, limit {CodePointsMax}");
         }
 
-        var parser = new Parser(source, faults, hasSortBy);
+        var parser = new Parser(source, faults, extras);
         Expr root = parser.ReadExpression();
         return parser.Next.Kind == TokenKind.End
             ? root

@@ -2,6 +2,7 @@ using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.Custom;
 using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
+using Keelson.Validation.Apiextensions.Expressions;
 
 namespace Keelson.Validation.Apiextensions;
 
@@ -14,7 +15,9 @@ internal static class CustomObjectRules
     /// <param name="value">Pruned, and with its defaults.</param>
     /// <param name="before">The stored object in the same version; null for a new one.</param>
     /// <param name="isStatus">Only the status has changed.</param>
-    public static IReadOnlyList<FieldFault> Check(CustomObject value, CustomObject? before, bool isStatus)
+    /// <param name="warn">Hears of rules that fail only for what has not changed.</param>
+    public static IReadOnlyList<FieldFault> Check(
+        CustomObject value, CustomObject? before, bool isStatus, Action<string>? warn = null)
     {
         var faults = new FieldFaults();
         Schema schema = value.Kind.Schema;
@@ -49,6 +52,11 @@ internal static class CustomObjectRules
         }
 
         CheckLists(value.Content, before?.Content, schema, faults);
+        foreach (string warning in ExpressionCheck.Check(whole, old, schema, faults))
+        {
+            warn?.Invoke(warning);
+        }
+
         return faults.All;
     }
 

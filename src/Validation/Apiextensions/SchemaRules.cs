@@ -1,5 +1,6 @@
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.Schemas;
+using Keelson.Validation.Apiextensions.Expressions;
 
 namespace Keelson.Validation.Apiextensions;
 
@@ -55,6 +56,8 @@ internal static class SchemaRules
         {
             faults.Invalid(field, "", "OpenAPIV3Schema 'schema' is not supported");
         }
+
+        ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, faults.Count == start, faults);
     }
 
     private static bool RelatesFields(JSONSchemaProps root) =>

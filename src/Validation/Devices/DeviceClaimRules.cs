@@ -3,8 +3,7 @@ using Keelson.Objects.ResourceV1;
 namespace Keelson.Validation.Devices;
 
 /// <summary>
-/// Device requests of claims (kubernetes, pkg/apis/resource/validation: validateDeviceClaim). CEL expressions are not
-/// compiled.
+/// Device requests of claims (kubernetes, pkg/apis/resource/validation: validateDeviceClaim).
 /// </summary>
 internal static class DeviceClaimRules
 {

@@ -4,7 +4,6 @@ namespace Keelson.Validation.Devices;
 
 /// <summary>
 /// Rules that all device types share: names, selectors and configurations (kubernetes, pkg/apis/resource/validation).
-/// CEL expressions are not compiled.
 /// </summary>
 internal static class DeviceRules
 {
@@ -115,9 +114,9 @@ internal static class DeviceRules
             {
                 faults.TooLong(expression, ExpressionLengthMax);
             }
-            else if (string.IsNullOrWhiteSpace(selector.Cel.Expression))
+            else
             {
-                faults.Invalid(expression, selector.Cel.Expression, "compilation failed: there is no expression");
+                DeviceSelectors.Check(selector.Cel.Expression, expression, faults);
             }
         });
 

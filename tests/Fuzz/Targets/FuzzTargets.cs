@@ -38,5 +38,6 @@ internal static class FuzzTargets
         new KeysRecordTarget(),
         new EtcdLogTarget(),
         new DnsTarget(),
+        new CelTarget(),
     ];
 }

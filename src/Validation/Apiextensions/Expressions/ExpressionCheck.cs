@@ -1,0 +1,209 @@
+using System.Text;
+using Keelson.Cel;
+using Keelson.Cel.Evaluation;
+using Keelson.Cel.Values;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
+
+namespace Keelson.Validation.Apiextensions.Expressions;
+
+/// <summary>
+/// Evaluates the x-kubernetes-validations that an object meets (apiextensions-apiserver,
+/// pkg/apiserver/schema/cel/validation.go). Methods that return false have run out of budget, and no rule runs after.
+/// </summary>
+/// <param name="budget">For all rules together.</param>
+/// <param name="faults">Receives the errors.</param>
+/// <param name="forgiven">
+/// Receives the failures of values that an update leaves as they were; null to forgive none.
+/// </param>
+internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, FieldFaults? forgiven = null)
+{
+    private const string NoFurtherRules = "no further validation rules will be run";
+    private const int MessageBytesMax = 5 * 1024;
+
+    private static readonly CelError NoOldSelf = new($"no such attribute(s): {CompiledRule.OldSelf}");
+
+    /// <param name="value">A whole object; of its metadata, only the names.</param>
+    /// <param name="before">Null for a new one.</param>
+    /// <param name="schema">Of its version.</param>
+    /// <param name="faults">Has the errors of the schema's other checks, and receives those of the rules.</param>
+    /// <returns>Warnings: the rules that fail only for what has not changed.</returns>
+    public static IReadOnlyList<string> Check(
+        DocumentObject value, DocumentObject? before, Schema schema, FieldFaults faults)
+    {
+        if (!schema.HasRules)
+        {
+            return [];
+        }
+
+        // Costs were estimated for values within the schema's limits, and rules expect what is required.
+        if (faults.All.Any(static fault => fault.Reason is "FieldValueNotSupported" or "FieldValueRequired"
+            or "FieldValueTooLong" or "FieldValueTooMany" or "FieldValueTypeInvalid"))
+        {
+            faults.Invalid(
+                ValuePlaces.Root, FieldValue.Null,
+                "some validation rules were not checked because the object was invalid; correct the existing errors to "
+                    + "complete validation");
+            return [];
+        }
+
+        var forgiven = new FieldFaults();
+        new ExpressionCheck(new CelBudget(CelBudget.ForRules), faults, forgiven)
+            .Visit(new Place(value, before, new SchemaView(schema, IsResource: true), null));
+        return [.. forgiven.All.Select(static fault => $"{fault.Field}: {fault.Message}")];
+    }
+
+    public bool CheckDefault(DocumentNode value, DocumentNode? before, SchemaView view, FieldPath field) =>
+        Visit(new Place(value, before, view, field));
+
+    private static void Report(CompiledRule rule, FieldPath field, string type, string message, FieldFaults faults)
+    {
+        switch (rule.Source.Reason)
+        {
+            case "FieldValueForbidden":
+                faults.Forbidden(field, message);
+                break;
+            case "FieldValueRequired":
+                faults.Required(field, message);
+                break;
+            case "FieldValueDuplicate":
+                faults.Duplicate(field, type);
+                break;
+            default:
+                faults.Invalid(field, type, message);
+                break;
+        }
+    }
+
+    private bool Visit(Place place)
+    {
+        Schema schema = place.View.Schema;
+        if (!schema.HasRules || place.Value.IsNull)
+        {
+            return true;
+        }
+
+        if (schema.Rules.Count > 0 && place.View.HasType && !Evaluate(place))
+        {
+            return false;
+        }
+
+        if (place.Value is DocumentList list && schema.Items is { HasRules: true } items)
+        {
+            Func<DocumentNode, DocumentNode?> former = Correlation.FormerItems(place.Before, schema);
+            return list.Elements.Index().All(
+                item => Visit(place.Below(item.Item, former(item.Item), items, place.Shown.At(item.Index))));
+        }
+
+        return place.Value is not DocumentObject members
+            || members.Members.All(member => VisitMember(place, member.Key, member.Value));
+    }
+
+    private bool VisitMember(Place place, string name, DocumentNode value)
+    {
+        if (place.View.Schema.Member(name) is not { HasRules: true } schema)
+        {
+            return true;
+        }
+
+        FieldPath field = ValuePlaces.Below(place.Field, place.View.HasFields ? name : $"[{name}]");
+        Place below = place.Below(value, (place.Before as DocumentObject)?.Find(name), schema, field);
+
+        // The stored object was converted to the version of the request, so these two always look unchanged.
+        return Visit(place.Field is null && name is "apiVersion" or "kind" ? below with { Nearest = null } : below);
+    }
+
+    private bool Evaluate(Place place)
+    {
+        CelValue? old = place.Before is { IsNull: false } before ? SchemaValues.Wrap(before, place.View) : null;
+        CelBindings bindings = new CelBindings().Set(CompiledRule.Self, SchemaValues.Wrap(place.Value, place.View));
+        foreach (CompiledRule rule in CompiledRule.Of(place.View))
+        {
+            // Also rules that cost nothing take time.
+            budget.Spend(0, 16);
+            bool isOptional = rule.Source.OptionalOldSelf == true;
+            bindings.Set(CompiledRule.OldSelf, isOptional ? new CelOptional(old) : old ?? NoOldSelf);
+            if (rule.Fault is not null)
+            {
+                faults.Invalid(place.Shown, place.View.TypeName, $"rule compile error: {rule.Fault}");
+            }
+
+            bool applies = old is not null || isOptional || !rule.UsesOldSelf;
+            CelResult result = applies && rule.Program is { } program
+                ? program.Evaluate(bindings, budget)
+                : new(CelBool.True, 0);
+            if (FaultOf(result, rule) is { } fault)
+            {
+                faults.Invalid(place.Shown, place.View.TypeName, fault);
+            }
+
+            if (budget.IsExceeded || result.IsTooExpensive
+                || (result is { IsTrue: false, Error: null } && !Fail(rule, place, bindings)))
+            {
+                budget.Spend(long.MaxValue / 2, 0);
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private string? FaultOf(CelResult result, CompiledRule rule) => result.Error switch
+    {
+        _ when budget.IsExceeded => $"validation failed due to running out of cost budget, {NoFurtherRules}",
+        null => null,
+        var error when result.IsTooExpensive =>
+            $"'{error}': {NoFurtherRules} due to call cost exceeds limit for rule: {rule.Title}",
+        var error when error.StartsWith("no such overload", StringComparison.Ordinal) =>
+            $"'{error}': call arguments did not match a supported operator, function or macro signature for rule: "
+                + rule.Title,
+        var error => $"{error} evaluating rule: {rule.Title}",
+    };
+
+    private bool Fail(CompiledRule rule, Place place, CelBindings bindings)
+    {
+        FieldFaults told = forgiven is not null && !rule.UsesOldSelf && place.Nearest?.IsUnchanged == true
+            ? forgiven
+            : faults;
+        FieldPath field = rule.FieldPath.Length == 0
+            ? place.Shown
+            : FieldPath.Of(place.Field is null ? rule.FieldPath : $"{place.Field}.{rule.FieldPath}");
+        CelResult? written = rule.Message?.Evaluate(bindings, budget);
+        if (budget.IsExceeded || written?.IsTooExpensive == true)
+        {
+            // Never forgiven: the rules that are left would not be checked, and the object would pass.
+            faults.Invalid(field, place.View.TypeName, budget.IsExceeded
+                ? $"messageExpression evaluation failed due to running out of cost budget, {NoFurtherRules}"
+                : $"{NoFurtherRules} due to call cost exceeds limit for messageExpression: "
+                    + GoStrings.Quote(rule.Source.MessageExpression));
+            return false;
+        }
+
+        string message = (written?.Value as CelString)?.Value.Trim() ?? "";
+        if (message.Length is 0 or > MessageBytesMax || Encoding.UTF8.GetByteCount(message) > MessageBytesMax
+            || message.Contains('\n', StringComparison.Ordinal))
+        {
+            message = rule.Source.Message.Length > 0 ? rule.Title : $"failed rule: {rule.Title}";
+        }
+
+        Report(rule, field, place.View.TypeName, message, told);
+        return true;
+    }
+
+    /// <param name="Value">A part of the object.</param>
+    /// <param name="Before">What it replaces, if that can be told.</param>
+    /// <param name="View">Its schema.</param>
+    /// <param name="Field">Null for the object itself.</param>
+    /// <param name="Nearest">
+    /// It, or the nearest part above that replaces one. Never the object, whose metadata changes.
+    /// </param>
+    private sealed record Place(
+        DocumentNode Value, DocumentNode? Before, SchemaView View, FieldPath? Field, Correlation? Nearest = null)
+    {
+        public FieldPath Shown => Field ?? ValuePlaces.Root;
+
+        public Place Below(DocumentNode value, DocumentNode? before, Schema schema, FieldPath field) => new(
+            value, before, SchemaView.Of(schema), field,
+            before is null ? Nearest : new Correlation(value, before, schema));
+    }
+}

@@ -1,0 +1,294 @@
+using System.Text;
+using Keelson.Cel;
+using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Json;
+using Keelson.Objects.Schemas;
+
+namespace Keelson.Validation.Apiextensions.Expressions;
+
+/// <summary>
+/// The x-kubernetes-validations of a schema that is being written: well-formed, well-typed, and not too expensive for
+/// the largest object (apiextensions-apiserver, pkg/apis/apiextensions/validation: validation.go, cel_validation.go).
+/// </summary>
+internal sealed class ExpressionRules
+{
+    private const string Name = "x-kubernetes-validations";
+    private const ulong RuleCostMax = 10_000_000;
+    private const ulong TotalCostMax = 100_000_000;
+    private const int ContributorsMax = 4;
+
+    /// <summary>About a second of compiling. Large definitions in use take some thousand steps.</summary>
+    private const long StepsMax = 1_000_000;
+
+    private static readonly string[] Reasons =
+        ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
+
+    private readonly FieldFaults _faults;
+    private readonly SchemaSizes _sizes = new();
+    private readonly List<(FieldPath Field, ulong Cost)> _costs = [];
+    private long _steps;
+
+    private ExpressionRules(FieldFaults faults) => _faults = faults;
+
+    /// <param name="root">Of a version.</param>
+    /// <param name="field">Where it stands in the definition.</param>
+    /// <param name="isSound">Nothing else is wrong with the schema; only then are its rules compiled.</param>
+    /// <param name="faults">Receives the errors.</param>
+    public static void Check(Schema root, FieldPath field, bool isSound, FieldFaults faults)
+    {
+        var top = new Place(new SchemaView(root, IsResource: true), field, CountMax: 1);
+        int start = faults.Count;
+        if (isSound)
+        {
+            CheckDefaults(top, new CelBudget(CelBudget.ForRules), faults);
+        }
+
+        isSound &= faults.Count == start;
+        List<Place> wellFormed = [];
+        CheckForms(top, wellFormed, faults);
+        if (isSound)
+        {
+            var rules = new ExpressionRules(faults);
+            wellFormed.ForEach(rules.Compile);
+            rules.CheckTotal(field);
+        }
+    }
+
+    private static bool HasLineBreak(string text) => text.AsSpan().ContainsAny('\n', '\r');
+
+    private static ulong Times(ulong cost, ulong count) => ulong.CreateSaturating((UInt128)cost * count);
+
+    /// <summary>A default must pass as a new value, and as one that stays.</summary>
+    private static void CheckDefaults(Place place, CelBudget budget, FieldFaults faults)
+    {
+        if (place.View.Schema.Default is { } value)
+        {
+            int start = faults.Count;
+            var check = new ExpressionCheck(budget, faults);
+            if (check.CheckDefault(value, value, place.View, place.Field.Child("default")) && faults.Count == start)
+            {
+                check.CheckDefault(value, null, place.View, place.Field.Child("default"));
+            }
+        }
+
+        foreach (Place below in place.View.HasFields ? place.Below() : [])
+        {
+            if (!budget.IsExceeded)
+            {
+                CheckDefaults(below, budget, faults);
+            }
+        }
+    }
+
+    /// <param name="place">Checked with all below it, which come first.</param>
+    /// <param name="wellFormed">Receives the places with rules at and below which nothing is wrong.</param>
+    /// <param name="faults">Receives the errors.</param>
+    private static void CheckForms(Place place, List<Place> wellFormed, FieldFaults faults)
+    {
+        int start = faults.Count;
+        foreach (Place below in place.Below())
+        {
+            CheckForms(below, wellFormed, faults);
+        }
+
+        foreach ((int index, ValidationRule rule) in place.View.Schema.Rules.Index())
+        {
+            CheckTexts(rule, place.Field.Child(Name).At(index), faults);
+            CheckReport(rule, place.View.Schema, place.Field.Child(Name).At(index), faults);
+        }
+
+        if (faults.Count == start && place.View.Schema.Rules.Count > 0)
+        {
+            wellFormed.Add(place);
+        }
+    }
+
+    private static void CheckTexts(ValidationRule rule, FieldPath field, FieldFaults faults)
+    {
+        string message = rule.Message.Trim();
+        if (string.IsNullOrWhiteSpace(rule.Rule))
+        {
+            faults.Required(field.Child("rule"), "rule is not specified");
+        }
+        else if (rule.Message.Length > 0)
+        {
+            faults.InvalidIf(
+                field.Child("message"), rule.Message,
+                message.Length == 0
+                    ? "must be non-empty if specified"
+                    : HasLineBreak(message) ? "must not contain line breaks" : null);
+        }
+        else if (HasLineBreak(rule.Rule.Trim()))
+        {
+            faults.Required(field.Child("message"), "message must be specified if rule contains line breaks");
+        }
+
+        if (rule.MessageExpression.Length > 0 && string.IsNullOrWhiteSpace(rule.MessageExpression))
+        {
+            faults.Required(field.Child("messageExpression"), "messageExpression must be non-empty if specified");
+        }
+    }
+
+    private static void CheckReport(ValidationRule rule, Schema schema, FieldPath field, FieldFaults faults)
+    {
+        if (rule.Reason is { } reason && !Reasons.Contains(reason))
+        {
+            faults.NotSupported(field.Child("reason"), reason, Reasons);
+        }
+
+        string path = rule.FieldPath;
+        field = field.Child("fieldPath");
+        faults.InvalidIf(
+            field, path, path.Length > 0 && string.IsNullOrWhiteSpace(path) ? "must be non-empty if specified" : null);
+        faults.InvalidIf(field, path, HasLineBreak(path) ? "must not contain line breaks" : null);
+        faults.InvalidIf(field, path, RuleFieldPath.Resolve(path, schema) is null ? "must be a valid path" : null);
+    }
+
+    /// <summary>As upstream shows its internal form: by Go's JSON, which escapes what HTML has a meaning for.</summary>
+    private static FieldValue Show(ValidationRule rule) => FieldValue.Of(
+        FieldValue.Of(rule, Write).Text,
+        static (json, text) => json.Raw(Encoding.UTF8.GetBytes(
+            new StringBuilder(text).Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026")
+                .ToString())));
+
+    private static void Write(JsonWriter json, ValidationRule rule)
+    {
+        json.BeginObject();
+        foreach ((string name, string? text) in (ReadOnlySpan<(string, string?)>)
+        [
+            ("Rule", rule.Rule), ("Message", rule.Message), ("MessageExpression", rule.MessageExpression),
+            ("Reason", rule.Reason), ("FieldPath", rule.FieldPath),
+        ])
+        {
+            json.Property(name);
+            if (text is null)
+            {
+                json.Raw("null"u8);
+            }
+            else
+            {
+                json.Text(text);
+            }
+        }
+
+        json.Property("OptionalOldSelf");
+        json.Raw(rule.OptionalOldSelf is not { } isOptional ? "null"u8 : isOptional ? "true"u8 : "false"u8);
+        json.EndObject();
+    }
+
+    private static string Excess(string what, ulong cost, ulong costMax)
+    {
+        double factor = (double)cost / costMax;
+        string shown = factor > 100
+            ? "more than 100"
+            : factor.ToString(factor < 1.5 ? "F6" : "F1", CultureInfo.InvariantCulture);
+        return $"{what} exceeds budget by factor of {shown}x (try simplifying the rule, or adding maxItems, "
+            + "maxProperties, and maxLength where arrays, maps, and strings are declared)";
+    }
+
+    private void Compile(Place place)
+    {
+        FieldPath field = place.Field.Child(Name);
+        if (!place.View.HasType)
+        {
+            _faults.Internal(
+                field,
+                $"internal error: failed to construct type information for {Name} rules: unable to convert structural "
+                    + "schema to CEL declarations");
+            return;
+        }
+
+        for (int index = 0; index < place.View.Schema.Rules.Count && _steps <= StepsMax; index++)
+        {
+            var rule = new CompiledRule(place.View.Schema.Rules[index], place.View, CelEnvironment.ForNew);
+            _steps += rule.Steps;
+            CheckCompiled(rule, place, field.At(index));
+        }
+    }
+
+    private void CheckCompiled(CompiledRule rule, Place place, FieldPath field)
+    {
+        CheckExpression(rule.Program, rule.Fault, "rule", place.CountMax ?? (ulong)_sizes.CountMax(place.View));
+        CheckExpression(rule.Message, rule.MessageFault, "messageExpression", 1);
+        if (rule.UsesOldSelf && place.Uncorrelated is { } list)
+        {
+            _faults.Invalid(
+                field.Child("rule"), rule.Source.Rule,
+                $"oldSelf cannot be used on the uncorrelatable portion of the schema within {list}");
+        }
+        else if (!rule.UsesOldSelf && rule.Source.OptionalOldSelf is { } isOptional)
+        {
+            _faults.Invalid(
+                field.Child("optionalOldSelf"), isOptional, "may not be set if oldSelf is not used in rule");
+        }
+
+        void CheckExpression(CelProgram? program, string? fault, string name, ulong count)
+        {
+            ulong cost = Times(program?.EstimateCost(path => _sizes.At(place.View, path)).Max ?? 0, count);
+            _costs.Add((field.Child(name), cost));
+            if (fault is not null)
+            {
+                _faults.Invalid(field.Child(name), Show(rule.Source), fault);
+            }
+            else if (cost > RuleCostMax)
+            {
+                _faults.Forbidden(field.Child(name), Excess($"estimated {name} cost", cost, RuleCostMax));
+            }
+        }
+    }
+
+    private void CheckTotal(FieldPath root)
+    {
+        if (_steps > StepsMax)
+        {
+            _faults.Forbidden(root, $"the {Name} rules take more than {StepsMax} steps to compile; simplify them");
+        }
+
+        ulong total = ulong.CreateSaturating(_costs.Aggregate(UInt128.Zero, static (sum, rule) => sum + rule.Cost));
+        if (total <= TotalCostMax)
+        {
+            return;
+        }
+
+        foreach ((FieldPath field, _) in _costs.Where(static rule => rule.Cost >= TotalCostMax / 100)
+            .OrderByDescending(static rule => rule.Cost).Take(ContributorsMax))
+        {
+            _faults.Forbidden(
+                field, "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema");
+        }
+
+        _faults.Forbidden(
+            root, Excess($"{Name} estimated rule cost total for entire OpenAPIv3 schema", total, TotalCostMax));
+    }
+
+    /// <param name="View">A schema.</param>
+    /// <param name="Field">Where it stands in the definition.</param>
+    /// <param name="CountMax">
+    /// How many of its values an object can have; null if a list or a map above has no limit.
+    /// </param>
+    /// <param name="Uncorrelated">The outermost list above whose items have no keys, and so no former values.</param>
+    private sealed record Place(SchemaView View, FieldPath Field, ulong? CountMax, FieldPath? Uncorrelated = null)
+    {
+        /// <summary>Those with rules at or below them.</summary>
+        public IEnumerable<Place> Below()
+        {
+            Schema schema = View.Schema;
+            long? each = schema.Type == SchemaType.Array ? schema.Limits.MaxItems
+                : schema.AllowsOthers is not null ? schema.Limits.MaxProperties
+                : 1;
+            ulong? count = CountMax is { } above && each is { } most ? Times(above, (ulong)Math.Max(most, 0)) : null;
+            if (View.Element is { Schema.HasRules: true } element)
+            {
+                bool hasKeys = schema.Items is null || schema.ListType == ListType.Map;
+                FieldPath field = Field.Child(schema.Items is null ? "additionalProperties" : "items");
+                yield return new Place(element, field, count, Uncorrelated ?? (hasKeys ? null : Field));
+            }
+
+            foreach ((string name, Schema property) in schema.Properties.Where(static pair => pair.Value.HasRules))
+            {
+                yield return new Place(
+                    SchemaView.Of(property), Field.Child("properties").Key(name), count, Uncorrelated);
+            }
+        }
+    }
+}

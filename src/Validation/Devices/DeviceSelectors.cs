@@ -1,0 +1,56 @@
+using Keelson.Cel;
+using Keelson.Cel.Costs;
+using Keelson.Cel.Functions;
+using Keelson.Cel.Types;
+
+namespace Keelson.Validation.Devices;
+
+/// <summary>The expressions that select devices (dynamic-resource-allocation, cel/compile.go).</summary>
+internal static class DeviceSelectors
+{
+    private const int DomainLengthMax = 63;
+    private const int NameLengthMax = 32;
+    private const int ValueLengthMax = 64;
+    private const int EntriesMax = 32;
+
+    private static readonly CelEnvironment Environment = CelEnvironment.ForNew.WithBind().With(
+        "device",
+        CelType.Object("kubernetes.DRADevice", new Dictionary<string, CelType>
+        {
+            ["driver"] = CelType.String,
+            ["attributes"] = ByDomainAndName(CelType.Dyn),
+            ["capacity"] = ByDomainAndName(CelQuantity.Self),
+        }));
+
+    public static void Check(string expression, FieldPath field, FieldFaults faults)
+    {
+        CelCompilation compiled = Environment.Compile(expression);
+        if (compiled.Program is not { } program)
+        {
+            faults.Invalid(
+                field, expression,
+                $"{(compiled.IsWellTyped ? "program instantiation" : "compilation")} failed: {compiled.Error}");
+        }
+        else if (program.OutputType.Kind is not (CelKind.Bool or CelKind.Dyn))
+        {
+            faults.Invalid(field, expression, $"must evaluate to bool or the unknown type, not {program.OutputType}");
+        }
+        else if (program.EstimateCost(SizeAt).Max > CelProgram.CostMax)
+        {
+            faults.Forbidden(field, "too complex, exceeds cost limit");
+        }
+    }
+
+    private static CelType ByDomainAndName(CelType value) =>
+        CelType.MapOf(CelType.String, CelType.MapOf(CelType.String, value));
+
+    private static Estimate? SizeAt(string[] path) => path switch
+    {
+        ["device", "driver"] or ["device", _, "@keys"] => new Estimate(0, DomainLengthMax),
+        ["device", _] or ["device", _, "@values"] => new Estimate(0, EntriesMax),
+        ["device", _, "@values", "@keys"] => new Estimate(0, NameLengthMax),
+        ["device", "attributes", "@values", _] => new Estimate(0, ValueLengthMax),
+        ["device"] or ["device", "capacity", "@values", "@values"] => default(Estimate),
+        _ => null,
+    };
+}
