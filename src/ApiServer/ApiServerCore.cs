@@ -8,8 +8,10 @@ using Keelson.ApiServer.Aggregation;
 using Keelson.ApiServer.Definitions;
 using Keelson.ApiServer.Edge;
 using Keelson.ApiServer.Hub;
+using Keelson.ApiServer.Matching;
 using Keelson.ApiServer.Metrics;
 using Keelson.ApiServer.Outbound;
+using Keelson.ApiServer.PodSecurity;
 using Keelson.ApiServer.Quotas;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
@@ -35,6 +37,8 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly NodeLink _nodes;
     private readonly ProxyVerb _proxy;
     private readonly WebhookCaller _caller;
+    private readonly AddedAdmission _added;
+    private readonly Authorizer _authorizer;
     private readonly Aggregator _aggregator;
     private readonly CustomResources _custom;
     private readonly NodeReadings _readings;
@@ -65,6 +69,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
             new([.. options.ServiceRanges.Select(static range => range.ToString())], options.NodePorts, names),
             store, kinds, time, logger);
         _caller = new WebhookCaller(storage, names, time) { Connect = options.ProxyConnect };
+        _added = CreateAddedAdmission(options, storage, names, logger);
         _aggregator = CreateAggregator(options, storage, names, logger);
         _custom = CreateCustomResources(storage, names, logger);
         _quotas = new NamespaceLimits(storage, time, logger);
@@ -82,11 +87,12 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _hub = new EventHub(storage, kinds.All, time, logger)
         {
             WindowBytesMax = options.EventWindowBytes,
-            Follower = new ObjectFollowers(_quotas.Follower, policy, graph, _aggregator, _custom.Catalog),
+            Follower = new ObjectFollowers(
+                _quotas.Follower, _added.Follower, policy, graph, _aggregator, _custom.Catalog),
         };
-        var authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub));
+        _authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub));
         _access = new AccessControl(
-            policy, authorizer, authentication, new BootstrapRoles(Writer, kinds, time, logger), time);
+            policy, _authorizer, authentication, new BootstrapRoles(Writer, kinds, time, logger), time);
         _trust = new AuthenticationTrust(Writer, kinds, options.Certificates);
         Kinds.Withdrawn += _hub.Keep;
         _limits = new InFlightLimits(options.ReadsInFlightMax, options.WritesInFlightMax)
@@ -97,10 +103,11 @@ internal sealed class ApiServerCore : IAsyncDisposable
         var services = new VerbServices(storage, _hub, Writer, time)
         {
             Tokens = new TokenIssuer(storage, _signer, time),
+            Review = _added,
             Nodes = _nodes,
             Proxy = _proxy,
         };
-        var reviews = new ReviewDispatcher(policy, authorizer, authentication, time);
+        var reviews = new ReviewDispatcher(policy, _authorizer, authentication, time);
         Application = new ApiApplication(CreateDispatcher(services, reviews), _access, _limits, server, logger)
         {
             Metrics = _metrics,
@@ -174,14 +181,30 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private AdmissionChain CreateAdmission(
         ObjectStorage storage, PolicyView policy, RandomNames names, TimeProvider time) => new(
     [
-        new LeaseTerms(storage), new NamespaceLifecycle(storage), _custom.Plugin, .. _quotas.Plugins,
-        new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, time),
-        new PodTolerations(), new PodRuntimeClass(storage),
-        new DefaultStorageClass(storage), new StorageInUse(), new ClaimResize(storage),
-        new CreateOnUpdate(policy), new RoleAdmission(policy), new DeviceAdminAccess(storage),
-        new CertificateAdmission(policy),
+        .. _added.After(
+        [
+            new LeaseTerms(storage), new NamespaceLifecycle(storage), _custom.Plugin, .. _quotas.Plugins,
+            new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, time),
+            new PodSecurityAdmission(storage), new PodTolerations(), new PodRuntimeClass(storage),
+            new DefaultStorageClass(storage), new StorageInUse(), new ClaimResize(storage),
+            new CreateOnUpdate(policy), new RoleAdmission(policy), new DeviceAdminAccess(storage),
+            new CertificateAdmission(policy), new DefaultIngressClass(storage),
+        ]),
         _aggregator, .. _addresses.Plugins,
     ]);
+
+    private AddedAdmission CreateAddedAdmission(
+        ApiServerOptions options, ObjectStorage storage, RandomNames names, ILogger logger) => new(
+        new MatchServices(storage, Kinds, _time, logger)
+        {
+            Authorize = question => _authorizer.Decide(question),
+            Series = new AdmissionSeries(() => _metrics.Meter),
+        },
+        _caller,
+        names)
+        {
+            ChecksTypes = options.ChecksPolicyTypes,
+        };
 
     private Aggregator CreateAggregator(
         ApiServerOptions options, ObjectStorage storage, RandomNames names, ILogger logger) => new(
@@ -226,6 +249,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _running = Task.WhenAll(
             _running,
             _limits.RunAsync(_time, _stop.Token), _counts.RunAsync(_time, _stop.Token),
-            _compactor.RunAsync(_stop.Token), _trust.RunAsync(_time, _stop.Token));
+            _compactor.RunAsync(_stop.Token), _trust.RunAsync(_time, _stop.Token),
+            _added.RunAsync(Writer, _stop.Token));
     }
 }

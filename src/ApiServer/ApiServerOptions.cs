@@ -71,6 +71,11 @@ public sealed record ApiServerOptions
     /// </summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>
+    /// Writes status.typeChecking of admission policies, which is the work of a controller in Kubernetes.
+    /// </summary>
+    public bool ChecksPolicyTypes { get; init; } = true;
+
     /// <summary>For names and uids in a simulation; null for numbers that nobody can guess.</summary>
     internal IRandom? Random { get; init; }
 

@@ -21,6 +21,8 @@ public static class KindRules
     private static readonly Dictionary<KindDescription, IKindRules> ByKind = new()
     {
         [AdmissionregistrationV1.MutatingWebhookConfiguration.Definition] = new MutatingWebhookRules(),
+        [AdmissionregistrationV1.ValidatingAdmissionPolicy.Definition] = new AdmissionPolicyRules(),
+        [AdmissionregistrationV1.ValidatingAdmissionPolicyBinding.Definition] = new PolicyBindingRules(),
         [AdmissionregistrationV1.ValidatingWebhookConfiguration.Definition] = new ValidatingWebhookRules(),
         [ApiextensionsV1.CustomResourceDefinition.Definition] = new DefinitionRules(),
         [ApiregistrationV1.APIService.Definition] = new APIServiceRules(),

@@ -24,6 +24,13 @@ internal static class KindSamples
     /// <summary>By "resource" or "resource.group"; kinds that need no fields are missing.</summary>
     private static readonly Dictionary<string, string> Fields = new()
     {
+        ["validatingadmissionpolicies.admissionregistration.k8s.io"] =
+            """
+            {"spec":{"validations":[{"expression":"true"}],"matchConstraints":{"resourceRules":
+              [{"apiGroups":["example.com"],"apiVersions":["v1"],"resources":["boats"],"operations":["CREATE"]}]}}}
+            """,
+        ["validatingadmissionpolicybindings.admissionregistration.k8s.io"] =
+            """{"spec":{"policyName":"sample","validationActions":["Deny"]}}""",
         ["configmaps"] = """{"data":{"a":"1"}}""",
         ["endpoints"] = """{"subsets":[{"addresses":[{"ip":"10.0.0.1"}],"ports":[{"port":80}]}]}""",
         ["events"] = """{"involvedObject":{"kind":"Pod","namespace":"default","name":"web"},"reason":"Started"}""",

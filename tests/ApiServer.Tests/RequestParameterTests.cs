@@ -8,7 +8,6 @@ namespace Keelson.ApiServer.Tests;
 public sealed class RequestParameterTests
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
-    private const string Webhooks = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
 
     private TestApiServer _server = null!;
 
@@ -29,7 +28,6 @@ public sealed class RequestParameterTests
     [TestCase("GET", "/api/v1/namespaces/default/nodes", 404, null)]
     [TestCase("GET", "/api/v1/componentstatuses/etcd-0", 200, null)]
     [TestCase("GET", "/api/v1/componentstatuses/other", 404, "componentstatus \"other\" not found")]
-    [TestCase("POST", Webhooks, 404, "does not serve validatingwebhookconfigurations.admissionregistration.k8s.io yet")]
     public async Task Request_IsUnderstoodOrToldWhy(string method, string path, int code, string? message)
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), path);

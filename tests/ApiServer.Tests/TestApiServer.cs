@@ -69,6 +69,7 @@ internal sealed class TestApiServer : IAsyncDisposable
             Listen = new IPEndPoint(IPAddress.Loopback, 0),
             Certificates = new CertificateFiles(directory, TimeProvider.System),
             DataDirectory = directory,
+            ChecksPolicyTypes = false,
         };
         await File.WriteAllTextAsync(Path.Combine(directory, "pki", "service-accounts.key"), TokenKey.Value);
         ApiServerNode node = await ApiServerNode.StartAsync(

@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
+using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Admission;
@@ -55,6 +56,18 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     /// </summary>
     public bool IsRetry { get; init; }
 
+    /// <summary>
+    /// The object of the previous attempt to create it. What chance gave to that one is kept, so that webhooks need not
+    /// be asked again.
+    /// </summary>
+    public KubernetesObject? Earlier { get; private set; }
+
+    /// <summary>The namespace of a new object, which is a condition of the write already; else null.</summary>
+    public Found<Namespace>? Space { get; set; }
+
+    /// <summary>Null until a webhook or a policy wants the write.</summary>
+    public SubmissionNotes? Notes { get; set; }
+
     public IReadOnlyList<(ReadOnlyMemory<byte> Key, Revision Expected)> Guards => _guards;
 
     public IReadOnlyList<ObjectWrite> Further => _further;
@@ -75,6 +88,13 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
         ReliesOnMemory = true;
         Require(key, expected);
     }
+
+    /// <summary>Takes over from the previous attempt of the same write.</summary>
+    public void Follow(AdmissionRequest? previous) =>
+        (Notes, Earlier) = (previous?.Notes, previous is { IsCreate: true } ? previous.Value : null);
+
+    /// <summary>The refusal does not follow from what plugins remembered: the write is not tried again.</summary>
+    public void Conclude() => ReliesOnMemory = false;
 
     /// <summary>Adds a warning to the answer, whether the write succeeds or not.</summary>
     public void Warn(string text) => write.Warnings?.Add(text);

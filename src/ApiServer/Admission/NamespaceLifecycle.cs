@@ -52,6 +52,7 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
     {
         string name = request.Write.Namespace;
         ApiResult<Found<Namespace>> found = await _spaces.FindAsync(request, "", name);
+        request.Space = found.Value;
         return !found.IsOK ? found.Error
             : found.Value.Value is not { } space ? StatusErrors.NotFound(Kind, name)
             : space.Status.Phase == Terminating ? RefuseTerminating(request.Value, name)

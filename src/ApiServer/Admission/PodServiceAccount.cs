@@ -51,7 +51,7 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
         (spec.ServiceAccountName, spec.ServiceAccount) = (name, name);
         if (spec.AutomountServiceAccountToken ?? account.AutomountServiceAccountToken ?? true)
         {
-            MountToken(spec);
+            MountToken(spec, (request.Earlier as Pod)?.Spec);
         }
 
         if (spec.ImagePullSecrets is not { Count: > 0 })
@@ -67,12 +67,14 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
         : MountableSecrets.NamesIn(pod.Spec).Any() ? Refuse(pod, "a mirror pod may not reference secrets")
         : null;
 
+    private static Volume? TokenVolumeOf(PodSpec? spec) =>
+        spec?.Volumes?.Find(static volume => volume.Name.StartsWith(VolumePrefix, StringComparison.Ordinal));
+
     /// <summary>Containers that have something else at the path keep it.</summary>
-    private void MountToken(PodSpec spec)
+    private void MountToken(PodSpec spec, PodSpec? earlier)
     {
-        Volume? volume = spec.Volumes?.Find(
-            static volume => volume.Name.StartsWith(VolumePrefix, StringComparison.Ordinal));
-        string name = volume?.Name ?? names.Begin(VolumePrefix);
+        Volume? volume = TokenVolumeOf(spec);
+        string name = (volume ?? TokenVolumeOf(earlier))?.Name ?? names.Begin(VolumePrefix);
         bool isNeeded = false;
         foreach (Container container in (spec.InitContainers ?? []).Concat(spec.Containers ?? []))
         {

@@ -44,6 +44,9 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1072, LogLevel.Warning, "the status of a custom resource definition was not written; trying again")]
     public static partial void DefinitionNotWritten(this ILogger logger, string name, string reason);
 
+    [LoggerMessage(1061, LogLevel.Warning, "an admission webhook does not work, or works again")]
+    public static partial void WebhookInTrouble(this ILogger logger, string name, string reason, string detail);
+
     [LoggerMessage(1011, LogLevel.Error, "a role or binding cannot be read, and allows nothing")]
     public static partial void GrantUnreadable(this ILogger logger, Exception exception, string key);
 

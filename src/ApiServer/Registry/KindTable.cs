@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Resources;
+using Keelson.Objects.AdmissionregistrationV1;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.AppsV1;
@@ -32,6 +33,9 @@ internal static class KindTable
 
     private static readonly ObjectStrategy Versioned = new() { AllowsUnconditionalUpdate = false };
 
+    private static readonly ObjectStrategy Configuration =
+        new() { HasGeneration = true, AllowsUnconditionalUpdate = false };
+
     /// <summary>Written by controllers that use an update to create.</summary>
     private static readonly ObjectStrategy Declared = new() { CreatesOnUpdate = true };
 
@@ -45,7 +49,7 @@ internal static class KindTable
         ServedKind[] stored =
         [
             .. Core(time, eventLife), .. Extensions(time), .. Workloads(), .. Network(), .. Storage(), .. Devices(),
-            .. Cluster(time),
+            .. Cluster(time), .. Admission(),
         ];
         var kinds = new ServedKinds(stored);
         return new ServedKinds(
@@ -96,6 +100,20 @@ internal static class KindTable
     [
         new(APIService.Definition, new APIServiceStrategy(time)),
         new(CustomResourceDefinition.Definition, new DefinitionStrategy()),
+    ];
+
+    private static IEnumerable<ServedKind> Admission() =>
+    [
+        new(MutatingWebhookConfiguration.Definition, Configuration),
+        new(ValidatingWebhookConfiguration.Definition, Configuration),
+        new(ValidatingAdmissionPolicyBinding.Definition, Configuration),
+        new(ValidatingAdmissionPolicy.Definition, new StatusStrategy<ValidatingAdmissionPolicy>(
+            static (to, from) => to.Status = from.Status)
+        {
+            HasGeneration = true,
+            AllowsUnconditionalUpdate = false,
+            StatusBringsMetadata = false,
+        }),
     ];
 
     private static IEnumerable<ServedKind> Workloads() =>

@@ -13,7 +13,6 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
     /// <summary>A label with the name, so that namespace selectors can match a single namespace.</summary>
     private const string NameLabel = "kubernetes.io/metadata.name";
 
-    private const string PodSecurityPrefix = "pod-security.kubernetes.io/";
 
     public NamespaceStrategy()
         : base(static (to, from) => to.Status = from.Status)
@@ -62,11 +61,6 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
         value.Metadata.DeletionGracePeriodSeconds = null;
         ((Namespace)value).Status.Phase = NamespaceLifecycle.Terminating;
     }
-
-    public override IEnumerable<string> Warn(KubernetesObject value) =>
-        value.Metadata.Labels?.Keys.Any(label => label.StartsWith(PodSecurityPrefix, StringComparison.Ordinal)) == true
-            ? ["pod security levels are stored, but this server does not enforce them yet"]
-            : [];
 
     private static void WriteName(KubernetesObject value) =>
         (value.Metadata.Labels ??= [])[NameLabel] = value.Metadata.Name;

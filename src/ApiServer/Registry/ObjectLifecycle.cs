@@ -23,15 +23,20 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         before is null ? ReceiveNew(value.Metadata, request) : ReceiveNext(value.Metadata, before.Metadata, request);
 
     /// <summary>Gives a new object its uid, creation time, generation and, if it has none, its name.</summary>
-    public void Stamp(KubernetesObject value, ObjectStrategy strategy)
+    /// <param name="value">The new object.</param>
+    /// <param name="strategy">Of its kind.</param>
+    /// <param name="earlier">What an earlier attempt got is given again; null for new values.</param>
+    public void Stamp(KubernetesObject value, ObjectStrategy strategy, ObjectMeta? earlier = null)
     {
         ObjectMeta metadata = value.Metadata;
-        metadata.Uid = names.NewUid();
-        metadata.CreationTimestamp = Now(time);
+        earlier = earlier is { Uid.Length: > 0 } && earlier.GenerateName == metadata.GenerateName ? earlier : null;
+        metadata.Uid = earlier?.Uid ?? names.NewUid();
+        metadata.CreationTimestamp = earlier?.CreationTimestamp ?? Now(time);
         metadata.Generation = strategy.HasGeneration ? 1 : metadata.Generation;
         if (metadata.Name.Length == 0 && metadata.GenerateName.Length > 0)
         {
-            metadata.Name = strategy.AddsSuffix ? names.Begin(metadata.GenerateName) : metadata.GenerateName;
+            metadata.Name = earlier?.Name
+                ?? (strategy.AddsSuffix ? names.Begin(metadata.GenerateName) : metadata.GenerateName);
         }
     }
 

@@ -111,6 +111,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
         }
 
         int taken = 0;
+        AdmissionRequest? previous = null;
         bool creates = intent.Create is not null
             || (intent.Apply is not null && request is { Subresource: "", View: not ScaleView });
         for (bool isRetry = false; current is not null || creates;)
@@ -122,6 +123,8 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
             }
 
             WriteAttempt attempt = begun.Value;
+            attempt.Admitted.Follow(previous);
+            previous = attempt.Admitted;
             ApiResult<WriteResult>? end = await TryAsync(attempt);
             if (end?.Error?.Code == TooLargeCode && MayDropOwners(attempt))
             {

@@ -112,7 +112,7 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
         if (before is null)
         {
             attempt.IsNameGenerated = admitted.Value.Metadata.Name.Length == 0;
-            life.Stamp(admitted.Value, strategy);
+            life.Stamp(admitted.Value, strategy, admitted.IsRetry ? admitted.Earlier?.Metadata : null);
             strategy.PrepareCreate(admitted.Value, request);
         }
         else

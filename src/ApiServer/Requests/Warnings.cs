@@ -23,13 +23,14 @@ internal static class Warnings
     /// <summary>Adds a warning. Text that a header cannot carry is dropped, as upstream does.</summary>
     public static void Add(HttpContext http, string text)
     {
-        if (text.Any(char.IsControl))
+        if (text.Length == 0 || text.Any(char.IsControl))
         {
             return;
         }
 
-        text = text.Length <= CharactersMax ? text : text[..CharactersMax];
+        // A long one is cut only if there is no room for it.
         int before = http.Response.Headers.Warning.Sum(warning => warning?.Length ?? 0);
+        text = text.Length <= CharactersMax || before + text.Length <= AllCharactersMax ? text : text[..CharactersMax];
         if (before + text.Length <= AllCharactersMax)
         {
             string quoted =

@@ -24,6 +24,11 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     /// <summary>The kind in the path. Permissions and errors use it: some kinds are served in two groups.</summary>
     public KindDescription Asked { get; init; } = Kind.Description;
 
+    /// <summary>
+    /// Null if the server writes by itself, or as a step of another request. Webhooks and policies do not see that.
+    /// </summary>
+    public RequestedPath? Path { get; init; }
+
     public UserInfo User { get; init; } = UserInfo.Anonymous;
 
     public bool IsDryRun { get; init; }

@@ -57,6 +57,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
         return new WriteRequest(view?.Stored ?? kind, Info.Place, Info.Name)
         {
             Asked = kind.Description,
+            Path = new RequestedPath(kind, Info.Subresource),
             View = view,
             // Scale is a view of the whole object, not a part of it.
             Subresource = view is ScaleView ? "" : Info.Subresource,

@@ -12,7 +12,8 @@ namespace Keelson.ApiServer.Verbs;
 /// </summary>
 /// <param name="pods">The pod kind.</param>
 /// <param name="binding">Carries it out.</param>
-internal sealed class BindVerb(ServedKind pods, PodBinding binding) : IResourceVerb
+/// <param name="sent">Reads the binding.</param>
+internal sealed class BindVerb(ServedKind pods, PodBinding binding, SentDocuments sent) : IResourceVerb
 {
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
@@ -22,7 +23,7 @@ internal sealed class BindVerb(ServedKind pods, PodBinding binding) : IResourceV
             return request.Error;
         }
 
-        ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, Binding.Definition);
+        ApiResult<KubernetesObject> body = await sent.ReadAsync(call, kind, request.Value, Binding.Definition);
         if (!body.IsOK)
         {
             return body.Error;
@@ -35,7 +36,7 @@ internal sealed class BindVerb(ServedKind pods, PodBinding binding) : IResourceV
         }
 
         ApiResult<WriteResult> bound =
-            await binding.BindAsync((Binding)body.Value, request.Value with { Name = name });
+            await binding.BindAsync((Binding)body.Value, request.Value with { Name = name, Path = null });
         return bound.IsOK ? StatusAnswers.Created : bound.Error;
     }
 }

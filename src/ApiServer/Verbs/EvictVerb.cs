@@ -8,7 +8,7 @@ using Keelson.Objects.PolicyV1;
 namespace Keelson.ApiServer.Verbs;
 
 /// <summary>Deletes a pod if its disruption budget allows it.</summary>
-internal sealed class EvictVerb(PodEviction eviction) : IResourceVerb
+internal sealed class EvictVerb(PodEviction eviction, SentDocuments sent) : IResourceVerb
 {
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
@@ -18,7 +18,7 @@ internal sealed class EvictVerb(PodEviction eviction) : IResourceVerb
             return request.Error;
         }
 
-        ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, Eviction.Definition);
+        ApiResult<KubernetesObject> body = await sent.ReadAsync(call, kind, request.Value, Eviction.Definition);
         if (!body.IsOK)
         {
             return body.Error;
@@ -30,8 +30,8 @@ internal sealed class EvictVerb(PodEviction eviction) : IResourceVerb
         }
 
         DeleteOptions options = ((Eviction)body.Value).DeleteOptions ?? new DeleteOptions();
-        StatusError? error =
-            RequestOptions.Check(options) ?? await eviction.EvictAsync(options, request.Value.With(options));
+        StatusError? error = RequestOptions.Check(options)
+            ?? await eviction.EvictAsync(options, request.Value.With(options) with { Path = null });
         return error is null ? StatusAnswers.Created : error;
     }
 }

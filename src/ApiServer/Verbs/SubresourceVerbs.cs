@@ -15,6 +15,7 @@ namespace Keelson.ApiServer.Verbs;
 internal sealed class SubresourceVerbs
 {
     private readonly IReadOnlyDictionary<string, IResourceVerb> _common;
+    private readonly IResourceVerb _log;
     private readonly IResourceVerb _connect;
     private readonly IResourceVerb _proxy;
     private readonly IResourceVerb _bind;
@@ -27,20 +28,22 @@ internal sealed class SubresourceVerbs
     {
         (ObjectStorage storage, _, ObjectWriter writer, TimeProvider time) = services;
         _common = common;
-        _connect = new ConnectVerb(storage, kinds.Find(Node.Definition).Form, services.Nodes);
-        _proxy = services.Proxy;
-        _bind = new BindVerb(kinds.Find(Pod.Definition), new PodBinding(writer, time));
+        var sent = new SentDocuments(services.Review);
+        _log = new ConnectVerb(storage, kinds.Find(Node.Definition).Form, services.Nodes);
+        _connect = new ReviewedConnection(_log, services.Review);
+        _proxy = new ReviewedConnection(services.Proxy, services.Review);
+        _bind = new BindVerb(kinds.Find(Pod.Definition), new PodBinding(writer, time), sent);
         var budgets = new DisruptionBudgets(kinds.Find(PodDisruptionBudget.Definition), storage, writer, time);
-        _evict = new EvictVerb(new PodEviction(storage, writer, budgets, time));
+        _evict = new EvictVerb(new PodEviction(storage, writer, budgets, time), sent);
         _getScale = new GetScaleVerb(storage);
-        _token = new TokenVerb(services.Tokens, new ObjectReader(services.Storage));
+        _token = new TokenVerb(services.Tokens, new ObjectReader(services.Storage), sent);
     }
 
     /// <summary>Null if the verb is not supported.</summary>
     public IResourceVerb? Find(RequestInfo info) => (info.Subresource, info.Verb) switch
     {
         ("attach" or "exec" or "portforward", "get" or "create") => _connect,
-        ("log", "get") => _connect,
+        ("log", "get") => _log,
         ("proxy", "get" or "create" or "update" or "patch" or "delete" or "options") => _proxy,
         ("binding", "create") => _bind,
         ("eviction", "create") => _evict,

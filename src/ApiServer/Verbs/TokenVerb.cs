@@ -10,11 +10,13 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Verbs;
 
 /// <summary>Gives out a token of a service account: kubectl create token.</summary>
-internal sealed class TokenVerb(TokenIssuer issuer, ObjectReader objects) : IResourceVerb
+internal sealed class TokenVerb(TokenIssuer issuer, ObjectReader objects, SentDocuments sent) : IResourceVerb
 {
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
-        ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, TokenRequest.Definition);
+        ApiResult<WriteRequest> write = call.ReadWrite(kind);
+        ApiResult<KubernetesObject> body =
+            write.IsOK ? await sent.ReadAsync(call, kind, write.Value, TokenRequest.Definition) : write.Error;
         if (!body.IsOK)
         {
             return body.Error;

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Storage;
@@ -9,6 +10,8 @@ namespace Keelson.ApiServer.Verbs;
 internal sealed record VerbServices(ObjectStorage Storage, EventHub Hub, ObjectWriter Writer, TimeProvider Time)
 {
     public required TokenIssuer Tokens { get; init; }
+
+    public required ISubmissionReview Review { get; init; }
 
     public required NodeLink Nodes { get; init; }
 

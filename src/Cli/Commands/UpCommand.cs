@@ -149,6 +149,7 @@ internal static class UpCommand
                     Certificates = certificates,
                     DataDirectory = directory,
                     TokenFile = settings.TokenFile,
+                    ChecksPolicyTypes = settings.ControlPlane.HasControllers,
                 }.WithServiceRanges(settings.Flags)),
             settings);
     }

@@ -5,19 +5,33 @@ namespace Keelson.Validation.Admissionregistration;
 /// <summary>kubernetes, pkg/apis/admissionregistration/validation: ValidateMutatingWebhookConfiguration.</summary>
 internal sealed class MutatingWebhookRules : RulesOf<MutatingWebhookConfiguration>
 {
-    protected override void Check(MutatingWebhookConfiguration value, FieldFaults faults) =>
-        WebhookRules.Check(value.Webhooks?.ConvertAll(AsValidating) ?? [], faults);
-
     /// <summary>The fields that both kinds of webhooks have.</summary>
-    private static ValidatingWebhook AsValidating(MutatingWebhook hook) => new()
+    public static ValidatingWebhook AsValidating(MutatingWebhook hook) => new()
     {
         Name = hook.Name,
         ClientConfig = hook.ClientConfig,
         Rules = hook.Rules,
+        FailurePolicy = hook.FailurePolicy,
+        MatchPolicy = hook.MatchPolicy,
         NamespaceSelector = hook.NamespaceSelector,
         ObjectSelector = hook.ObjectSelector,
         SideEffects = hook.SideEffects,
         TimeoutSeconds = hook.TimeoutSeconds,
         AdmissionReviewVersions = hook.AdmissionReviewVersions,
+        MatchConditions = hook.MatchConditions,
     };
+
+    protected override void Check(MutatingWebhookConfiguration value, FieldFaults faults) =>
+        WebhookRules.Check(HooksOf(value), [], faults);
+
+    protected override void CheckChange(
+        MutatingWebhookConfiguration value, MutatingWebhookConfiguration before, FieldFaults faults)
+    {
+        int start = faults.Count;
+        WebhookRules.Check(HooksOf(value), HooksOf(before), faults);
+        CheckRest(value, start, faults);
+    }
+
+    private static List<ValidatingWebhook> HooksOf(MutatingWebhookConfiguration value) =>
+        value.Webhooks?.ConvertAll(AsValidating) ?? [];
 }

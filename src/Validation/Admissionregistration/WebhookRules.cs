@@ -3,16 +3,18 @@ using Keelson.Objects.AdmissionregistrationV1;
 namespace Keelson.Validation.Admissionregistration;
 
 /// <summary>
-/// Admission webhooks (kubernetes, pkg/apis/admissionregistration/validation: validateValidatingWebhook). CEL
-/// expressions are not compiled.
+/// Admission webhooks (kubernetes, pkg/apis/admissionregistration/validation: validateValidatingWebhook).
 /// </summary>
 internal static class WebhookRules
 {
     private const int TimeoutSecondsMax = 30;
     private const string KnownVersions = "v1, v1beta1";
 
-    public static void Check(List<ValidatingWebhook> hooks, FieldFaults faults)
+    public static void Check(List<ValidatingWebhook> hooks, List<ValidatingWebhook> before, FieldFaults faults)
     {
+        HashSet<string> stored =
+            [.. before.SelectMany(static one => one.MatchConditions ?? []).Select(static one => one.Expression.Trim())];
+        var compiler = new AdmissionCompiler(hasParams: false, stored.Contains);
         HashSet<string> names = new(StringComparer.Ordinal);
         for (int index = 0; index < hooks.Count; index++)
         {
@@ -22,6 +24,10 @@ internal static class WebhookRules
             {
                 faults.InvalidIf(field.Child("name"), hook.Name, FaultsOfName(hook.Name));
             }
+            else
+            {
+                faults.Required(field.Child("name"));
+            }
 
             for (int rule = 0; rule < (hook.Rules?.Count ?? 0); rule++)
             {
@@ -29,6 +35,7 @@ internal static class WebhookRules
             }
 
             CheckOne(hook, field, faults);
+            MatchRules.Check(hook.MatchConditions ?? [], compiler, field.Child("matchConditions"), faults);
             CheckVersions(hook.AdmissionReviewVersions ?? [], field.Child("admissionReviewVersions"), faults);
             if (hook.Name.Length > 0 && !names.Add(hook.Name))
             {

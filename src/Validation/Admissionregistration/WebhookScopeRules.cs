@@ -8,8 +8,19 @@ internal static class WebhookScopeRules
     public static void Check(RuleWithOperations rule, FieldPath field, FieldFaults faults)
     {
         CheckList(rule.Operations, "operations", field.Child("operations"), faults);
+        foreach ((int index, string operation) in (rule.Operations ?? []).Index())
+        {
+            MatchRules.CheckChoice(
+                operation, field.Child("operations").At(index), faults, "*", "CONNECT", "CREATE", "DELETE", "UPDATE");
+        }
+
         CheckList(rule.ApiGroups, "API groups", field.Child("apiGroups"), faults);
         CheckList(rule.ApiVersions, "API versions", field.Child("apiVersions"), faults);
+        foreach ((int index, _) in (rule.ApiVersions ?? []).Index().Where(static one => one.Item.Length == 0))
+        {
+            faults.Required(field.Child("apiVersions").At(index));
+        }
+
         CheckResources(rule.Resources ?? [], field.Child("resources"), faults);
     }
 
@@ -47,12 +58,10 @@ internal static class WebhookScopeRules
             }
             else if (resource.Split('/', 2) is [var whole, var part])
             {
-                string? wider = new[] { $"{whole}/*", $"*/{part}" }
-                    .FirstOrDefault(seen.Contains);
-                faults.InvalidIf(
-                    field.At(index),
-                    resource,
-                    wider is null ? null : $"if '{wider}' is present, must not specify {resource}");
+                foreach (string wider in new[] { $"{whole}/*", $"*/{part}" }.Where(seen.Contains))
+                {
+                    faults.Invalid(field.At(index), resource, $"if '{wider}' is present, must not specify {resource}");
+                }
             }
         }
 

@@ -33,6 +33,7 @@ public sealed partial class RecordedAnswersTests
     [TestCase("access")]
     [TestCase("services")]
     [TestCase("apply")]
+    [TestCase("admission")]
     public void Requests_OfARecording_AreAnsweredAsByKubernetes(string recording)
     {
         string shared = FindShared();

@@ -1,0 +1,84 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Hub;
+using Keelson.ApiServer.Matching;
+using Keelson.ApiServer.Outbound;
+using Keelson.ApiServer.Policies;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Webhooks;
+using Keelson.Objects.AdmissionregistrationV1;
+
+namespace Keelson.ApiServer;
+
+/// <summary>
+/// The admission that users add, in upstream's order: mutating webhooks, policies, validating webhooks. None of them
+/// sees the objects that configure them, so an administrator can always remove one that is broken.
+/// </summary>
+internal sealed class AddedAdmission : IAdmissionPlugin, ISubmissionReview
+{
+    private readonly MatchServices _services;
+    private readonly WebhookEvents _events;
+    private readonly WebhookAdmission _webhooks;
+    private readonly PolicyAdmission _policies;
+    private readonly PolicyStatuses _statuses;
+    private AdmissionChain _own = new([]);
+
+    public AddedAdmission(MatchServices services, WebhookCaller caller, RandomNames names)
+    {
+        _services = services;
+        _events = new WebhookEvents(services, names);
+        _webhooks = new WebhookAdmission(services, new WebhookCalls(services, caller, names, _events));
+        _policies = new PolicyAdmission(services);
+        _statuses = new PolicyStatuses(services, _policies.Policies);
+    }
+
+    /// <inheritdoc cref="ApiServerOptions.ChecksPolicyTypes"/>
+    public bool ChecksTypes { get; init; }
+
+    public IObjectFollower Follower => new ObjectFollowers(
+        _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings);
+
+    /// <param name="own">The plugins that come first, and again after a webhook has changed the object.</param>
+    /// <returns>Those, followed by this one's.</returns>
+    public IAdmissionPlugin[] After(IAdmissionPlugin[] own)
+    {
+        _own = new AdmissionChain(own);
+        return
+        [
+            .. own, new ParameterAccess(_services, _policies.Policies), this,
+            _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings,
+        ];
+    }
+
+    public Task RunAsync(ObjectWriter writer, CancellationToken stop) =>
+        Task.WhenAll(
+            _events.RunAsync(writer, stop), ChecksTypes ? _statuses.RunAsync(writer, stop) : Task.CompletedTask);
+
+    public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
+        _webhooks.Mutating.All.Length > 0 && Submit(request) is { } submission
+            ? _webhooks.MutateAsync(submission, _own)
+            : default;
+
+    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
+        (_webhooks.Validating.All.Length > 0 || !_policies.IsEmpty) && Submit(request) is { } submission
+            ? ValidateAsync(submission)
+            : default;
+
+    public async ValueTask<StatusError?> ReviewAsync(Submission submission) =>
+        await _webhooks.MutateAsync(submission, _own) ?? await ValidateAsync(submission);
+
+    private static Submission? Submit(AdmissionRequest request) =>
+        request.Write.Asked.Group == ValidatingAdmissionPolicy.Definition.Group ? null : Submission.Of(request);
+
+    private async ValueTask<StatusError?> ValidateAsync(Submission submission)
+    {
+        var inspection = new Inspection(submission, _services);
+        StatusError? refusal = await _policies.ValidateAsync(inspection) ?? await _webhooks.ValidateAsync(inspection);
+        if (refusal is not null)
+        {
+            submission.Attempt?.Conclude();
+        }
+
+        return refusal;
+    }
+}

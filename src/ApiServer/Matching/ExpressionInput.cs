@@ -1,0 +1,118 @@
+using Keelson.ApiServer.Access;
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Requests;
+using Keelson.Cel;
+using Keelson.Cel.Evaluation;
+using Keelson.Cel.Values;
+using Keelson.Validation.Admissionregistration;
+
+namespace Keelson.ApiServer.Matching;
+
+/// <summary>
+/// What the expressions of a webhook or a policy are evaluated on (apiserver, pkg/admission/plugin/cel/activation.go).
+/// </summary>
+internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Services)
+{
+    public const string OverBudget =
+        "validation failed due to running out of cost budget, no further validation rules will be run";
+
+    public CelValue Params { get; init; } = CelNull.Instance;
+
+    public Func<CelValue> Space { get; init; } = static () => CelNull.Instance;
+
+    public IReadOnlyDictionary<string, CelProgram>? Variables { get; init; }
+
+    /// <summary>Null if the budget did not suffice. An error has upstream's whole message.</summary>
+    /// <param name="expressions">A missing one gives null.</param>
+    /// <param name="budget">Pays for the variables too.</param>
+    public CelValue[]? Evaluate(IReadOnlyList<AdmissionExpression?> expressions, CelBudget budget)
+    {
+        var results = new CelValue[expressions.Count];
+        CelBindings? bindings = null;
+        for (int index = 0; index < results.Length; index++)
+        {
+            AdmissionExpression? expression = expressions[index];
+            results[index] = expression is null ? CelNull.Instance
+                : expression.Program?.Evaluate(bindings ??= Bind(budget), budget) switch
+                {
+                    null => new CelError($"compilation error: {expression.Fault}"),
+                    { Error: { } error } =>
+                        new CelError($"expression '{expression.Source}' resulted in error: {error}"),
+                    { } result => result.Value,
+                };
+            if (budget.IsExceeded)
+            {
+                return null;
+            }
+        }
+
+        return results;
+    }
+
+    /// <summary>
+    /// Whether all match conditions hold. One that is false counts more than the errors of others (apiserver,
+    /// pkg/admission/plugin/webhook/matchconditions).
+    /// </summary>
+    /// <param name="conditions">Compiled.</param>
+    /// <param name="labels">Name, kind and type of their owner, for metrics.</param>
+    public (bool Holds, string? Fault) Test(AdmissionExpression[] conditions, params string[] labels)
+    {
+        if (Evaluate(conditions, new CelBudget(CelBudget.ForMatchConditions)) is not { } results)
+        {
+            return (false, OverBudget);
+        }
+
+        string[] errors = [.. results.OfType<CelError>().Select(static error => error.Message).Distinct()];
+        bool isExcluded = results.Contains(CelBool.False);
+        if (isExcluded || errors.Length > 0)
+        {
+            Services.Series.Count(
+                isExcluded ? AdmissionMetric.ConditionExclusions : AdmissionMetric.ConditionErrors,
+                [.. labels, Shown.Submission.Operation]);
+        }
+
+        return isExcluded || errors.Length == 0 ? (!isExcluded, null)
+            : (false, errors.Length == 1 ? errors[0] : $"[{string.Join(", ", errors)}]");
+    }
+
+    private CelBindings Bind(CelBudget budget)
+    {
+        Submission submission = Shown.Submission;
+        var authorizer = CelAuthorizer.Of(Answer);
+        CelBindings bindings = new CelBindings()
+            .Set("object", () => Shown.CelObject)
+            .Set("oldObject", () => Shown.CelOldObject)
+            .Set("request", () => Shown.CelRequest)
+            .Set("params", Params)
+            .Set("namespaceObject", Space)
+            .Set("authorizer", authorizer)
+            .Set("authorizer.requestResource", () => authorizer.ForResource(new AccessQuestion
+            {
+                Group = submission.Path.Kind.Description.Group,
+                Resource = submission.Path.Kind.Description.Plural,
+                Subresource = submission.Path.Subresource,
+                Namespace = submission.Space,
+                Name = submission.Name,
+            }));
+        return Variables is null ? bindings : bindings.Set("variables", new CelVariables(Variables, bindings, budget));
+    }
+
+    private CelDecision Answer(AccessQuestion question)
+    {
+        UserInfo user = question.ServiceAccount is var (space, name)
+            ? new(ServiceAccountName.Of(space, name), [ServiceAccountName.Group, ServiceAccountName.GroupOf(space)])
+            : Shown.Submission.Write.User;
+        AccessDecision decision = Services.Authorize(new AccessRequest(user, question.Verb)
+        {
+            IsResource = question.Path is null,
+            Path = question.Path ?? "",
+            Group = question.Group,
+            Resource = question.Resource,
+            Subresource = question.Subresource,
+            Namespace = question.Namespace,
+            Name = question.Name,
+            FieldSelector = question.FieldSelector,
+        });
+        return new CelDecision(decision.IsAllowed, decision.Explain(user));
+    }
+}

@@ -1,0 +1,152 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.BatchV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
+
+namespace Keelson.ApiServer.PodSecurity;
+
+/// <summary>
+/// Refuses pods that do not meet the level in their namespace's labels, and warns of templates and existing pods that
+/// would not (pod-security-admission, admission/admission.go).
+/// </summary>
+internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPlugin
+{
+    /// <summary>So many pods are looked at when a namespace's level rises; upstream's number.</summary>
+    private const int PodsMax = 3000;
+
+    private static readonly StoredForm Pods = new(Pod.Definition);
+
+    private readonly ObjectLookup<Namespace> _spaces = new(storage);
+
+    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => request switch
+    {
+        { IsDelete: true } => default,
+        { Value: Pod pod } => IsNews(pod, request) ? CheckAsync(pod.Metadata, pod.Spec, request) : default,
+        { Write.Path.Subresource: not "" } or { Write.Path: null } => default,
+        { Value: Namespace space } => CheckAsync(space, (Namespace?)request.Before, request),
+        _ => TemplateOf(request.Value) is { } one ? CheckAsync(one.Metadata, one.Spec, request) : default,
+    };
+
+    /// <summary>Other changes of a pod are allowed even if it no longer meets the level.</summary>
+    private static bool IsNews(Pod pod, AdmissionRequest request) => request.Before is not Pod before
+        || (request.Write.Subresource is not ("status" or "binding") && !ImagesOf(pod).SequenceEqual(ImagesOf(before)));
+
+    private static IEnumerable<string> ImagesOf(Pod pod) =>
+        (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers ?? []).Select(static one => one.Image)
+            .Concat((pod.Spec.EphemeralContainers ?? []).Select(static one => one.Image));
+
+    private static PodTemplateSpec? TemplateOf(KubernetesObject value) => value switch
+    {
+        PodTemplate template => template.Template,
+        ReplicationController controller => controller.Spec.Template,
+        Deployment deployment => deployment.Spec.Template,
+        ReplicaSet set => set.Spec.Template,
+        StatefulSet set => set.Spec.Template,
+        DaemonSet set => set.Spec.Template,
+        Job job => job.Spec.Template,
+        CronJob job => job.Spec.JobTemplate.Spec.Template,
+        _ => null,
+    };
+
+    private static string? Describe(ObjectMeta metadata, PodSpec spec, SecurityLevel level) =>
+        level.Strictness != SecurityLevel.Privileged
+        && Violation.Of(new(metadata, spec), level) is { Length: > 0 } found
+            ? $"PodSecurity \"{level}\": {string.Join<Violation>(", ", found)}"
+            : null;
+
+    private static string Summarize(IGrouping<string, string> pods)
+    {
+        int others = pods.Count() - 1;
+        string more = others == 0 ? "" : $" (and {others} other {CheckedPod.Plural("pod", others)})";
+        return $"{pods.Min(StringComparer.Ordinal)}{more}: {pods.Key}";
+    }
+
+    private async ValueTask<StatusError?> CheckAsync(ObjectMeta metadata, PodSpec spec, AdmissionRequest request)
+    {
+        ApiResult<Found<Namespace>> space = request.Space is { } known
+            ? known
+            : await _spaces.FindAsync(request, "", request.Write.Namespace);
+        if (!space.IsOK)
+        {
+            return space.Error;
+        }
+
+        (SecurityLevel enforce, SecurityLevel warn) = SecurityLevel.Of(space.Value.Value?.Metadata.Labels, null);
+        bool isPod = request.Value is Pod;
+        if (isPod && Describe(metadata, spec, enforce) is { } fault)
+        {
+            return request.Forbid($"violates {fault}");
+        }
+
+        if (!(isPod && warn == enforce) && Describe(metadata, spec, warn) is { } warning)
+        {
+            request.Warn($"would violate {warning}");
+        }
+
+        return null;
+    }
+
+    private async ValueTask<StatusError?> CheckAsync(Namespace space, Namespace? before, AdmissionRequest request)
+    {
+        (FieldFaults faults, FieldFaults earlier) = (new(), new());
+        SecurityLevel level = SecurityLevel.Of(space.Metadata.Labels, faults).Enforce;
+        SecurityLevel old = SecurityLevel.Of(before?.Metadata.Labels, earlier).Enforce;
+        if (faults.Count > 0 && !faults.All.SequenceEqual(earlier.All))
+        {
+            return StatusErrors.Invalid(
+                space.Kind,
+                space.Metadata.Name,
+                [
+                    .. faults.All.Select(static one =>
+                        new StatusCause { Reason = one.Reason, Message = one.Message, Field = one.Field }),
+                ]);
+        }
+
+        if (before is not null && level.Strictness != SecurityLevel.Privileged
+            && (level.Strictness > old.Strictness || level.Minor != old.Minor))
+        {
+            await WarnOfPodsAsync(space.Metadata.Name, level, request);
+        }
+
+        return null;
+    }
+
+    private async Task WarnOfPodsAsync(string space, SecurityLevel level, AdmissionRequest request)
+    {
+        List<(string Controls, string Name)> all = [];
+        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(Pod.Definition, space))
+        {
+            Cancellation = request.Write.Cancellation,
+        };
+        while (pages.HasMore && all.Count < PodsMax && await pages.ReadNextAsync() is { IsOK: true } read)
+        {
+            using RangeReply page = read.Value;
+            all.AddRange(
+                from stored in page.Values
+                let pod = (Pod)Pods.Decode(stored.Value.Span, stored.ModRevision)
+                let found = Violation.Of(new(pod.Metadata, pod.Spec), level)
+                select (string.Join(", ", found.Select(static one => one.Control)), pod.Metadata.Name));
+        }
+
+        if (pages.HasMore)
+        {
+            request.Warn($"new PodSecurity enforce level only checked against the first {all.Count} existing pods");
+        }
+
+        foreach (string pods in all.Where(static one => one.Controls.Length > 0)
+            .GroupBy(static one => one.Controls, static one => one.Name).Select(Summarize)
+            .Order(StringComparer.Ordinal))
+        {
+            // It is told only once.
+            request.Warn(
+                $"existing pods in namespace \"{space}\" violate the new PodSecurity enforce level \"{level}\"");
+            request.Warn(pods);
+        }
+    }
+}

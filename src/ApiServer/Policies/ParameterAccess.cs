@@ -1,0 +1,66 @@
+using Keelson.ApiServer.Access;
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Hub;
+using Keelson.ApiServer.Matching;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.AdmissionregistrationV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.ApiServer.Policies;
+
+/// <summary>
+/// Messages of a policy can show its parameters, so whoever chooses them must be allowed to read them (kubernetes,
+/// pkg/registry/admissionregistration: authz.go of both kinds).
+/// </summary>
+internal sealed class ParameterAccess(MatchServices services, ObjectCache<ValidatingAdmissionPolicy> policies)
+    : IAdmissionPlugin
+{
+    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => new(request.Value switch
+    {
+        ValidatingAdmissionPolicy { Spec.ParamKind: { } kind }
+            when !kind.DeepEquals((request.Before as ValidatingAdmissionPolicy)?.Spec.ParamKind) =>
+                Check(kind, request),
+        ValidatingAdmissionPolicyBinding { Spec: { ParamRef: { } reference } spec }
+            when (request.Before as ValidatingAdmissionPolicyBinding)?.Spec is var old
+                && (old?.PolicyName != spec.PolicyName || !reference.DeepEquals(old.ParamRef)) =>
+            Check(spec.PolicyName, reference, request),
+        _ => null,
+    });
+
+    private static StatusError Refuse(AdmissionRequest request, string field, string why) => StatusErrors.Invalid(
+        request.Value.Kind,
+        request.Value.Metadata.Name,
+        [new StatusCause { Reason = "FieldValueForbidden", Field = field, Message = $"Forbidden: {why}" }]);
+
+    private StatusError? Check(ParamKind kind, AdmissionRequest request) =>
+        services.Authorize(Ask(request, "get", kind) with { Name = "*", Namespace = "*" }).IsAllowed ? null : Refuse(
+            request,
+            "spec.paramKind",
+            $"user {request.Write.User.Name} must have \"get\" permission on all objects of the referenced paramKind "
+            + $"(kind={kind.Kind}, apiVersion={kind.ApiVersion})");
+
+    private StatusError? Check(string name, ParamRef reference, AdmissionRequest request)
+    {
+        ValidatingAdmissionPolicy? policy = policies.In("").FirstOrDefault(one => one.Metadata.Name == name);
+        AccessRequest question = Ask(request, reference.Name.Length > 0 ? "get" : "list", policy?.Spec.ParamKind) with
+        {
+            Name = reference.Name,
+            Namespace = reference.Namespace,
+        };
+        string lacks = $"user {request.Write.User.Name} does not have \"{question.Verb}\" permission";
+        return services.Authorize(question).IsAllowed ? null : Refuse(
+            request,
+            "spec.paramRef",
+            question.Resource != "*" ? $"{lacks} on the object referenced by paramRef"
+            : $"unable to {(policy is null ? $"get policy {name}" : "resolve paramKind")} to determine minimum "
+                + $"required permissions and {lacks} for all groups, versions and resources");
+    }
+
+    /// <summary>What is not known yet may become anything.</summary>
+    private AccessRequest Ask(AdmissionRequest request, string verb, ParamKind? kind) => new(request.Write.User, verb)
+    {
+        IsResource = true,
+        Group = kind is null ? "*" : kind.ApiVersion.Split('/') is [var group, _] ? group : "",
+        Resource = (kind is null ? null : services.Index.Find(kind.ApiVersion, kind.Kind))?.Description.Plural ?? "*",
+    };
+}

@@ -1,0 +1,26 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+
+namespace Keelson.ApiServer.Verbs;
+
+/// <summary>Reads bindings, evictions and requests for tokens, and shows them to webhooks and policies.</summary>
+internal sealed class SentDocuments(ISubmissionReview review)
+{
+    /// <summary>The writes that carry the document out are not shown again: they must not have a path.</summary>
+    public async ValueTask<ApiResult<KubernetesObject>> ReadAsync(
+        ApiCall call, ServedKind asked, WriteRequest request, KindDescription kind)
+    {
+        ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, kind);
+        if (!body.IsOK)
+        {
+            return body;
+        }
+
+        var submission = new Submission(request, new(asked, call.Info.Subresource), "CREATE") { Value = body.Value };
+        StatusError? refusal =
+            ObjectIdentity.Apply(body.Value.Metadata, request.Namespace) ?? await review.ReviewAsync(submission);
+        return refusal is null ? (KubernetesObject)submission.Value : refusal;
+    }
+}

@@ -1,0 +1,118 @@
+using System.Threading.Channels;
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Matching;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.ApiServer.Webhooks;
+
+/// <summary>
+/// Tells of a webhook's trouble in the log and in events about its configuration, each kind of it once a minute at
+/// most. No request waits for that.
+/// </summary>
+internal sealed class WebhookEvents(MatchServices services, RandomNames names)
+{
+    private const int WaitingMax = 100;
+    private const int RememberedMax = 1000;
+    private const int MessageLengthMax = 1000;
+    private const string Space = "default";
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
+
+    private readonly Channel<Event> _waiting = Channel.CreateBounded<Event>(WaitingMax);
+    private readonly Dictionary<(string Configuration, string Name, string Reason), long> _told = [];
+    private readonly Lock _lock = new();
+
+    public void TellOfFailure(Webhook hook, string failure) => Tell(hook, "WebhookFailed", failure);
+
+    public void TellOfCircuit(Webhook hook, bool isOpen) => Tell(
+        hook,
+        isOpen ? "WebhookCircuitOpened" : "WebhookCircuitClosed",
+        isOpen ? "no answers in time; one request a second is sent, the others fail at once" : "no longer late");
+
+    public void TellOfExemption(Webhook hook, Submission submission)
+    {
+        string resource = $"{submission.Path.Kind.Description.Plural}/{submission.Path.Subresource}".TrimEnd('/');
+        string name = $"{submission.Write.Namespace}/{submission.Name}".TrimStart('/');
+        Tell(
+            hook,
+            "WebhookBypassed",
+            $"{submission.Operation} of {resource} \"{name}\" by {submission.Write.User.Name} went on without it, "
+            + "because the cluster needs that to recover");
+    }
+
+    public async Task RunAsync(ObjectWriter writer, CancellationToken stop)
+    {
+        var request = new WriteRequest(services.Kinds.Current.Find(Event.Definition), Space, "")
+        {
+            User = UserInfo.Server,
+            Cancellation = stop,
+        };
+        try
+        {
+            await foreach (Event one in _waiting.Reader.ReadAllAsync(stop))
+            {
+                // The log has it if the store does not take it.
+                await writer.CreateAsync(one, request);
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The server is stopping.
+        }
+    }
+
+    private bool IsNews(Webhook hook, string reason)
+    {
+        (string, string, string) key = (hook.Configuration.Metadata.Uid, hook.Name, reason);
+        lock (_lock)
+        {
+            if (_told.TryGetValue(key, out long last) && services.Time.GetElapsedTime(last) < Pause)
+            {
+                return false;
+            }
+
+            if (_told.Count >= RememberedMax)
+            {
+                _told.Clear();
+            }
+
+            _told[key] = services.Time.GetTimestamp();
+            return true;
+        }
+    }
+
+    private void Tell(Webhook hook, string reason, string what)
+    {
+        if (!IsNews(hook, reason))
+        {
+            return;
+        }
+
+        what = string.Concat(what.EnumerateRunes().Take(MessageLengthMax));
+        services.Logger.WebhookInTrouble(hook.Name, reason, what);
+        DateTimeOffset now = ObjectLifecycle.Now(services.Time);
+        KubernetesObject about = hook.Configuration;
+        _waiting.Writer.TryWrite(new Event
+        {
+            Metadata = new() { Name = names.Begin($"{about.Metadata.Name}.") },
+            InvolvedObject = new ObjectReference
+            {
+                ApiVersion = about.Kind.ApiVersion,
+                Kind = about.Kind.Name,
+                Name = about.Metadata.Name,
+                Uid = about.Metadata.Uid,
+            },
+            Type = reason == "WebhookCircuitClosed" ? "Normal" : "Warning",
+            Reason = reason,
+            Message = $"webhook {hook.Name}: {what}",
+            Source = new EventSource { Component = "apiserver" },
+            FirstTimestamp = now,
+            LastTimestamp = now,
+            Count = 1,
+        });
+    }
+}

@@ -1,0 +1,80 @@
+using Keelson.Cel;
+using Keelson.Cel.Types;
+using Keelson.Cel.Values;
+
+namespace Keelson.Validation.Admissionregistration;
+
+/// <summary>
+/// Compiles the expressions of one webhook or policy (apiserver, pkg/admission/plugin/cel: compile.go, composition.go).
+/// </summary>
+/// <param name="hasParams">The policy has a paramKind.</param>
+/// <param name="isStored">Tells the expressions that were accepted before; they may use newer functions.</param>
+internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStored)
+{
+    private readonly Dictionary<string, CelType> _variables = new(StringComparer.Ordinal);
+
+    public CelType ObjectType { get; init; } = CelType.Dyn;
+
+    public CelType ParamsType { get; init; } = CelType.Dyn;
+
+    /// <summary>"variables" is declared, even if none of them is.</summary>
+    public bool HasVariables { get; set; }
+
+    public static AdmissionCompiler ForStored(bool hasParams) => new(hasParams, static _ => true);
+
+    public AdmissionExpression Compile(string source, ExpressionUse use)
+    {
+        CelCompilation compiled = EnvironmentOf(source, use).Compile(source);
+        if (compiled.Program is not { } program)
+        {
+            string step = compiled.IsWellTyped ? "program instantiation" : "compilation";
+            return new(source, null, $"{step} failed: {compiled.Error}") { IsFaultInternal = compiled.IsWellTyped };
+        }
+
+        string? wanted = (use, program.OutputType.Kind) switch
+        {
+            (ExpressionUse.Condition, not CelKind.Bool) => "bool",
+            (ExpressionUse.Message, not CelKind.String) => "string",
+            (ExpressionUse.Annotation, not (CelKind.String or CelKind.Null)) => "one of [string null_type]",
+            _ => null,
+        };
+        return wanted is null
+            ? new(source, program)
+            : new(source, null, $"must evaluate to {wanted} but got {program.OutputType}");
+    }
+
+    /// <summary>Compiles a variable, which the expressions after it may use.</summary>
+    public AdmissionExpression Declare(string name, string source)
+    {
+        HasVariables = true;
+        AdmissionExpression compiled = Compile(source, ExpressionUse.Variable);
+        _variables[name] = Plain(compiled.Program?.OutputType ?? CelType.Dyn);
+        return compiled;
+    }
+
+    /// <summary>Variables keep only the types that JSON has, and times.</summary>
+    private static CelType Plain(CelType type) => type.Kind switch
+    {
+        CelKind.List or CelKind.Map => type.With([.. type.Parameters.Select(Plain)]),
+        CelKind.Null or (>= CelKind.Bool and <= CelKind.Timestamp) => type,
+        _ => CelType.Dyn,
+    };
+
+    private CelEnvironment EnvironmentOf(string source, ExpressionUse use)
+    {
+        CelEnvironment all = (isStored(source) ? CelEnvironment.ForStored : CelEnvironment.ForNew)
+            .With("object", ObjectType)
+            .With("oldObject", ObjectType)
+            .With("request", AdmissionTypes.Request)
+            .With("namespaceObject", AdmissionTypes.Namespace);
+        all = hasParams ? all.With("params", ParamsType) : all;
+        if (HasVariables)
+        {
+            all = all.With("variables", CelType.Object(CelVariables.TypeName, _variables));
+        }
+
+        return use == ExpressionUse.Message ? all : all
+            .With("authorizer", CelAuthorizer.AuthorizerType)
+            .With("authorizer.requestResource", CelAuthorizer.ResourceCheckType);
+    }
+}

@@ -1,0 +1,92 @@
+using Keelson.Objects.AdmissionregistrationV1;
+
+namespace Keelson.Validation.Admissionregistration;
+
+/// <summary>
+/// Which requests a policy or a webhook is for (kubernetes, pkg/apis/admissionregistration/validation:
+/// validateMatchResources, validateMatchConditions).
+/// </summary>
+internal static class MatchRules
+{
+    private const int ConditionsMax = 64;
+
+    public static void Check(MatchResources match, FieldPath field, FieldFaults faults)
+    {
+        CheckChoice(match.MatchPolicy, field.Child("matchPolicy"), faults, "Equivalent", "Exact");
+        LabelRules.CheckSelector(match.NamespaceSelector, field.Child("namespaceSelector"), faults);
+        LabelRules.CheckSelector(match.ObjectSelector, field.Child("objectSelector"), faults);
+        CheckRules(match.ResourceRules ?? [], field.Child("resourceRules"), faults);
+        CheckRules(match.ExcludeResourceRules ?? [], field.Child("excludeResourceRules"), faults);
+    }
+
+    public static void Check(
+        List<MatchCondition> conditions, AdmissionCompiler compiler, FieldPath field, FieldFaults faults)
+    {
+        if (conditions.Count > ConditionsMax)
+        {
+            faults.TooMany(field, conditions.Count, ConditionsMax);
+        }
+
+        HashSet<string> names = new(StringComparer.Ordinal);
+        foreach ((int index, MatchCondition condition) in conditions.Index())
+        {
+            FieldPath own = field.At(index);
+            if (condition.Expression.Trim() is { Length: > 0 } source)
+            {
+                compiler.Compile(source, ExpressionUse.Condition).Report(own.Child("expression"), faults);
+            }
+            else
+            {
+                faults.Required(own.Child("expression"));
+            }
+
+            if (condition.Name.Length == 0)
+            {
+                faults.Required(own.Child("name"));
+                continue;
+            }
+
+            faults.InvalidIf(own.Child("name"), condition.Name, Names.FaultsOfQualifiedName(condition.Name));
+            if (!names.Add(condition.Name))
+            {
+                faults.Duplicate(own.Child("name"), condition.Name);
+            }
+        }
+    }
+
+    /// <summary>A missing value has no fault.</summary>
+    public static void CheckChoice(
+        string? value, FieldPath field, FieldFaults faults, params ReadOnlySpan<string> supported)
+    {
+        if (value is not null && !supported.Contains(value))
+        {
+            faults.NotSupported(field, value, supported);
+        }
+    }
+
+    private static void CheckRules(List<NamedRuleWithOperations> rules, FieldPath field, FieldFaults faults)
+    {
+        foreach ((int index, NamedRuleWithOperations rule) in rules.Index())
+        {
+            HashSet<string> seen = new(StringComparer.Ordinal);
+            foreach ((int place, string name) in (rule.ResourceNames ?? []).Index())
+            {
+                FieldPath own = field.At(index).Child("resourceNames").At(place);
+                faults.InvalidIf(own, name, Names.FaultsOfPathSegment(name));
+                if (!seen.Add(name))
+                {
+                    faults.Duplicate(own, name);
+                }
+            }
+
+            var plain = new RuleWithOperations
+            {
+                Operations = rule.Operations,
+                ApiGroups = rule.ApiGroups,
+                ApiVersions = rule.ApiVersions,
+                Resources = rule.Resources,
+            };
+            WebhookScopeRules.Check(plain, field.At(index), faults);
+        }
+    }
+}

@@ -1,0 +1,260 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Keelson.ApiServer.Tests.Webhooks;
+
+/// <summary>Goal: a webhook gets the requests that it wants, once, and as upstream shows them.</summary>
+public sealed class WebhookRequestTests : AdmissionFixture
+{
+    private const string Denial = "\"allowed\":false";
+    private const string Deployments = "/apis/apps/v1/namespaces/default/deployments";
+
+    [OneTimeSetUp]
+    public async Task AddObjectsAsync()
+    {
+        await CreateAsync($"{Default}/serviceaccounts", """{"metadata":{"name":"s"}}""");
+        await CreateAsync($"{Default}/pods", $$"""{"metadata":{"name":"p"},{{PodSpec}} }""");
+        await CreateAsync(Deployments, $$"""
+            {"metadata":{"name":"d"},"spec":{"selector":{"matchLabels":{"a":"b"} },
+             "template":{"metadata":{"labels":{"a":"b"} },{{PodSpec}} } } }
+            """);
+    }
+
+    [Test]
+    public async Task NewObject_HasNoNameForMutatingWebhooks_AndHasOneForValidatingOnes()
+    {
+        await AddAsync(Mutating, "m", Rule("configmaps"));
+        await AddAsync(Validating, "v", Rule("configmaps"), more: """{"admissionReviewVersions":["v9","v1beta1"]}""");
+        JsonNode made = await CreateAsync($"{Maps}?dryRun=All&fieldManager=me", Unnamed);
+        Assert.That(Asked, Has.Length.EqualTo(2));
+        (JsonObject early, JsonNode late) = (Asked[0].AsObject(), Asked[1]);
+        JsonObject metadata = early["object"]!["metadata"]!.AsObject();
+        Assert.Multiple(() =>
+        {
+            Assert.That(
+                metadata.Select(static one => one.Key).Except(["managedFields"]),
+                Is.EqualTo(["generateName", "namespace"]));
+            Assert.That($"{early["name"]}|{early["operation"]}|{early["dryRun"]}", Is.EqualTo("|CREATE|true"));
+            Assert.That(
+                $"{early["options"]!["kind"]} {early["options"]!["fieldManager"]}", Is.EqualTo("CreateOptions me"));
+            Assert.That(early.ContainsKey("oldObject") && early["oldObject"] is null, Is.True);
+            Assert.That((string)late["name"]!, Is.EqualTo((string)made["metadata"]!["name"]!));
+            Assert.That((string)late["object"]!["metadata"]!["uid"]!, Is.EqualTo((string)made["metadata"]!["uid"]!));
+            Assert.That((string)late.Parent!["apiVersion"]!, Is.EqualTo("admission.k8s.io/v1beta1"));
+        });
+    }
+
+    [TestCase("PATCH", $"{Default}/pods/p", "{}", "UPDATE pods/ Pod Pod UpdateOptions")]
+    [TestCase("PATCH", $"{Default}/pods/p/status", "{}", "UPDATE pods/status Pod Pod UpdateOptions")]
+    [TestCase("PATCH", $"{Deployments}/d/scale", "{}", "UPDATE deployments/scale Scale Scale UpdateOptions")]
+    [TestCase("DELETE", $"{Default}/pods/p", null, "DELETE pods/  Pod DeleteOptions")]
+    [TestCase("DELETE", $"{Default}/serviceaccounts", null, "DELETE serviceaccounts/  ServiceAccount DeleteOptions")]
+    [TestCase("POST", $"{Default}/pods/p/eviction", """{"metadata":{"name":"p"}}""",
+        "CREATE pods/eviction Eviction  CreateOptions")]
+    [TestCase("POST", $"{Default}/pods/p/binding", """{"metadata":{"name":"p"}}""",
+        "CREATE pods/binding Binding  CreateOptions")]
+    [TestCase("POST", $"{Default}/bindings", """{"metadata":{"name":"p"}}""",
+        "CREATE bindings/ Binding  CreateOptions")]
+    [TestCase("POST", $"{Default}/serviceaccounts/s/token", "{}",
+        "CREATE serviceaccounts/token TokenRequest  CreateOptions")]
+    [TestCase("GET", $"{Default}/pods/p/exec?command=ls", null, "CONNECT pods/exec PodExecOptions  ")]
+    [TestCase("POST", $"{Default}/pods/p/attach", null, "CONNECT pods/attach PodAttachOptions  ")]
+    [TestCase("POST", $"{Default}/pods/p/portforward", null, "CONNECT pods/portforward PodPortForwardOptions  ")]
+    [TestCase("GET", $"{Default}/services/hook/proxy/a", null, "CONNECT services/proxy ServiceProxyOptions  ")]
+    public async Task Request_OfAnyKind_IsShownOnce_AndCanBeDenied(
+        string method, string path, string? body, string expected)
+    {
+        await AddAsync(Validating, "v", Rule("*/*"), Denial);
+        Reply reply = await SendAsync(method, path, body);
+        Assert.That(
+            (reply.Code, reply.Message),
+            Is.EqualTo((400, "admission webhook \"v.example.com\" denied the request without explanation")));
+        Assert.That(
+            Asked.Select(static one => $"{one["operation"]} {one["resource"]!["resource"]}/{one["subResource"]} "
+                + $"{one["object"]?["kind"]} {one["oldObject"]?["kind"]} {one["options"]?["kind"]}"),
+            Is.EqualTo([expected]));
+    }
+
+    [Test]
+    public async Task Eviction_IsNoDeletionAndNoUpdate_AndLogsAreNoConnection()
+    {
+        await CreateAsync($"{Default}/pods", $$"""{"metadata":{"name":"e"},{{PodSpec}} }""");
+        await AddAsync(Validating, "v", Rule("*/*"));
+        (await Api.Admin.GetAsync($"{Default}/pods/e/log")).Dispose();
+        await CreateAsync($"{Default}/pods/e/binding", """{"metadata":{"name":"e"},"target":{"name":"n"}}""");
+        await CreateAsync($"{Default}/pods/e/eviction", """{"metadata":{"name":"e"}}""");
+        Assert.That(Asked.Select(static one => (string?)one["subResource"]), Is.EqualTo(["binding", "eviction"]));
+    }
+
+    [TestCase("configmaps", "{}", true)]
+    [TestCase("configmaps/*", "{}", true)]
+    [TestCase("*/status", "{}", false)]
+    [TestCase("secrets", "{}", false)]
+    [TestCase("*", """{"rules":[]}""", false)]
+    [TestCase("*", """{"objectSelector":{"matchLabels":{"a":"b"}}}""", true)]
+    [TestCase("*", """{"objectSelector":{"matchLabels":{"a":"c"}}}""", false)]
+    [TestCase("*", """{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"default"}}}""", true)]
+    [TestCase("*", """{"namespaceSelector":{"matchLabels":{"a":"b"}}}""", false)]
+    [TestCase("*", """{"matchConditions":[{"name":"c","expression":"object.metadata.labels.a == 'b'"}]}""", true)]
+    [TestCase("*", """{"matchConditions":[{"name":"c","expression":"request.operation != 'CREATE'"}]}""", false)]
+    [TestCase("*", """
+        {"matchConditions":[{"name":"c","expression":"object.none == 1"},{"name":"d","expression":"false"}]}
+        """, false)]
+    [TestCase("*", """
+        {"rules":[{"apiGroups":["*"],"apiVersions":["*"],"resources":["*"],"operations":["*"],"scope":"Cluster"}]}
+        """, false)]
+    public async Task Webhook_GetsOnlyWhatItWants(string resource, string more, bool isCalled)
+    {
+        await AddAsync(Validating, "v", Rule(resource), more: more);
+        await CreateAsync(Maps, """{"metadata":{"generateName":"a-","labels":{"a":"b"}}}""");
+        Assert.That(Asked, Has.Length.EqualTo(isCalled ? 1 : 0));
+    }
+
+    [TestCase("Fail", 403)]
+    [TestCase("Ignore", 201)]
+    public async Task MatchCondition_WithAnError_FollowsTheFailurePolicy(string policy, int code)
+    {
+        await AddAsync(Mutating, "m", Rule("*"), Denial, $$"""
+            {"failurePolicy":"{{policy}}","matchConditions":[{"name":"c","expression":"object.none == 1"}]}
+            """);
+        Assert.That((await SendAsync("POST", Maps, Unnamed)).Code, Is.EqualTo(code));
+    }
+
+    [Test]
+    public async Task Namespace_IsSelectedByItsOwnLabels_AndTheirChangeCountsAtOnce()
+    {
+        const string Space = "/api/v1/namespaces/n";
+        await AddAsync(Validating, "v", Rule("*"), more: """{"namespaceSelector":{"matchLabels":{"a":"b"}}}""");
+        await CreateAsync("/api/v1/namespaces", """{"metadata":{"name":"n"}}""");
+        await CreateAsync($"{Space}/configmaps", Unnamed);
+        await SendAsync("PATCH", Space, """{"metadata":{"labels":{"a":"b"}}}""");
+        await CreateAsync($"{Space}/configmaps", Unnamed);
+        Assert.That(
+            Asked.Select(static one => $"{one["kind"]!["kind"]} {one["namespace"]}"),
+            Is.EqualTo(["Namespace n", "ConfigMap n"]));
+    }
+
+    [TestCase("Equivalent", 7)]
+    [TestCase("Exact", 2)]
+    public async Task OtherVersion_IsConvertedForTheWebhook_AndBack(string policy, int expected)
+    {
+        await AddAsync(
+            Mutating,
+            "m",
+            Rule("horizontalpodautoscalers", version: "v1"),
+            Patch("""[{"op":"replace","path":"/spec/maxReplicas","value":7}]"""),
+            $$"""{"matchPolicy":"{{policy}}"}""");
+        JsonNode made = await CreateAsync("/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers", """
+            {"metadata":{"generateName":"h"},
+             "spec":{"maxReplicas":2,"scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"d"}}}
+            """);
+        Assert.That((int)made["spec"]!["maxReplicas"]!, Is.EqualTo(expected));
+        Assert.That(
+            Asked.Select(static one => $"{one["object"]!["apiVersion"]} {one["requestKind"]!["version"]}"),
+            Is.EqualTo(policy == "Exact" ? [] : (string[])["autoscaling/v1 v2"]));
+    }
+
+    [Test]
+    public async Task CustomResource_IsShownInTheWantedVersion_AndPrunedAfterThePatch()
+    {
+        const string Version = """
+            "served":true,"schema":{"openAPIV3Schema":{"type":"object","properties":{"size":{"type":"integer"}}}}
+            """;
+        const string Boats = "/apis/sea.example/v2/boats";
+        await CreateAsync("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", $$"""
+            {"metadata":{"name":"boats.sea.example"},"spec":{"group":"sea.example","scope":"Cluster",
+             "names":{"kind":"Boat","plural":"boats"},
+             "versions":[{"name":"v1","storage":false,{{Version}} },{"name":"v2","storage":true,{{Version}} }]} }
+            """);
+        await UntilAsync(async () => (await SendAsync("GET", Boats)).Code == 200);
+        await AddAsync(Mutating, "m", Rule("boats", version: "v1"), Patch("""
+            [{"op":"add","path":"/size","value":3},{"op":"add","path":"/unknown","value":1}]
+            """));
+        JsonNode made =
+            await CreateAsync(Boats, """{"apiVersion":"sea.example/v2","kind":"Boat","metadata":{"name":"b"}}""");
+        Assert.That(
+            $"{Asked.Single()["object"]!["apiVersion"]} {made["apiVersion"]} {made["size"]} {made["unknown"]}",
+            Is.EqualTo("sea.example/v1 sea.example/v2 3 "));
+    }
+
+    [Test]
+    public async Task Warning_MayBeLong_AndHaveAnyLetters()
+    {
+        string text = $"→ {new string('x', 300)}";
+        await AddAsync(Validating, "v", Rule("configmaps"), $"\"allowed\":true,\"warnings\":[\"{text}\",\"\"]");
+        Assert.That(
+            (await SendAsync("POST", Maps, Unnamed)).Warnings
+                .Select(static one => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(one))),
+            Is.EqualTo([$"\"{text}\""]));
+    }
+
+    [Test]
+    public async Task Scale_AndTheOptionsOfAConnection_CanBeChanged()
+    {
+        await AddAsync(Mutating, "a", Rule("*/scale"), Patch("""[{"op":"add","path":"/spec/replicas","value":4}]"""));
+        await AddAsync(Mutating, "b", Rule("*/exec"), Patch("""[{"op":"add","path":"/container","value":"z"}]"""));
+        await SendAsync("PATCH", $"{Deployments}/d/scale", """{"spec":{"replicas":9}}""");
+        Assert.That((int)(await SendAsync("GET", $"{Deployments}/d")).Body["spec"]!["replicas"]!, Is.EqualTo(4));
+        Assert.That(
+            (await SendAsync("POST", $"{Default}/pods/p/exec?command=ls")).Message,
+            Is.EqualTo("container z is not valid for pod p"));
+    }
+
+    [Test]
+    public async Task Change_BringsDefaults_TheServersPlugins_AndThoseThatAskForIt_Again()
+    {
+        const string Again = """{"reinvocationPolicy":"IfNeeded"}""";
+        await AddAsync(Mutating, "a", Rule("pods"), more: Again);
+        await AddAsync(Mutating, "b", Rule("pods"), Patch("""
+            [{"op":"add","path":"/spec/containers/-","value":{"name":"side","image":"i"}}]
+            """));
+        await AddAsync(Mutating, "c", Rule("pods"));
+        await AddAsync(Mutating, "d", Rule("pods"), more: Again);
+        JsonNode made = await CreateAsync($"{Default}/pods", $$"""{"metadata":{"name":"r"},{{PodSpec}} }""");
+        Assert.Multiple(() =>
+        {
+            Assert.That(string.Concat(Hook.Calls.Select(static call => call.Path)), Is.EqualTo("/a/b/c/d/a/d"));
+            Assert.That(
+                (string?)Asked[2]["object"]!["spec"]!["containers"]![1]!["imagePullPolicy"], Is.EqualTo("Always"));
+            Assert.That(made["spec"]!["containers"]![1]!["volumeMounts"]!.AsArray(), Has.Count.EqualTo(1));
+        });
+    }
+
+    [Test]
+    public async Task Attempt_ThatTheWriterRepeatsForItsOwnReason_CallsNoWebhookAgain()
+    {
+        const string Pod = $$"""{"metadata":{"generateName":"a-"},{{PodSpec}} }""";
+        await CreateAsync($"{Default}/pods", Pod);
+        // What the plugins remember of the namespace is stale now.
+        await SendAsync("PATCH", Default, """{"metadata":{"labels":{"changed":"yes"}}}""");
+        await AddAsync(Mutating, "m", Rule("pods"), Patch("""[{"op":"add","path":"/spec/hostname","value":"h"}]"""));
+        await AddAsync(Validating, "v", Rule("pods"));
+        JsonNode made = await CreateAsync($"{Default}/pods", Pod);
+        Assert.That((string?)made["spec"]!["hostname"], Is.EqualTo("h"));
+        Assert.That(Hook.Calls.Select(static call => call.Path), Is.EqualTo(["/m", "/v"]));
+    }
+
+    [Test]
+    public async Task ValidatingWebhooks_AreCalledAtOnce_AndAllWarn()
+    {
+        var both = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        foreach (string name in (string[])["a", "b"])
+        {
+            Hook.Serve($"/{name}", async (review, call) =>
+            {
+                _ = Hook.Calls.Count == 2 && both.TrySetResult();
+                await both.Task.WaitAsync(call.RequestAborted);
+                await AnswerAsync(review, call, $$"""
+                    "allowed":false,"warnings":["{{name}}"],"status":{"code":403,"reason":"Forbidden","message":"no"}
+                    """);
+            });
+            await RegisterAsync(Validating, name, Rule("configmaps"));
+        }
+
+        Reply reply = await SendAsync("POST", Maps, Unnamed);
+        Assert.That(
+            (reply.Code, reply.Message),
+            Is.EqualTo((403, "admission webhook \"a.example.com\" denied the request: no")));
+        Assert.That(reply.Warnings, Is.EquivalentTo(["\"a\"", "\"b\""]));
+    }
+}
