@@ -14,6 +14,7 @@ public sealed class Re2Tests
     [TestCase("(?i)k[^s]", "\u212aS\u212at", "\u212at")]
     [TestCase("[[:upper:]\\d-]+", "aB-1c", "B-1")]
     [TestCase(@"\Q.*\E\x{41}\101", "a.*AA", ".*AA")]
+    [TestCase(@"(?i)[\W\x{212a}]+\p{Lu}", "aK!kz1", "K!kz")]
     [TestCase("(?U)a+b?", "aab", "a")]
     [TestCase("a{,2}]", "a{,2}]", "a{,2}]")]
     public void Find_WhereDotNetDiffers_FollowsGo(string pattern, string text, string? expected) =>

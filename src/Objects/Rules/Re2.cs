@@ -12,16 +12,17 @@ namespace Keelson.Objects.Rules;
 /// </remarks>
 internal sealed class Re2
 {
-    private readonly Re2Node _root;
-
-    /// <summary>Null if repetitions make it far larger than its pattern; it is then built for each search.</summary>
-    private readonly Re2Step[]? _program;
+    /// <summary>
+    /// The program; unless repetitions make that far larger than its pattern: then each search builds it.
+    /// </summary>
+    private readonly Func<Re2Step[]> _program;
 
     private Re2(string pattern, Re2Node root)
     {
         Pattern = pattern;
-        _root = root;
-        _program = root.Size <= 16L * pattern.Length + 64 ? Re2Step.Compile(root) : null;
+        _program = root.Size <= 16L * pattern.Length + 64 ? Keep(Re2Step.Compile(root)) : () => Re2Step.Compile(root);
+
+        static Func<Re2Step[]> Keep(Re2Step[] program) => () => program;
     }
 
     public string Pattern { get; }
@@ -61,7 +62,7 @@ internal sealed class Re2
 
     private Range? Search(string text, int start, bool takesAny, ref long steps)
     {
-        Re2Step[] program = _program ?? Re2Step.Compile(_root);
+        Re2Step[] program = _program();
         int[] memory = ArrayPool<int>.Shared.Rent(Re2Search.MemoryPerStep * program.Length);
         steps -= program.Length;
         Range? found = new Re2Search(program, text, memory).Run(start, takesAny, ref steps);

@@ -7,6 +7,9 @@ internal sealed partial class Re2Parser
 {
     private const string WrongRange = "invalid character class range";
 
+    /// <summary>Go looks for the end of a name without limit, which is quadratic.</summary>
+    private const int PosixNameLengthMax = 256;
+
     private Re2Set ReadSet() =>
         Take(".") ? (_modes.HasFlag(Modes.DotTakesNewline) ? Anything : NoNewline)
         : Take("[") ? ReadClass()
@@ -44,7 +47,7 @@ internal sealed partial class Re2Parser
 
     private Re2Set.Part? ReadPosixClass()
     {
-        int length = Rest is ['[', ':', _, ..] ? Rest[2..].IndexOf(":]") : -1;
+        int length = Rest is ['[', ':', _, ..] ? Rest[2..Math.Min(Rest.Length, PosixNameLengthMax)].IndexOf(":]") : -1;
         if (length < 0)
         {
             return null;

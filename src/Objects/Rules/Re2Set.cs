@@ -7,8 +7,15 @@ internal sealed class Re2Set
 {
     private const int AsciiCount = 128;
 
-    private static readonly Re2Set[] Ascii =
-        [.. Enumerable.Range(0, AsciiCount).Select(static code => new Re2Set([new Part([code, code])], false, false))];
+    private static readonly UInt128[] AsciiByCategory =
+    [
+        .. Enum.GetValues<UnicodeCategory>().Select(static category => Enumerable.Range(0, AsciiCount)
+            .Where(code => CharUnicodeInfo.GetUnicodeCategory(code) == category)
+            .Aggregate(UInt128.Zero, static (bits, code) => bits | UInt128.One << code)),
+    ];
+
+    private static readonly Re2Set[] Ascii = OfEachInAscii(ignoresCase: false);
+    private static readonly Re2Set[] AsciiInAnyCase = OfEachInAscii(ignoresCase: true);
 
     private readonly Part[] _parts;
     private readonly bool _isNegated;
@@ -20,17 +27,25 @@ internal sealed class Re2Set
         _parts = parts;
         _isNegated = isNegated;
         _ignoresCase = ignoresCase;
-        for (int code = 0; code < AsciiCount; code++)
+        foreach (Part part in parts)
         {
-            _ascii |= Search(code) ? UInt128.One << code : 0;
+            _ascii |= part.AsciiBits(ignoresCase);
         }
+
+        _ascii = isNegated ? ~_ascii : _ascii;
     }
 
-    public static Re2Set Of(int character, bool ignoresCase) => character < AsciiCount && !ignoresCase
-        ? Ascii[character]
-        : new Re2Set([new Part([character, character])], false, ignoresCase);
+    public static Re2Set Of(int character, bool ignoresCase) => character < AsciiCount
+        ? (ignoresCase ? AsciiInAnyCase : Ascii)[character]
+        : Single(character, ignoresCase);
 
     public bool Contains(int character) => character < AsciiCount ? (_ascii >> character & 1) != 0 : Search(character);
+
+    private static Re2Set Single(int character, bool ignoresCase) =>
+        new([new Part([character, character])], false, ignoresCase);
+
+    private static Re2Set[] OfEachInAscii(bool ignoresCase) =>
+        [.. Enumerable.Range(0, AsciiCount).Select(code => Single(code, ignoresCase))];
 
     /// <summary>Two letters outside ASCII fold to letters in it: the Kelvin sign and the long s.</summary>
     private static int ThirdCase(int lower) => lower switch
@@ -85,6 +100,31 @@ internal sealed class Re2Set
             }
 
             return new Part([.. bounds]);
+        }
+
+        /// <summary>A bit for each character of ASCII. By ranges, since a pattern can have very many classes.</summary>
+        public UInt128 AsciiBits(bool ignoresCase)
+        {
+            UInt128 bits = 0;
+            for (int index = 0; index < Bounds.Length && Bounds[index] < AsciiCount; index += 2)
+            {
+                int above = AsciiCount - 1 - Math.Min(Bounds[index + 1], AsciiCount - 1);
+                bits |= UInt128.MaxValue << Bounds[index] & UInt128.MaxValue >> above;
+            }
+
+            for (int category = 0; Categories >> category != 0; category++)
+            {
+                bits |= (Categories >> category & 1) != 0 ? AsciiByCategory[category] : 0;
+            }
+
+            if (ignoresCase)
+            {
+                UInt128 letters = (bits >> 'A' | bits >> 'a') & (1u << 26) - 1;
+                letters |= (Has(ThirdCase('k')) ? 1u << 'k' - 'a' : 0) | (Has(ThirdCase('s')) ? 1u << 's' - 'a' : 0);
+                bits |= letters << 'A' | letters << 'a';
+            }
+
+            return IsNegated ? ~bits : bits;
         }
 
         public bool Has(int character)

@@ -14,6 +14,9 @@ internal sealed class CompiledRule
     public const string Self = "self";
     public const string OldSelf = "oldSelf";
 
+    /// <summary>For parsing, that of regular expressions too.</summary>
+    private const int CharactersPerStep = 4;
+
     /// <summary>They live as long as their schema, and kinds that share a schema share them.</summary>
     private static readonly ConditionalWeakTable<Schema, CompiledRule[]> OfResources = [];
     private static readonly ConditionalWeakTable<Schema, CompiledRule[]> OfParts = [];
@@ -35,7 +38,7 @@ internal sealed class CompiledRule
             : rule.Program.OutputType != CelType.Bool ? "cel expression must evaluate to a bool"
             : null;
         Program = Fault is null ? rule.Program : null;
-        Steps = rule.Steps;
+        Steps = rule.Steps + (source.Rule.Length + source.MessageExpression.Length) / CharactersPerStep;
         FieldPath = RuleFieldPath.Resolve(source.FieldPath, view.Schema) ?? "";
         if (Program is not null && source.MessageExpression.Length > 0)
         {
