@@ -42,7 +42,22 @@ public sealed class MediaTypeTests
             "application/yaml",
             "metadata:\n  name: twice\ndata:\n  a: one\n  a: two\n"u8.ToArray());
         Assert.That(code, Is.EqualTo(HttpStatusCode.BadRequest));
-        Assert.That(Encoding.UTF8.GetString(answer), Does.Contain("duplicate field").And.Contain("data.a"));
+        Assert.That(
+            Encoding.UTF8.GetString(answer),
+            Does.Contain("""strict decoding error: yaml: unmarshal errors:\n  line 5: key \"a\" already set in map"""));
+    }
+
+    [TestCase("apiVersion: v1\nkind: ConfigMap\ndata:\n  a: one\n  a: two\n", 5)]
+    [TestCase("""{"apiVersion":"v1","kind":"ConfigMap","data":{"a":"one","a":"two"}}""", 1)]
+    public async Task Apply_ThatRepeatsAField_NamesItsLine(string body, int line)
+    {
+        (HttpStatusCode code, _, byte[] answer) = await SendAsync(
+            HttpMethod.Patch,
+            $"{ConfigMaps}/twice?fieldValidation=Strict&fieldManager=test",
+            "application/apply-patch+yaml",
+            Encoding.UTF8.GetBytes(body));
+        Assert.That(code, Is.EqualTo(HttpStatusCode.BadRequest));
+        Assert.That(Encoding.UTF8.GetString(answer), Does.Contain($"line {line}: key \\\"a\\\" already set in map"));
     }
 
     [Test]

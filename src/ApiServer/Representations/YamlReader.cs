@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Unicode;
 using Keelson.Objects.Json;
+using Keelson.Objects.Rules;
 using SharpYaml;
 using SharpYaml.Events;
 
@@ -26,10 +27,12 @@ internal sealed class YamlReader
 
     private readonly EventReader _events;
     private readonly Dictionary<string, Node> _anchors = [];
+    private readonly List<string>? _duplicates;
     private int _steps;
 
-    private YamlReader(string text)
+    private YamlReader(string text, List<string>? duplicates = null)
     {
+        _duplicates = duplicates;
         _events = new EventReader(Parser.CreateParser(new StringReader(text)));
     }
 
@@ -50,9 +53,35 @@ internal sealed class YamlReader
         }
         catch (YamlException exception)
         {
-            throw new ObjectFormatException($"yaml: line {exception.Start.Line + 1}: {exception.Message}");
+            throw Unreadable(exception);
         }
     }
+
+    /// <summary>
+    /// One message for each key that a mapping repeats, with the line of its value, as go-yaml words it (v2,
+    /// decode.go). Only JSON that has duplicates is worth this second reading.
+    /// </summary>
+    public static List<string> DuplicateKeys(ReadOnlySpan<byte> yaml)
+    {
+        List<string> duplicates = [];
+        try
+        {
+            new YamlReader(Decode(yaml), duplicates).ReadDocument();
+        }
+        catch (YamlException exception)
+        {
+            throw Unreadable(exception);
+        }
+
+        return duplicates;
+    }
+
+    /// <summary>What go-yaml makes of <see cref="DuplicateKeys"/> when they are an error.</summary>
+    public static string ErrorOf(List<string> duplicates) =>
+        $"yaml: unmarshal errors:\n  {string.Join("\n  ", duplicates)}";
+
+    private static ObjectFormatException Unreadable(YamlException exception) =>
+        new($"yaml: line {exception.Start.Line + 1}: {exception.Message}");
 
     /// <summary>
     /// The encoding is UTF-8 unless a byte order mark says otherwise; editors on Windows write one (YAML 1.1, section
@@ -134,12 +163,14 @@ internal sealed class YamlReader
     {
         var entries = new List<KeyValuePair<string, Node>>();
         var merged = new List<Node>();
+        HashSet<string>? seen = _duplicates is null ? null : [];
         _events.Expect<MappingStart>();
         while (_events.Allow<MappingEnd>() is null)
         {
             bool isMerge = _events.Peek<Scalar>() is { Value: MergeKey, Style: ScalarStyle.Plain };
             Mark place = _events.Parser.Current?.Start ?? default;
             Node name = Read(depth + 1);
+            int line = (_events.Parser.Current?.Start.Line ?? 0) + 1;
             Node value = Read(depth + 1);
             if (isMerge)
             {
@@ -148,6 +179,11 @@ internal sealed class YamlReader
             else if (name.Children is null && name.Scalar is not { IsText: false, Text: "null" })
             {
                 entries.Add(new(name.Scalar.Text, value));
+                if (seen?.Add(name.Scalar.Text) == false)
+                {
+                    string key = name.Scalar.IsText ? GoStrings.Quote(name.Scalar.Text) : name.Scalar.Text;
+                    _duplicates?.Add($"line {line}: key {key} already set in map");
+                }
             }
             else
             {

@@ -15,22 +15,24 @@ internal static class ApplyBody
         var converted = new PooledBuffer();
         try
         {
+            ReadOnlySpan<byte> json = body;
             if (!IsJson(body))
             {
                 YamlReader.CopyTo(new JsonWriter(converted), body);
-                body = converted.Written;
+                json = converted.Written;
             }
 
             string validation = call.Query("fieldValidation");
-            List<FieldProblem> duplicates = [];
-            DocumentNode value = DocumentNode.Parse(body, validation == "Ignore" ? null : duplicates);
-            IReadOnlyList<string> texts = duplicates.Count == 0 ? [] : FieldProblems.Describe(body, duplicates);
-            if (texts.Count > 0 && validation == "Strict")
+            List<FieldProblem> problems = [];
+            DocumentNode value = DocumentNode.Parse(json, validation == "Ignore" ? null : problems);
+            List<string> duplicates = problems.Count == 0 ? [] : YamlReader.DuplicateKeys(body);
+            if (duplicates.Count > 0 && validation == "Strict")
             {
-                return StatusErrors.BadRequest($"error strict decoding YAML: {string.Join(", ", texts)}");
+                return StatusErrors.BadRequest(
+                    $"error strict decoding YAML: error converting YAML to JSON: {YamlReader.ErrorOf(duplicates)}");
             }
 
-            Warnings.Add(call.Http, texts);
+            Warnings.Add(call.Http, duplicates);
             return (value.IsNull ? new DocumentObject() : value) is DocumentObject members
                 ? AppliedConfiguration.Read(members, kind, call.IsTrue("force"))
                 : StatusErrors.BadRequest($"error decoding YAML: expected an object, found {GoText.JsonTypeOf(value)}");

@@ -66,7 +66,7 @@ internal static class ObjectBody
         try
         {
             YamlReader.CopyTo(new JsonWriter(json), body);
-            return DecodeJson(call, kind, json.Written);
+            return DecodeJson(call, kind, json.Written, yaml: body);
         }
         finally
         {
@@ -74,7 +74,12 @@ internal static class ObjectBody
         }
     }
 
-    private static ApiResult<KubernetesObject> DecodeJson(ApiCall call, KindDescription kind, ReadOnlySpan<byte> body)
+    /// <param name="call">The request.</param>
+    /// <param name="kind">The kind in its path.</param>
+    /// <param name="body">JSON.</param>
+    /// <param name="yaml">What the JSON was made from, if anything. Its duplicates are named by line.</param>
+    private static ApiResult<KubernetesObject> DecodeJson(
+        ApiCall call, KindDescription kind, ReadOnlySpan<byte> body, ReadOnlySpan<byte> yaml = default)
     {
         TypeMeta type = TypeMeta.Read(body);
         if ((FaultOfCustom(kind, type, body) ?? Mismatch(kind, type)) is { } mismatch)
@@ -90,17 +95,16 @@ internal static class ObjectBody
             return value;
         }
 
+        bool repeatsKeys = !yaml.IsEmpty && problems.RemoveAll(static problem => problem.IsDuplicate) > 0;
+        List<string> duplicates = repeatsKeys ? YamlReader.DuplicateKeys(yaml) : [];
         IReadOnlyList<string> texts = FieldProblems.Describe(body, problems);
         if (validation == "Strict")
         {
-            return Unreadable(kind, $"strict decoding error: {string.Join(", ", texts)}");
+            IEnumerable<string> errors = duplicates.Count > 0 ? texts.Prepend(YamlReader.ErrorOf(duplicates)) : texts;
+            return Unreadable(kind, $"strict decoding error: {string.Join(", ", errors)}");
         }
 
-        foreach (string text in texts)
-        {
-            Warnings.Add(call.Http, text);
-        }
-
+        Warnings.Add(call.Http, [.. duplicates, .. texts]);
         return value;
     }
 
