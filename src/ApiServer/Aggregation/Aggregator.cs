@@ -115,11 +115,15 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
     }
 
     /// <summary>Of the APIService that would serve a path.</summary>
-    private static string? NameIn(string? path) =>
-        path?.Split('/', 5) is ["", "apis", var group, var version, ..]
-        && !version.Contains('.', StringComparison.Ordinal)
-            ? $"{version}.{group}"
-            : null;
+    private static string? NameIn(string? path) => path?.Split('/', 7) switch
+    {
+        ["", "apis", var group, var version, ..] => NameOf(group, version),
+        ["", "openapi", "v3", "apis", var group, var version] => NameOf(group, version),
+        _ => null,
+    };
+
+    private static string? NameOf(string group, string version) =>
+        version.Contains('.', StringComparison.Ordinal) ? null : $"{version}.{group}";
 
     private void Follow()
     {

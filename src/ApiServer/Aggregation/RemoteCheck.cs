@@ -3,6 +3,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Patches;
 
 namespace Keelson.ApiServer.Aggregation;
 
@@ -41,10 +42,37 @@ internal static class RemoteCheck
         return (
             route with
             {
-                Version = RemoteResources.Of(spec, good.List),
+                Version = RemoteResources.Of(spec, good.List) with
+                {
+                    RemoteOpenApi = await FindOpenApiAsync(route, good.Authority, either.Token),
+                },
                 Authorities = [.. route.Authorities.Except(failed)],
             },
             Availability.Passed);
+    }
+
+    /// <summary>Null if the server has no document for the version. Of its link only the hash is believed.</summary>
+    private static async Task<string?> FindOpenApiAsync(
+        RemoteRoute route, string authority, CancellationToken cancellation)
+    {
+        const string Index = "/openapi/v3";
+        try
+        {
+            byte[] index = await route.At(authority, Index).ReadAsync(DocumentBytesMax, Checker, cancellation);
+            DocumentNode? found = ((string[])["paths", route.Version.Path, "serverRelativeURL"]).Aggregate(
+                (DocumentNode?)DocumentNode.Parse(index), static (node, name) => (node as DocumentObject)?.Find(name));
+            return (found as DocumentScalar)?.Text.Split("?hash=") switch
+            {
+                null => null,
+                [_, var hash] => $"{Index}/{route.Version.Path}?hash={Uri.EscapeDataString(hash)}",
+                _ => $"{Index}/{route.Version.Path}",
+            };
+        }
+        catch (Exception exception) when (
+            exception is HttpRequestException or IOException or ObjectFormatException or OperationCanceledException)
+        {
+            return null;
+        }
     }
 
     private static async Task<Reply> AskAsync(RemoteRoute route, string authority, CancellationToken cancellation)

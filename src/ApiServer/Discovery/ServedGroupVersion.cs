@@ -18,6 +18,9 @@ internal sealed record ServedGroupVersion(string Group, string Name, IReadOnlyLi
     /// <summary>For a version that another server serves: its resources, in place of <see cref="Resources"/>.</summary>
     public APIVersionDiscovery? Remote { get; init; }
 
+    /// <summary>For the same: path and query of its OpenAPI 3 document, if it has one.</summary>
+    public string? RemoteOpenApi { get; init; }
+
     /// <summary>"apps/v1", or "v1" for the core group.</summary>
     public string ApiVersion => Group.Length == 0 ? Name : $"{Group}/{Name}";
 

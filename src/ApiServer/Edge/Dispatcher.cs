@@ -158,7 +158,7 @@ internal sealed class Dispatcher
             TokenDocuments.ConfigurationPath =>
                 DocumentAnswer.OfJson(TokenDocuments.DescribeIssuer(call.Http.Request.Host)),
             TokenDocuments.KeysPath => DocumentAnswer.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),
-            _ => discovery.Find(call.Http) ?? await openApi.FindAsync(call.Http, call.Cancellation)
+            _ => discovery.Find(call.Http) ?? await openApi.FindAsync(call.Http, Aggregator.Versions, call.Cancellation)
                 ?? (discovery.IsBelowVersion(call.Info.Path) ? StatusErrors.NoSuchPath : UnservedPaths.NoPage),
         };
     }

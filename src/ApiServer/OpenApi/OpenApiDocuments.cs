@@ -29,7 +29,11 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         [.. groups.Versions().Where(static version => !IsCustom(version)).Select(static version => version.ApiVersion)];
 
     /// <summary>Null if the path is no OpenAPI document.</summary>
-    public async ValueTask<Answer?> FindAsync(HttpContext http, CancellationToken cancellation)
+    /// <param name="http">The request.</param>
+    /// <param name="remote">The versions of other servers. Requests for their documents are passed on to them.</param>
+    /// <param name="cancellation">Of the request.</param>
+    public async ValueTask<Answer?> FindAsync(
+        HttpContext http, IReadOnlyList<ServedGroupVersion> remote, CancellationToken cancellation)
     {
         string path = (http.Request.Path.Value ?? "").TrimEnd('/');
         ServedGroupVersion? version = groups.Versions().FirstOrDefault(version => path == $"{Index}/{version.Path}");
@@ -42,7 +46,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
             range => range.TakesJson || (path == Whole && SwaggerProtobuf.Is(range.Type)));
         return form.Type is null ? StatusErrors.NotAcceptable([MediaRange.Json])
             : version is not null ? await FindVersionAsync(version, http.Request.Query["hash"].ToString(), cancellation)
-            : path == Index ? _documents.Find(Index, () => CachedDocument.Make(WriteIndex)).Answer()
+            : path == Index ? CachedDocument.Make(json => WriteIndex(json, remote)).Answer()
             : await FindWholeAsync(form.TakesJson, cancellation);
     }
 
@@ -75,13 +79,17 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         return _documents.Find(name, isJson ? Make : () => ToProtobuf(Make())).Answer();
     }
 
-    private void WriteIndex(JsonWriter json) => json.Object(() => json.Object("paths", () =>
-    {
-        foreach (ServedGroupVersion version in groups.Versions())
+    private void WriteIndex(JsonWriter json, IReadOnlyList<ServedGroupVersion> remote) =>
+        json.Object(() => json.Object("paths", () =>
         {
-            json.Object(version.Path, () => json.Text("serverRelativeURL", UrlOf(version)));
-        }
-    }));
+            foreach (ServedGroupVersion version in remote.Concat(groups.Versions()).DistinctBy(static one => one.Path))
+            {
+                if ((version.Remote is null ? UrlOf(version) : version.RemoteOpenApi) is { } url)
+                {
+                    json.Object(version.Path, () => json.Text("serverRelativeURL", url));
+                }
+            }
+        }));
 
     private string UrlOf(ServedGroupVersion version) => $"{Index}/{version.Path}?hash={HashOf(version)}";
 

@@ -106,6 +106,15 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
             Is.EqualTo(["boats bo Namespaced status", "pods  Cluster rate"]));
     }
 
+    [Test]
+    public async Task OpenApi_OfTheServer_IsListedAndPassedOn()
+    {
+        JsonNode index = (await _api.SendAsync(HttpMethod.Get, "/openapi/v3")).Body;
+        string url = (string)index["paths"]!["apis/boats.example/v1"]!["serverRelativeURL"]!;
+        Assert.That(url, Is.EqualTo("/openapi/v3/apis/boats.example/v1?hash=A1"));
+        Assert.That(await _api.Admin.GetStringAsync(url), Is.EqualTo(Resources));
+    }
+
     [TestCase("absent", null, "ServiceNotFound")]
     [TestCase("empty", 0, "EndpointsNotFound")]
     [TestCase("closed", 1, "FailedDiscoveryCheck")]
@@ -158,6 +167,13 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
         if (got.Path.Value!.EndsWith("/moved", StringComparison.Ordinal))
         {
             context.Response.Redirect("/api/v1/secrets");
+            return;
+        }
+
+        if (got.Path.Value == "/openapi/v3")
+        {
+            await context.Response.WriteAsync(
+                """{"paths":{"apis/boats.example/v1":{"serverRelativeURL":"/api/v1/secrets?hash=A1"}}}""");
             return;
         }
 
