@@ -1,6 +1,6 @@
 # What people and scripts call. `make` alone lists the targets; the work is in eng/.
 .DEFAULT_GOAL := help
-.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos overload mutants cluster bench bench-full bench-cluster bench-raft bench-micro bench-scheduler bench-network bench-sets bench-embedded bench-api package compare-kinds
+.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos overload mutants cluster bench bench-full bench-cluster bench-raft bench-micro bench-scheduler bench-network bench-sets bench-definitions bench-embedded bench-api package compare-kinds
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -67,6 +67,9 @@ bench-network: build ## how soon services work on a node, as root; SERVICES=n, K
 
 bench-sets: build ## 1,000 StatefulSets and 100 DaemonSets on 1,000 simulated nodes, and an idle cluster; NODES=n
 	@eng/bench-sets.sh "$(or $(NODES),1000)"
+
+bench-definitions: build ## memory and discovery with 1,000 custom resource definitions; COUNT=n
+	@eng/bench-definitions.sh "$(or $(COUNT),1000)"
 
 bench-embedded: ## the store inside a program beside SQLite, LiteDB and RocksDB; CASE=word for some cases, ROUNDS=n
 	@ROUNDS="$(or $(ROUNDS),5)" eng/bench-embedded.sh $(CASE)

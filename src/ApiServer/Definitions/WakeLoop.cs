@@ -24,7 +24,8 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
         TimeSpan pause = FirstPause;
         try
         {
-            await foreach (bool _ in _wake.Reader.ReadAllAsync(stop))
+            // ReadAllAsync would go on in the thread pool, where no simulation can follow.
+            while (await _wake.Reader.ReadAsync(stop))
             {
                 bool isDone = await TryAsync(work, stop);
                 timer.Change(isDone ? Timeout.InfiniteTimeSpan : pause, Timeout.InfiniteTimeSpan);

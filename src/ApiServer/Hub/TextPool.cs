@@ -8,12 +8,13 @@ internal sealed class TextPool
 {
     private const int Slots = 1 << 13;
 
-    private readonly object?[] _recent = new object?[Slots];
+    /// <summary>Made at first use: every list and watch has a pool, and few have selectors.</summary>
+    private object?[]? _recent;
 
     public T Share<T>(T value)
         where T : class
     {
-        ref object? slot = ref _recent[unchecked((uint)value.GetHashCode()) % Slots];
+        ref object? slot = ref (_recent ??= new object?[Slots])[unchecked((uint)value.GetHashCode()) % Slots];
         if (slot is T known && known.Equals(value))
         {
             return known;
