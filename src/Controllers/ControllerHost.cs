@@ -176,7 +176,12 @@ public sealed class ControllerHost : IAsyncDisposable
         try
         {
             await _discovery.AskAsync(cancellation);
-            _loops ??= Create();
+            if (_loops is null)
+            {
+                _loops = Create();
+                _discovery.FollowDefinitions();
+            }
+
             _options.Informers.Start();
             // Nobody has to wait for the cache of a kind that vanishes now.
             asking = _discovery.RunAsync(cancellation);

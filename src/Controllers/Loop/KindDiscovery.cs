@@ -1,9 +1,14 @@
+using System.Threading.Channels;
 using Keelson.Client.Caches;
+using Keelson.Objects.ApiextensionsV1;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Controllers.Loop;
 
-/// <summary>Asks the server for its kinds now and then, and begins and ends their caches.</summary>
+/// <summary>
+/// Asks the server for its kinds now and then, and soon after a definition has changed, and begins and ends their
+/// caches.
+/// </summary>
 /// <param name="client">As a user who may read the discovery documents.</param>
 /// <param name="informers">The caches.</param>
 /// <param name="kinds">To keep up to date.</param>
@@ -20,6 +25,19 @@ internal sealed class KindDiscovery(
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
+
+    /// <summary>
+    /// Without this, a new kind would have no garbage collection, and keep namespaces from going, for half a minute.
+    /// </summary>
+    public void FollowDefinitions()
+    {
+        if (kinds.IsFollowed && kinds.All.FirstOrDefault(IsOfDefinitions) is { } definitions)
+        {
+            informers.ForMetadata(definitions).AddHandler(new ChangeHandler<PartialObjectMetadata>(_ => Wake()));
+        }
+    }
+
     /// <summary>Returns when the server has said which kinds it has.</summary>
     public async Task AskAsync(CancellationToken cancellation)
     {
@@ -32,11 +50,14 @@ internal sealed class KindDiscovery(
     /// <summary>Asks again and again until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
+        await using ITimer timer = time.CreateTimer(_ => Wake(), null, Interval - Pause, Interval);
         try
         {
-            while (true)
+            while (await _due.Reader.WaitToReadAsync(cancellation))
             {
-                await Task.Delay(Interval, time, cancellation);
+                // Definitions usually come in dozens.
+                await Task.Delay(Pause, time, cancellation);
+                _due.Reader.TryRead(out _);
                 if (await TryAskAsync(cancellation) && !kinds.AreCached)
                 {
                     await FillAsync(cancellation);
@@ -48,6 +69,11 @@ internal sealed class KindDiscovery(
             // That is how it ends.
         }
     }
+
+    private static bool IsOfDefinitions(KindDescription kind) =>
+        (kind.Group, kind.Name) == (CustomResourceDefinition.Definition.Group, nameof(CustomResourceDefinition));
+
+    private void Wake() => _due.Writer.TryWrite(true);
 
     private async Task<bool> TryAskAsync(CancellationToken cancellation)
     {

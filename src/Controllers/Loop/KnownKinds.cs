@@ -12,6 +12,9 @@ internal sealed class KnownKinds
 
     public IReadOnlyList<KindDescription> All => _all;
 
+    /// <summary>Some controller looks after all kinds.</summary>
+    public bool IsFollowed => _followers.Count > 0;
+
     /// <summary>False while the cache of a new kind is being filled, so that its objects seem not to exist.</summary>
     public bool AreCached
     {

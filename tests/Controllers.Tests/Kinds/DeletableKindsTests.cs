@@ -15,10 +15,7 @@ public sealed class DeletableKindsTests
 {
     // Events vanish by themselves. The others can be listed, but this server has no way to delete them.
     private static readonly string[] LeftOut =
-    [
-        "events", "events.events.k8s.io", "componentstatuses", "customresourcedefinitions.apiextensions.k8s.io",
-        "nodes.metrics.k8s.io", "pods.metrics.k8s.io",
-    ];
+        ["events", "events.events.k8s.io", "componentstatuses", "nodes.metrics.k8s.io", "pods.metrics.k8s.io"];
 
     [Test]
     public async Task Visit_FindsAllKindsOfTheServer_Once()
