@@ -18,7 +18,7 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
 
     protected override void CheckNew(CustomResourceDefinition value, FieldFaults faults)
     {
-        if (value.Metadata.Name != $"{value.Spec.Names.Plural}.{value.Spec.Group}")
+        if (value.Metadata.Name.Length > 0 && value.Metadata.Name != $"{value.Spec.Names.Plural}.{value.Spec.Group}")
         {
             faults.Invalid(
                 FieldPath.Of("metadata", "name"), value.Metadata.Name, "must be spec.names.plural+\".\"+spec.group");
@@ -125,7 +125,9 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
             return;
         }
 
-        foreach (string name in versions.Where(static one => one.Storage).Select(static one => one.Name).Except(stored))
+        // As upstream, a stored version counts for one entry only.
+        HashSet<string> left = [.. stored];
+        foreach (string name in versions.Where(one => !left.Remove(one.Name) && one.Storage).Select(one => one.Name))
         {
             faults.Invalid(field, stored, $"must have the storage version {name}");
         }

@@ -36,7 +36,7 @@ internal sealed class VersionRules(
     }
 
     /// <summary>The versions as upstream's errors show them, but without their large parts.</summary>
-    public FieldValue Shown => FieldValue.Of(_all, static (json, all) => ListCodec.WriteJson(json, all, Show));
+    public FieldValue Shown => FieldValue.Of(spec.Versions, static (json, all) => ListCodec.WriteJson(json, all, Show));
 
     public void CheckEach()
     {

@@ -32,6 +32,7 @@ public sealed partial class RecordedAnswersTests
     [TestCase("tables")]
     [TestCase("access")]
     [TestCase("services")]
+    [TestCase("crd")]
     [TestCase("apply")]
     [TestCase("admission")]
     public void Requests_OfARecording_AreAnsweredAsByKubernetes(string recording)

@@ -1,0 +1,46 @@
+using Keelson.Compatibility.Processes;
+
+namespace Keelson.Compatibility.Kubectl;
+
+/// <summary>
+/// Goal: kubectl and the controllers treat a custom kind like a built-in one, from its first seconds.
+/// </summary>
+public sealed class CustomResourceTests
+{
+    private const string Patience = "--timeout=25s";
+
+    [Test]
+    public void Kind_OfTheManual_IsExplainedShownAndCollected()
+    {
+        using var server = ApiServerProcess.StartWithNodes("--simulated-nodes", "0");
+        string file = Path.Combine(Path.GetDirectoryName(server.AdminKubeconfig)!, "objects.yaml");
+        string Apply(string yaml)
+        {
+            File.WriteAllText(file, yaml);
+            return server.Kubectl("apply", "-n", "shop", "-f", file, "-o", "jsonpath={.metadata.uid}");
+        }
+
+        string page = File.ReadAllText(Path.Combine(PeerPrograms.Root, "docs/operations/custom-resources.md"));
+        server.Kubectl("create", "namespace", "shop");
+        Apply(page.Split("```yaml\n")[1].Split("```")[0]);
+        server.Kubectl("wait", "--for=condition=Established", "crd/widgets.example.com");
+        const string Widget = "apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: NAME}\nspec: ";
+        Apply(Widget.Replace("NAME", "b", StringComparison.Ordinal) + "{}");
+        Apply(Widget.Replace("NAME", "a", StringComparison.Ordinal) + "{}");
+        string uid = Apply(Widget.Replace("NAME", "a", StringComparison.Ordinal) + "{size: 5}");
+        Assert.That(server.Kubectl("get", "wd", "-n", "shop"), Does.Match(@"^NAME +SIZE\na +5\nb +3\n$"));
+        Assert.That(server.Kubectl("explain", "widgets.spec"), Does.Match(@"size\s+<integer>"));
+
+        Apply($$"""
+            apiVersion: v1
+            kind: ConfigMap
+            metadata:
+              name: part
+              ownerReferences: [{apiVersion: example.com/v1, kind: Widget, name: a, uid: {{uid}} }]
+            """);
+        server.Kubectl("delete", "-n", "shop", "widget/a");
+        server.Kubectl("wait", "-n", "shop", "--for=delete", "configmap/part", Patience);
+        server.Kubectl("delete", "namespace", "shop", Patience);
+        Assert.That(server.Kubectl("get", "widgets", "-A", "-o", "name"), Is.Empty);
+    }
+}
