@@ -20,6 +20,7 @@ internal static class Program
     {
         ["cluster"] = static seed => new ClusterRun(seed).Run(),
         ["control-plane"] = static seed => new ControlPlaneRun(seed).Run(),
+        ["machines"] = static seed => new ControlPlaneRun(seed) { IsAboutMachines = true }.Run(),
         ["one-node"] = static seed => new OneNodeRun(seed).Run(),
         ["users"] = static seed => new UsersRun(seed).Run(),
     };

@@ -42,6 +42,8 @@ internal sealed class ControlPlaneRun(ulong seed)
     private ChangeJournal _journal = null!;
     private TimeProvider _time = null!;
 
+    /// <summary>Null in a run without one.</summary>
+    private CloudScenario? _cloud;
     private int _starts;
     private int _users;
     private string? _complaint;
@@ -51,6 +53,9 @@ internal sealed class ControlPlaneRun(ulong seed)
 
     /// <summary>Plants a fault in the controllers.</summary>
     public ControllerFault Fault { get; init; }
+
+    /// <summary>Instead of most workloads: certificates and tokens, a driver's volumes, and a cloud.</summary>
+    public bool IsAboutMachines { get; init; }
 
     /// <summary>Runs to the end, and leaves all as it is then: a power failure ends the world.</summary>
     public SeedReport Run()
@@ -76,12 +81,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         _server = await ApiServerCore.StartAsync(Options(), _store, http, time, NullLogger.Instance);
         var outages = new NodeOutages(NewUser(), await StartNodesAsync());
         var rollouts = new RolloutScenario(NewUser(), verdict, outages);
-        IScenario[] scenarios =
-        [
-            rollouts, new JobScenario(NewUser(), verdict), new NamespaceScenario(NewUser(), verdict), new OwnerCheck(),
-            new VolumeScenario(NewUser(), verdict), new SetScenario(NewUser(), verdict),
-            new QuotaScenario(NewUser(), verdict), new BudgetScenario(NewUser(), verdict),
-        ];
+        IScenario[] scenarios = [rollouts, .. IsAboutMachines ? OfMachines(verdict) : OfWorkloads(verdict)];
         _store.OnChange = change => See(ObjectChange.Of(change), scenarios);
         for (int copy = 0; copy < 2; copy++)
         {
@@ -98,6 +98,19 @@ internal sealed class ControlPlaneRun(ulong seed)
         string? unfinished = await SettleAsync(scenarios);
         _complaint = verdict.Complaint ?? unfinished;
     }
+
+    private IScenario[] OfWorkloads(Verdict verdict) =>
+    [
+        new JobScenario(NewUser(), verdict), new NamespaceScenario(NewUser(), verdict), new OwnerCheck(),
+        new VolumeScenario(NewUser(), verdict), new SetScenario(NewUser(), verdict),
+        new QuotaScenario(NewUser(), verdict), new BudgetScenario(NewUser(), verdict),
+    ];
+
+    private IScenario[] OfMachines(Verdict verdict) =>
+    [
+        new CredentialScenario(NewUser(), verdict), new AttachmentScenario(NewUser(), verdict),
+        _cloud = new CloudScenario(NewUser(), verdict),
+    ];
 
     private void See(ObjectChange change, IScenario[] scenarios)
     {
@@ -207,6 +220,10 @@ internal sealed class ControlPlaneRun(ulong seed)
                 Informers = informers,
                 RootCertificates = "",
                 Time = process.Time,
+                Cloud = _cloud?.Connect(process),
+                ClusterCidr = IsAboutMachines ? IPNetwork.Parse("10.244.0.0/16") : null,
+                Signers = IsAboutMachines ? CredentialScenario.Signers : new(),
+                TokenKey = IsAboutMachines ? CredentialScenario.TokenKey : null,
             });
             await controllers.RunAsync(term);
         }

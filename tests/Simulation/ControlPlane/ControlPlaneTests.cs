@@ -20,6 +20,13 @@ public sealed class ControlPlaneTests
     }
 
     [Test]
+    public void Run_ASeedAboutMachines_KeepsAllPromises([Range(1, 8)] int seed)
+    {
+        SeedReport report = new ControlPlaneRun((ulong)seed) { IsAboutMachines = true }.Run();
+        Assert.That(report.Complaint, Is.Null, () => $"{report.Journal}\n{report}");
+    }
+
+    [Test]
     public void Run_TheSameSeedTwice_DoesTheSame()
     {
         ulong first = new ControlPlaneRun(1).Run().TraceHash;

@@ -3,6 +3,7 @@ using Keelson.ApiServer.Resources;
 using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
+using Keelson.Objects.CertificatesV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.MetaV1;
@@ -19,6 +20,7 @@ internal sealed record ObjectChange(string Key, KubernetesObject? Before, Kubern
 {
     private static readonly Dictionary<string, StoredForm> Forms = new(StringComparer.Ordinal)
     {
+        ["certificatesigningrequests"] = new(CertificateSigningRequest.Definition),
         ["deployments"] = new(Deployment.Definition),
         ["endpointslices"] = new(EndpointSlice.Definition),
         ["jobs"] = new(Job.Definition),
@@ -27,6 +29,7 @@ internal sealed record ObjectChange(string Key, KubernetesObject? Before, Kubern
         ["persistentvolumes"] = new(PersistentVolume.Definition),
         ["pods"] = new(Pod.Definition),
         ["replicasets"] = new(ReplicaSet.Definition),
+        ["secrets"] = new(Secret.Definition),
     };
 
     public required bool IsDelete { get; init; }

@@ -1,0 +1,128 @@
+using Keelson.Client;
+using Keelson.Controllers.Cloud;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Simulation.ControlPlane;
+
+/// <summary>
+/// A cloud that now and then fails after it has done what it was asked. Services with load balancers come and go: none
+/// goes before its balancer, and in the end the cloud has exactly the balancers and routes that the cluster needs.
+/// </summary>
+internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenario
+{
+    private const string Space = "dock";
+    private const int Services = 6;
+
+    private readonly SortedDictionary<string, int> _balancers = new(StringComparer.Ordinal);
+    private IReadOnlyList<CloudRoute> _routes = [];
+    private bool _isShaky = true;
+
+    public ICloudProvider Connect(SimulatedProcess caller) => new Connection(this, caller);
+
+    public async Task RunAsync()
+    {
+        await user.Client.CreateAsync(new Namespace { Metadata = { Name = Space } });
+        for (int number = 0; number < Services; number++)
+        {
+            var pier = new Node { Metadata = { Name = $"pier-{number / 2}" } };
+            pier.Spec.Taints = [new() { Key = CloudNames.Uninitialized, Effect = "NoSchedule" }];
+            await (number % 2 == 0 ? user.Client.CreateAsync(pier)
+                : number == 3 ? user.Client.DeleteAsync(pier)
+                : Task.CompletedTask);
+            var service = new Service { Metadata = ClusterUser.Meta(Space, $"s{number}") };
+            (service.Spec.Type, service.Spec.Ports) = ("LoadBalancer", [new() { Port = 80 }]);
+            await user.Client.CreateAsync(service);
+            await user.PauseAsync(50);
+            if (number % 3 == 1)
+            {
+                await user.Client.DeleteAsync<Service>(Space, service.Metadata.Name);
+            }
+            else if (number % 3 == 2)
+            {
+                await user.Client.PatchAsync(service, """{"spec":{"type":"NodePort"}}"""u8.ToArray(), PatchType.Merge);
+            }
+        }
+
+        _isShaky = false;
+    }
+
+    public void See(ObjectChange change)
+    {
+        if (change.IsDelete && change.Key.Split("/registry/services/specs/dock/") is ["", var name])
+        {
+            verdict.Require(!_balancers.ContainsKey(name), $"{name} has gone, and its balancer is still there");
+        }
+    }
+
+    public async Task<string?> FindUnfinishedAsync()
+    {
+        IReadOnlyList<Node> nodes = (await user.Client.ListAsync<Node>()).Items;
+        string services = string.Join(' ', (await user.Client.ListAsync<Service>(Space)).Items.Select(static one =>
+            $"{one.Metadata.Name}:{one.Status.LoadBalancer.Ingress?.Count ?? 0}:"
+                + $"{one.Metadata.Finalizers?.Count ?? 0}"));
+        string balancers = string.Join(' ', _balancers.Select(static one => $"{one.Key}:{one.Value}"));
+        string routes = string.Join(' ', _routes.Select(static one => $"{one.Node}:{one.Pods}").Order());
+        return services != "s0:1:1 s2:0:0 s3:1:1 s5:0:0" ? $"services, their addresses and finalizers are {services}"
+            : balancers != $"s0:{nodes.Count} s3:{nodes.Count}" ? $"balancers and their nodes are {balancers}"
+            : routes != $"pier-0:{nodes[0].Spec.PodCIDR} pier-2:{nodes[1].Spec.PodCIDR}" ? $"the routes are {routes}"
+            : null;
+    }
+
+    /// <summary>For the next call: how long its answer takes, and whether that is lost.</summary>
+    private (TimeSpan Delay, bool IsLost) DrawFate() =>
+        (TimeSpan.FromSeconds(user.Random.Below(3)), _isShaky && user.Random.Below(4) == 0);
+
+    private sealed class Connection(CloudScenario cloud, SimulatedProcess caller)
+        : ICloudProvider, ICloudRoutes, ICloudBalancers
+    {
+        private static readonly TimeSpan Way = TimeSpan.FromMilliseconds(5);
+
+        public ICloudRoutes Routes => this;
+
+        public ICloudBalancers Balancers => this;
+
+        /// <summary>The piers have no agent, and a zone of their own so that their silence slows no eviction.</summary>
+        public async Task<CloudMachine?> FindMachineAsync(Node node, CancellationToken cancellation)
+        {
+            await CallAsync(static () => { }, cancellation);
+            NodeAddress address = new() { Type = "InternalIP", Address = $"10.0.0.{node.Metadata.Name[^1]}" };
+            return node.Metadata.Name[0] == 'p'
+                ? new("test://pier") { Zone = "z", Addresses = [address] }
+                : new("test://simulated");
+        }
+
+        public async Task<IReadOnlyDictionary<CloudRoute, string>> SetAsync(
+            IReadOnlyList<CloudRoute> routes, CancellationToken cancellation)
+        {
+            await CallAsync(() => cloud._routes = routes, cancellation);
+            return new Dictionary<CloudRoute, string>();
+        }
+
+        public async Task<IReadOnlyList<LoadBalancerIngress>> EnsureAsync(
+            Service service, IReadOnlyList<Node> nodes, CancellationToken cancellation)
+        {
+            await CallAsync(() => cloud._balancers[service.Metadata.Name] = nodes.Count, cancellation);
+            return [new() { Hostname = $"{service.Metadata.Name}.example" }];
+        }
+
+        public Task DeleteAsync(Service service, CancellationToken cancellation) =>
+            CallAsync(() => cloud._balancers.Remove(service.Metadata.Name), cancellation);
+
+        /// <summary>
+        /// No cloud knows who leads. So the call of a program that has stood still is taken to leave it only after it
+        /// has noticed the end of its term.
+        /// </summary>
+        private async Task CallAsync(Action effect, CancellationToken cancellation)
+        {
+            await Task.Delay(Way, caller.Time, cancellation);
+            await Task.Delay(caller.Death.IsCompleted ? Timeout.InfiniteTimeSpan : Way, caller.Time, cancellation);
+            effect();
+            (TimeSpan delay, bool isLost) = cloud.DrawFate();
+            await Task.Delay(delay, caller.Time, cancellation);
+            if (isLost)
+            {
+                throw new IOException("the cloud's answer was lost");
+            }
+        }
+    }
+}
