@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Keelson.Client.Connections;
 using Keelson.Objects.ApidiscoveryV2;
+using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.AutoscalingV1;
 using Keelson.Objects.MetaV1;
 
@@ -9,6 +10,8 @@ namespace Keelson.Client;
 /// <summary>Reads and writes the objects of an API server.</summary>
 public sealed class ApiClient(IApiConnection connection)
 {
+    private const string Installer = "keelson-client";
+
     public IApiConnection Connection { get; } = connection;
 
     /// <summary>The namespace of the configuration's context, or of the pod. Each call still names its own.</summary>
@@ -104,6 +107,58 @@ public sealed class ApiClient(IApiConnection connection)
         where T : KubernetesObject =>
         (T)await Connection.SendAsync(At(ApiVerb.Patch, target) with { Patch = patch, PatchType = type }, cancellation);
 
+    /// <summary>
+    /// Server-side apply: sets the fields that the object has, removes those that the manager applied before and it
+    /// lacks now, and creates it if need be.
+    /// </summary>
+    /// <param name="value">A new object with only what the manager wants, not one that was read.</param>
+    /// <param name="manager">The same for all applies of one concern.</param>
+    /// <param name="force">Takes over fields of others, as operators should; otherwise that is a conflict.</param>
+    /// <param name="cancellation">Gives the request up.</param>
+    public async Task<T> ApplyAsync<T>(
+        T value, string manager, bool force = false, CancellationToken cancellation = default)
+        where T : KubernetesObject => (T)await Connection.SendAsync(Apply(value, manager, force), cancellation);
+
+    /// <summary>The same for the status of an existing object.</summary>
+    /// <inheritdoc cref="ApplyAsync" path="/param"/>
+    public async Task<T> ApplyStatusAsync<T>(
+        T value, string manager, bool force = false, CancellationToken cancellation = default)
+        where T : KubernetesObject =>
+        (T)await Connection.SendAsync(Apply(value, manager, force) with { Subresource = "status" }, cancellation);
+
+    /// <summary>Creates or updates the definition of a kind, and waits until the server serves the kind.</summary>
+    /// <exception cref="ApiException">It is refused, or another kind has one of its names.</exception>
+    public async Task InstallAsync(CustomResourceDefinition definition, CancellationToken cancellation = default)
+    {
+        while (true)
+        {
+            CustomResourceDefinition stored = await ApplyAsync(definition, Installer, force: true, cancellation);
+            if (IsEstablished(stored))
+            {
+                return;
+            }
+
+            var changes = new ListOptions
+            {
+                FieldSelector = $"metadata.name={stored.Metadata.Name}",
+                ResourceVersion = stored.Metadata.ResourceVersion,
+            };
+            await foreach (WatchEvent<CustomResourceDefinition> next in WatchAsync<CustomResourceDefinition>(
+                "", changes, cancellation))
+            {
+                if (next.Type == WatchEventType.Deleted)
+                {
+                    break;
+                }
+
+                if (IsEstablished(next.Object))
+                {
+                    return;
+                }
+            }
+        }
+    }
+
     /// <summary>Sets the number of replicas of a workload.</summary>
     public async Task<Scale> ScaleAsync(
         KubernetesObject target, int replicas, CancellationToken cancellation = default)
@@ -173,6 +228,24 @@ public sealed class ApiClient(IApiConnection connection)
 
     private static ListRequest RequestOf<T>(string space, ListOptions? options)
         where T : IDescribedKind => new(T.Definition) { Namespace = space, Options = options ?? new ListOptions() };
+
+    /// <summary>One that is being deleted still says that it is established, but takes no new objects.</summary>
+    private static bool IsEstablished(CustomResourceDefinition definition)
+    {
+        List<CustomResourceDefinitionCondition> conditions = definition.Status.Conditions ?? [];
+        return conditions.Find(static one => one is { Type: "NamesAccepted", Status: "False" }) is { } clash
+            ? throw new ApiException(new Status { Code = 409, Reason = "Conflict", Message = clash.Message })
+            : definition.Metadata.DeletionTimestamp is null
+                && conditions.Exists(static one => one is { Type: "Established", Status: "True" });
+    }
+
+    private static ApiRequest Apply(KubernetesObject value, string manager, bool force) => At(ApiVerb.Patch, value) with
+    {
+        PatchType = PatchType.Apply,
+        Patch = AppliedJson.Write(value),
+        FieldManager = manager,
+        Force = force,
+    };
 
     private static ApiRequest Update(KubernetesObject value, string subresource) =>
         At(ApiVerb.Update, value) with { Subresource = subresource, Body = value };

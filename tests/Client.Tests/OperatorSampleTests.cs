@@ -1,18 +1,19 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Client.Tests;
 
-/// <summary>Goal: the operator in the documentation works.</summary>
-public sealed class OperatorSampleTests
+/// <summary>Goal: the operators in the documentation work.</summary>
+public sealed partial class OperatorSampleTests
 {
     [Test]
     public async Task Sample_GreetsNamespaces_AndRepairsWhatOthersChange()
     {
         await using TestServer server = await TestServer.StartAsync();
         ApiClient client = server.Connect();
-        using Process sample = Start(server.KubeconfigPath);
+        using Process sample = Start("NamespaceOperator", server.KubeconfigPath);
         try
         {
             Namespace fleet = await client.GetAsync<Namespace>("", "default");
@@ -34,9 +35,46 @@ public sealed class OperatorSampleTests
     }
 
     [Test]
-    public void Guide_ShowsTheSample()
+    public async Task Sample_InstallsItsKind_AndKeepsAMapForEachGreeting()
     {
-        string sample = File.ReadAllText(Path.Combine(Root(), "samples/Operator/Program.cs"));
+        await using TestServer server = await TestServer.StartAsync();
+        ApiClient client = server.Connect();
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using Process sample = Start("Operator", server.KubeconfigPath);
+        try
+        {
+            while (!(await client.DiscoverAsync(limit.Token)).Any(static kind => kind.Name == nameof(Greeting)))
+            {
+                await Task.Delay(20, limit.Token);
+            }
+
+            Greeting created = await client.CreateAsync(
+                new Greeting { Metadata = { Namespace = "default", Name = "greeting" }, Spec = new("crew") });
+            ConfigMap map = await FindAsync(client, "ahoy, crew");
+            Assert.That(map.Metadata.OwnerReferences![0].Uid, Is.EqualTo(created.Metadata.Uid));
+            map.Data!["text"] = "good day";
+            await client.UpdateAsync(map);
+            await FindAsync(client, "ahoy, crew");
+            await client.PatchAsync(created, """{"spec":{"word":"hello"}}"""u8.ToArray(), PatchType.Merge);
+            await FindAsync(client, "hello, crew");
+            while ((await client.GetAsync<Greeting>("default", "greeting", limit.Token)).Status?.Said != "hello, crew")
+            {
+                await Task.Delay(20, limit.Token);
+            }
+        }
+        finally
+        {
+            sample.Kill();
+            await sample.WaitForExitAsync();
+        }
+    }
+
+    [TestCase("Operator/Greeting.cs")]
+    [TestCase("Operator/Program.cs")]
+    [TestCase("NamespaceOperator/Program.cs")]
+    public void Guide_ShowsTheSample(string file)
+    {
+        string sample = File.ReadAllText(Path.Combine(Root(), "samples", file));
         string shown = File.ReadAllText(Path.Combine(Root(), "docs/operators.md"));
         Assert.That(shown, Does.Contain(sample[(sample.IndexOf('\n') + 1)..]));
     }
@@ -57,14 +95,25 @@ public sealed class OperatorSampleTests
     }
 
     /// <summary>From where it was built.</summary>
-    private static Process Start(string kubeconfig)
+    private static Process Start(string sample, string kubeconfig)
     {
         var folder = new DirectoryInfo(TestContext.CurrentContext.TestDirectory);
-        const string Project = "Keelson.Samples.Operator";
-        string program = Path.Combine(folder.Parent!.Parent!.FullName, Project, folder.Name, $"{Project}.dll");
+        string project = $"Keelson.Samples.{sample}";
+        string program = Path.Combine(folder.Parent!.Parent!.FullName, project, folder.Name, $"{project}.dll");
         return Process.Start("dotnet", [program, kubeconfig]);
     }
 
     private static string Root([CallerFilePath] string file = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "..", ".."));
+
+    /// <summary>Without the default, which has to come from the sample's definition.</summary>
+    [CustomKind<GreetingJson>("example.com/v1")]
+    private sealed class Greeting : CustomResource<Greeting, Wish, Report>;
+
+    private sealed record Wish(string Whom);
+
+    private sealed record Report(string Said);
+
+    [JsonSerializable(typeof(Wish)), JsonSerializable(typeof(Report))]
+    private sealed partial class GreetingJson : JsonSerializerContext;
 }

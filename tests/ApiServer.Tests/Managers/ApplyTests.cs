@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Keelson.ApiServer.Tests.Custom;
 
 namespace Keelson.ApiServer.Tests.Managers;
 
@@ -148,6 +149,40 @@ public sealed class ApplyTests
         Assert.That(
             applied["template"]!["spec"]!["containers"]![0]!["env"]!.ToJsonString(),
             Is.EqualTo("""[{"name":"A","value":"3"},{"name":"B"}]"""));
+    }
+
+    [Test]
+    public async Task CustomObject_HasOwners_ThroughItsVersionsAndItsScale()
+    {
+        const string Spec = """{"size":{"type":"integer"},"tags":{"type":"array","x-kubernetes-list-type":"set","""
+            + """ "items":{"type":"string"}}}""";
+        JsonNode definition = TestDefinitions.Define("owned", Spec, Spec);
+        definition.Version(1)["subresources"] =
+            JsonNode.Parse("""{"scale":{"specReplicasPath":".spec.size","statusReplicasPath":".status.size"}}""");
+        await _server.InstallAsync(definition);
+        Task<JsonNode> ApplyAsync(string manager, string version, string spec) => PatchAsync(
+            $"{TestDefinitions.Widgets("owned", version)}/w?fieldManager={manager}", Apply,
+            TestDefinitions.Widget("owned", "w", spec, version));
+        await ApplyAsync("one", "v1", """{"size":1,"tags":["a"]}""");
+        Assert.That((string?)(await ApplyAsync("two", "v2", """{"size":2}"""))["message"], Does.EndWith(".spec.size"));
+        await ApplyAsync("two", "v2", """{"tags":["b"]}""");
+        await PatchAsync(
+            $"{TestDefinitions.Widgets("owned")}/w/scale?fieldManager=hpa", Merge, """{"spec":{"replicas":5}}""");
+        JsonNode left = await ApplyAsync("one", "v2", """{"tags":["c"]}""");
+        Assert.That(left["spec"]!.ToJsonString(), Is.EqualTo("""{"size":5,"tags":["b","c"]}"""));
+        Assert.That(Owners(left)["hpa"], Is.EqualTo("""{"f:spec":{"f:size":{}}}"""));
+    }
+
+    [Test]
+    public async Task CustomObject_AsDeepAsAllowed_StaysReadableWithItsOwners()
+    {
+        await _server.InstallAsync(TestDefinitions.Define("deep", $$"""{"a":{{TestDefinitions.Open}} }"""));
+        string path = TestDefinitions.Widgets("deep");
+        string spec = $"{string.Concat(Enumerable.Repeat("{\"a\":", 998))}1{new string('}', 998)}";
+        await _server.ExpectAsync(201, HttpMethod.Post, path, TestDefinitions.Widget("deep", "w", spec));
+        JsonNode changed =
+            await _server.ExpectAsync(200, HttpMethod.Patch, $"{path}/w", """{"metadata":{"labels":{"a":"b"}}}""");
+        Assert.That(changed["metadata"]!["managedFields"]!.AsArray(), Has.Count.EqualTo(1));
     }
 
     private static string Map(string name, string data) =>
