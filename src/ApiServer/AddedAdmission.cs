@@ -38,6 +38,10 @@ internal sealed class AddedAdmission : IAdmissionPlugin, ISubmissionReview
     public IObjectFollower Follower => new ObjectFollowers(
         _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings);
 
+    private bool Mutates => _webhooks.Mutating.All.Length > 0;
+
+    private bool Validates => _webhooks.Validating.All.Length > 0 || !_policies.IsEmpty;
+
     /// <param name="own">The plugins that come first, and again after a webhook has changed the object.</param>
     /// <returns>Those, followed by this one's.</returns>
     public IAdmissionPlugin[] After(IAdmissionPlugin[] own)
@@ -55,17 +59,14 @@ internal sealed class AddedAdmission : IAdmissionPlugin, ISubmissionReview
             _events.RunAsync(writer, stop), ChecksTypes ? _statuses.RunAsync(writer, stop) : Task.CompletedTask);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
-        _webhooks.Mutating.All.Length > 0 && Submit(request) is { } submission
-            ? _webhooks.MutateAsync(submission, _own)
-            : default;
+        Mutates && Submit(request) is { } submission ? _webhooks.MutateAsync(submission, _own) : default;
 
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
-        (_webhooks.Validating.All.Length > 0 || !_policies.IsEmpty) && Submit(request) is { } submission
-            ? ValidateAsync(submission)
-            : default;
+        Validates && Submit(request) is { } submission ? ValidateAsync(submission) : default;
 
     public async ValueTask<StatusError?> ReviewAsync(Submission submission) =>
-        await _webhooks.MutateAsync(submission, _own) ?? await ValidateAsync(submission);
+        (Mutates ? await _webhooks.MutateAsync(submission, _own) : null)
+        ?? (Validates ? await ValidateAsync(submission) : null);
 
     private static Submission? Submit(AdmissionRequest request) =>
         request.Write.Asked.Group == ValidatingAdmissionPolicy.Definition.Group ? null : Submission.Of(request);

@@ -111,12 +111,14 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
         }
 
         int taken = 0;
+        // The same for all attempts: owners have times, and webhooks are asked again if the object differs.
+        DateTimeOffset now = life.Now();
         AdmissionRequest? previous = null;
         bool creates = intent.Create is not null
             || (intent.Apply is not null && request is { Subresource: "", View: not ScaleView });
         for (bool isRetry = false; current is not null || creates;)
         {
-            ApiResult<WriteAttempt> begun = await _preparation.BeginAsync(intent, request, current, isRetry);
+            ApiResult<WriteAttempt> begun = await WritePreparation.BeginAsync(intent, request, current, isRetry, now);
             if (!begun.IsOK)
             {
                 return begun.Error;

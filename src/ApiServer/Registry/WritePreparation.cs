@@ -16,8 +16,8 @@ namespace Keelson.ApiServer.Registry;
 internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admission)
 {
     /// <summary>Makes the object that the client asks for, from what is stored or from nothing.</summary>
-    public async ValueTask<ApiResult<WriteAttempt>> BeginAsync(
-        WriteIntent intent, WriteRequest request, StoredValue? current, bool isRetry)
+    public static async ValueTask<ApiResult<WriteAttempt>> BeginAsync(
+        WriteIntent intent, WriteRequest request, StoredValue? current, bool isRetry, DateTimeOffset now)
     {
         KubernetesObject? before = null;
         if (current is not null)
@@ -38,7 +38,7 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
 
         bool isDelete = intent.Delete is not null;
         ApiResult<KubernetesObject> asked =
-            isDelete ? before! : await new WriteDraft(intent, request, life.Now()).MakeAsync(before);
+            isDelete ? before! : await new WriteDraft(intent, request, now).MakeAsync(before);
         if (!asked.IsOK)
         {
             return asked.Error;

@@ -87,6 +87,26 @@ public sealed class AdmissionPolicyTests : AdmissionFixture
     }
 
     [Test]
+    public async Task Parameters_MayBeOfACustomKind_ThatIsDefinedLater()
+    {
+        await BindAsync(
+            """
+            "paramKind":{"apiVersion":"a.example/v1","kind":"Limit"},"validations":[{"expression":"params.most > 1"}]
+            """,
+            $$"""{{Deny}},"paramRef":{"name":"l","parameterNotFoundAction":"Deny"}""");
+        Assert.That((await SendAsync("POST", Secrets, Secret)).Message, Does.Contain("failed to find resource"));
+        await CreateAsync("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", """
+            {"metadata":{"name":"limits.a.example"},"spec":{"group":"a.example","scope":"Cluster",
+             "names":{"kind":"Limit","plural":"limits"},"versions":[{"name":"v1","served":true,"storage":true,
+             "schema":{"openAPIV3Schema":{"type":"object","properties":{"most":{"type":"integer","default":2}}}}}]}}
+            """);
+        await UntilAsync(async () => (await SendAsync("POST", "/apis/a.example/v1/limits", """
+            {"apiVersion":"a.example/v1","kind":"Limit","metadata":{"name":"l"}}
+            """)).Code == 201);
+        await CreateAsync(Secrets, Secret);
+    }
+
+    [Test]
     public async Task Expression_ThatWouldRunForMinutes_IsStopped()
     {
         string loops = "true";

@@ -178,6 +178,22 @@ public sealed class WebhookRequestTests : AdmissionFixture
     }
 
     [Test]
+    public async Task Ingress_HasTheDefaultClass_BeforeWebhooksSeeIt()
+    {
+        const string Group = "/apis/networking.k8s.io/v1";
+        await CreateAsync($"{Group}/ingressclasses", """{"metadata":{"name":"a"},"spec":{"controller":"a.b/c"}}""");
+        await CreateAsync($"{Group}/ingressclasses", """
+            {"metadata":{"name":"b","annotations":{"ingressclass.kubernetes.io/is-default-class":"true"}},
+             "spec":{"controller":"a.b/c"}}
+            """);
+        await AddAsync(Mutating, "m", Rule("ingresses"));
+        await CreateAsync($"{Group}/namespaces/default/ingresses", """
+            {"metadata":{"name":"i"},"spec":{"rules":[{"host":"a.example"}]}}
+            """);
+        Assert.That((string?)Asked.Single()["object"]!["spec"]!["ingressClassName"], Is.EqualTo("b"));
+    }
+
+    [Test]
     public async Task Warning_MayBeLong_AndHaveAnyLetters()
     {
         string text = $"→ {new string('x', 300)}";
@@ -228,7 +244,13 @@ public sealed class WebhookRequestTests : AdmissionFixture
         // What the plugins remember of the namespace is stale now.
         await SendAsync("PATCH", Default, """{"metadata":{"labels":{"changed":"yes"}}}""");
         await AddAsync(Mutating, "m", Rule("pods"), Patch("""[{"op":"add","path":"/spec/hostname","value":"h"}]"""));
-        await AddAsync(Validating, "v", Rule("pods"));
+        await RegisterAsync(Validating, "v", Rule("pods"));
+        Hook.Serve("/v", static async (review, call) =>
+        {
+            // The second attempt is in another second than the first.
+            await Task.Delay(1000 - DateTimeOffset.UtcNow.Millisecond, call.RequestAborted);
+            await AnswerAsync(review, call, "\"allowed\":true");
+        });
         JsonNode made = await CreateAsync($"{Default}/pods", Pod);
         Assert.That((string?)made["spec"]!["hostname"], Is.EqualTo("h"));
         Assert.That(Hook.Calls.Select(static call => call.Path), Is.EqualTo(["/m", "/v"]));
