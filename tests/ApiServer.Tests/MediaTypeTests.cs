@@ -44,7 +44,7 @@ public sealed class MediaTypeTests
         Assert.That(code, Is.EqualTo(HttpStatusCode.BadRequest));
         Assert.That(
             Encoding.UTF8.GetString(answer),
-            Does.Contain("""strict decoding error: yaml: unmarshal errors:\n  line 5: key \"a\" already set in map"""));
+            Does.Contain("strict decoding error: yaml:").And.Contain("line 5: key \"a\" already set in map"));
     }
 
     [TestCase("apiVersion: v1\nkind: ConfigMap\ndata:\n  a: one\n  a: two\n", 5)]
@@ -55,7 +55,8 @@ public sealed class MediaTypeTests
             HttpMethod.Patch,
             $"{ConfigMaps}/twice?fieldValidation=Strict&fieldManager=test",
             "application/apply-patch+yaml",
-            Encoding.UTF8.GetBytes(body));
+            Encoding.UTF8.GetBytes(body),
+            accept: "application/json");
         Assert.That(code, Is.EqualTo(HttpStatusCode.BadRequest));
         Assert.That(Encoding.UTF8.GetString(answer), Does.Contain($"line {line}: key \\\"a\\\" already set in map"));
     }

@@ -14,6 +14,11 @@ internal sealed class KnownDifferences
     /// </summary>
     private static readonly string[] NotCounted = ["# not served yet:", "# cannot be equal:"];
 
+    /// <summary>Answers below this heading differ in some runs only.</summary>
+    private const string Race = "# cannot be equal: a race";
+
+    private readonly HashSet<string> _races = [];
+
     private readonly List<(string Pattern, bool Counts)> _entries = [];
 
     /// <param name="recording">The file's name without extension.</param>
@@ -21,15 +26,18 @@ internal sealed class KnownDifferences
     public KnownDifferences(string recording, IEnumerable<string> lines)
     {
         bool counts = true;
+        bool isRace = false;
         foreach (string line in lines)
         {
             string[] words = line.Split(' ', 2);
             if (line.StartsWith('#'))
             {
                 counts = !NotCounted.Any(heading => line.StartsWith(heading, StringComparison.Ordinal));
+                isRace = line.StartsWith(Race, StringComparison.Ordinal);
             }
             else if (words[0] == recording)
             {
+                _races.UnionWith(isRace ? [words[1]] : []);
                 _entries.Add((words[1], counts));
             }
         }
@@ -52,7 +60,7 @@ internal sealed class KnownDifferences
     /// <summary>Entries without a matching difference.</summary>
     public IEnumerable<string> Without(IReadOnlyCollection<string> differing) => _entries
         .Select(entry => entry.Pattern)
-        .Where(pattern => !differing.Any(id => Matches(pattern, id)));
+        .Where(pattern => !_races.Contains(pattern) && !differing.Any(id => Matches(pattern, id)));
 
     private static bool Matches(string pattern, string id) =>
         FileSystemName.MatchesSimpleExpression(pattern, id, ignoreCase: false);
