@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Keelson.Client.Connections;
+using Keelson.Client.Failover;
 using Keelson.Objects.ApidiscoveryV2;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.AutoscalingV1;
@@ -29,7 +30,19 @@ public sealed class ApiClient(IApiConnection connection)
     /// <param name="path">Null for the files in KUBECONFIG, or else ~/.kube/config, or else the pod's account.</param>
     /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
     public static ApiClient FromKubeconfigAs(string user, string? path = null) =>
-        Connect(ConfigurationFiles.ReadKubeconfig(path, null) with { Impersonation = [("Impersonate-User", [user])] });
+        Connect(As(user, ConfigurationFiles.ReadKubeconfig(path, null)));
+
+    /// <summary>
+    /// A client that goes to another API server of the cluster when its own fails. Watches go on there without a gap,
+    /// and wait while no server is ready. A write that may have been received is not repeated.
+    /// </summary>
+    /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
+    public static ApiClient Connect(ClientOptions options)
+    {
+        ServerAccess access = ConfigurationFiles.ReadKubeconfig(options.Kubeconfig, options.Context);
+        var candidates = new ServerCandidates(options.ActsAs is { } user ? As(user, access) : access, options.Servers);
+        return Over(FailoverConnection.Over(candidates, options.Time, options.Logger), access);
+    }
 
     /// <summary>A client for programs in pods, as the pod's service account.</summary>
     /// <exception cref="InvalidOperationException">The program does not run in a pod.</exception>
@@ -221,10 +234,13 @@ public sealed class ApiClient(IApiConnection connection)
     }
 
     private static ApiClient Connect(ServerAccess access) =>
-        new(ServerConnector.Connect(access, UserAgent.Default, TimeProvider.System))
-        {
-            DefaultNamespace = access.Namespace.Length > 0 ? access.Namespace : "default",
-        };
+        Over(ServerConnector.Connect(access, UserAgent.Default, TimeProvider.System), access);
+
+    private static ApiClient Over(IApiConnection connection, ServerAccess access) =>
+        new(connection) { DefaultNamespace = access.Namespace.Length > 0 ? access.Namespace : "default" };
+
+    private static ServerAccess As(string user, ServerAccess access) =>
+        access with { Impersonation = [("Impersonate-User", [user])] };
 
     private static ListRequest RequestOf<T>(string space, ListOptions? options)
         where T : IDescribedKind => new(T.Definition) { Namespace = space, Options = options ?? new ListOptions() };

@@ -31,4 +31,9 @@ public sealed class ApiException(Status status)
 
     /// <summary>The version that a list or a watch began at is no longer available.</summary>
     public bool IsExpired => Reason is "Expired" or "Gone";
+
+    /// <summary>Whether a request failed because the server is away or busy, so that it may succeed later.</summary>
+    public static bool IsTransient(Exception exception) =>
+        exception is HttpRequestException or HttpIOException or ApiException { Code: 429 or >= 500 }
+            or IOException { InnerException: System.Net.Sockets.SocketException or IOException };
 }

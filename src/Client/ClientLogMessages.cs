@@ -40,4 +40,16 @@ internal static partial class ClientLogMessages
 
     [LoggerMessage(2022, LogLevel.Warning, "an event could not be written")]
     public static partial void EventFailed(this ILogger logger, string about, string reason, string fault);
+
+    [LoggerMessage(2031, LogLevel.Warning, "the API server failed; going on at another one")]
+    public static partial void ServerChanged(this ILogger logger, string server, string reason);
+
+    [LoggerMessage(2032, LogLevel.Warning, "no API server is ready; waiting for one")]
+    public static partial void NoServerReady(this ILogger logger, string reason);
+
+    [LoggerMessage(2033, LogLevel.Warning, "an API server is ready again")]
+    public static partial void ServerFound(this ILogger logger, string server);
+
+    [LoggerMessage(2034, LogLevel.Warning, "the addresses of the API servers could not be learned; trying again")]
+    public static partial void ServersUnknown(this ILogger logger, string reason);
 }

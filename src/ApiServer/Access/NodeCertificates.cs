@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Certificates;
 using Keelson.Rpc.Certificates;
@@ -10,7 +11,8 @@ namespace Keelson.ApiServer.Access;
 /// <summary>The certificates of a node: its own, and those of the authorities that sign its callers'.</summary>
 public sealed class NodeCertificates : IDisposable
 {
-    private static readonly TimeSpan Life = TimeSpan.FromDays(365);
+    /// <summary>Longer than any agent runs: the key is in no file, and ends with the process.</summary>
+    private const int LifeYears = 100;
 
     private readonly SslStreamCertificateContext _own;
     private readonly Authority[] _authorities;
@@ -55,9 +57,12 @@ public sealed class NodeCertificates : IDisposable
         names.AddDnsName(name);
         names.AddIpAddress(address);
         DateTimeOffset now = time.GetUtcNow();
-        using var authority = Authority.Create($"{name}-ca", now);
-        X509Certificate2 own = authority.Sign(
-            new X500DistinguishedName($"CN={name}"), Authority.ServerAuthentication, names.Build(), now, Life);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(
+            new X509EnhancedKeyUsageExtension([new Oid(Authority.ServerAuthentication)], critical: false));
+        X509Certificate2 own = request.CreateSelfSigned(now.AddHours(-1), now.AddYears(LifeYears));
         return new NodeCertificates(
             SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true),
             Read(authorities),

@@ -24,28 +24,32 @@ internal static class NodeCommand
             "--root-dir", "./node-data", "The directory for files of pods, such as their volumes.");
         Option<string> manifests = RoleOptions.Text(
             "--pod-manifest-path", "", "A directory with manifests of pods that run here in any case.");
-        Option<string> eviction = RoleOptions.Text(
-            "--eviction-hard",
-            "memory.available<100Mi,nodefs.available<10%,imagefs.available<15%",
-            "Pods are evicted when less is left; empty for never.");
-        Option<int> images = new Option<int>("--image-gc-high-threshold")
-        {
-            Description = "Unused images are removed when so many percent of their disk are full; 0 for never.",
-            DefaultValueFactory = static _ => 85,
-        }.Between(0, 100, "0 to 100");
+        Option<string> eviction = EvictionHard();
+        Option<int> images = ImageThreshold();
         var command = new Command("node", "This machine as a node: runs the pods that are bound to it.")
         {
             runtime, name, address, data, manifests, eviction, images, CloudFlags.Provider, CloudFlags.ProviderId,
         };
+        var access = new NodeAccessFlags(name, data);
+        access.AddTo(command);
         server.AddTo(command);
         pods.AddTo(command);
         network.AddTo(command);
         options.AddTo(command);
-        command.SetAction((flags, _) => ClusterRunner.RunAsync("Node", options, flags, async (session, stop) =>
+        command.SetAction((flags, _) => ClusterRunner.RunAsync(
+            "Node",
+            options,
+            flags,
+            (session, stop) => RunAsync(flags, session, stop),
+            (client, stop) => access.PrepareAsync(flags, client, stop)));
+        return command;
+
+        async Task RunAsync(ParseResult flags, ClusterSession session, CancellationToken stop)
         {
+            ApiClient AsNetwork() => options.Connect(session.Access with { ActsAs = MachineNetwork.User });
             string node = flags.GetRequiredValue(name);
-            (NetworkChoices choices, ApiClient reader) = await MachineNetwork.FindReaderAsync(
-                network.Read(flags), session, () => options.ConnectAs(MachineNetwork.User, flags));
+            (NetworkChoices choices, ApiClient reader) =
+                await MachineNetwork.FindReaderAsync(network.Read(flags), session, AsNetwork);
             await using var ofNetwork = OwnPrograms.CreateCaches(reader, session.Logger);
             await using MachineNode running = await MachineNode.StartAsync(
                 pods.Read(flags, new MachineNodeOptions(node, flags.GetRequiredValue(runtime))
@@ -67,9 +71,8 @@ internal static class NodeCommand
             session.Informers.Start();
             ofNetwork.Start();
             await Console.Out.WriteLineAsync($"node {node} is registered");
-            await Task.Delay(Timeout.InfiniteTimeSpan, stop);
-        }));
-        return command;
+            await access.KeepAsync(flags, session, reader, stop);
+        }
     }
 
     /// <summary>A node may not read the pods of others.</summary>
@@ -83,4 +86,15 @@ internal static class NodeCommand
         "--container-runtime-endpoint",
         initial,
         "The socket of a container runtime that speaks CRI, such as containerd.");
+
+    private static Option<string> EvictionHard() => RoleOptions.Text(
+        "--eviction-hard",
+        "memory.available<100Mi,nodefs.available<10%,imagefs.available<15%",
+        "Pods are evicted when less is left; empty for never.");
+
+    private static Option<int> ImageThreshold() => new Option<int>("--image-gc-high-threshold")
+    {
+        Description = "Unused images are removed when so many percent of their disk are full; 0 for never.",
+        DefaultValueFactory = static _ => 85,
+    }.Between(0, 100, "0 to 100");
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using Keelson.Cli.Tools;
+using Keelson.Client;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli.ControlPlane;
@@ -8,15 +9,19 @@ namespace Keelson.Cli.ControlPlane;
 /// <summary>Runs a command that works at an API server until a signal arrives.</summary>
 internal static class ClusterRunner
 {
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
+
     /// <param name="name">Of the command, for its log.</param>
     /// <param name="options">Where to work.</param>
     /// <param name="flags">The values.</param>
-    /// <param name="work">Ends when it is cancelled.</param>
+    /// <param name="work">Ends when it is cancelled. It begins again if it fails for want of an API server.</param>
+    /// <param name="prepare">Comes before the kubeconfig is read.</param>
     public static async Task<int> RunAsync(
         string name,
         ClusterOptions options,
         ParseResult flags,
-        Func<ClusterSession, CancellationToken, Task> work)
+        Func<ClusterSession, CancellationToken, Task> work,
+        Func<ClientOptions, CancellationToken, Task>? prepare = null)
     {
         var signals = new StopSignals();
         using var heap = new HeapTrimmer();
@@ -24,10 +29,12 @@ internal static class ClusterRunner
         using var logger = new JsonLineLogger(output, options.LogLevelOf(flags), name, TimeProvider.System);
         try
         {
-            await using var session = new ClusterSession(options.Connect(flags), logger);
+            ClientOptions access = options.Read(flags, logger);
+            ApiClient? client = prepare is null ? options.Connect(access) : null;
             await Console.Out.WriteLineAsync("started; Ctrl+C stops it");
             logger.LogWarnings(Systemd.SayReady());
-            await work(session, signals.Token);
+            await (prepare?.Invoke(access, signals.Token) ?? Task.CompletedTask);
+            await WorkAsync(client ?? options.Connect(access), access, work, signals.Token);
             return ExitCode.Success;
         }
         catch (OperationCanceledException) when (signals.Received.IsCompleted)
@@ -35,11 +42,38 @@ internal static class ClusterRunner
             return ExitCode.Success;
         }
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
-            or CryptographicException or NodeAgent.Runtime.RuntimeException or Client.ApiException
-            or HttpRequestException)
+            or CryptographicException or NodeAgent.Runtime.RuntimeException or ApiException)
         {
             await Console.Error.WriteLineAsync($"stopped: {exception.Message}");
             return ExitCode.Failure;
+        }
+    }
+
+    private static async Task WorkAsync(
+        ApiClient client,
+        ClientOptions access,
+        Func<ClusterSession, CancellationToken, Task> work,
+        CancellationToken stop)
+    {
+        string said = "";
+        while (true)
+        {
+            try
+            {
+                await using var session = new ClusterSession(client, access);
+                await work(session, stop);
+                return;
+            }
+            catch (Exception exception) when (ApiException.IsTransient(exception))
+            {
+                if (said != exception.Message)
+                {
+                    said = exception.Message;
+                    await Console.Out.WriteLineAsync($"waiting for an API server: {said}");
+                }
+            }
+
+            await Task.Delay(RetryDelay, stop);
         }
     }
 }

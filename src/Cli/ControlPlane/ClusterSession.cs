@@ -6,13 +6,16 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Cli.ControlPlane;
 
 /// <summary>The connection of a program that works at an API server elsewhere.</summary>
-internal sealed class ClusterSession(ApiClient client, ILogger logger) : IAsyncDisposable
+internal sealed class ClusterSession(ApiClient client, ClientOptions access) : IAsyncDisposable
 {
     public ApiClient Client { get; } = client;
 
-    public ILogger Logger { get; } = logger;
+    /// <summary>What the client was made from.</summary>
+    public ClientOptions Access { get; } = access;
 
-    public SharedInformers Informers { get; } = OwnPrograms.CreateCaches(client, logger);
+    public ILogger Logger => Access.Logger;
+
+    public SharedInformers Informers { get; } = OwnPrograms.CreateCaches(client, access.Logger);
 
     /// <summary>
     /// Works whenever this process holds the lease, until it is cancelled. The leases are upstream's, so that of

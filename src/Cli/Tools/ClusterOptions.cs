@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Keelson.Client;
+using Keelson.Client.Failover;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.Tools;
 
@@ -12,21 +14,43 @@ internal sealed class ClusterOptions(string manager)
         Description = "The API server and the credentials for it; otherwise KUBECONFIG or ~/.kube/config.",
     };
 
+    private readonly Option<string> _servers = new Option<string>("--server")
+    {
+        Description = "The API servers, instead of the kubeconfig's: HOST:PORT, with commas between several. A name "
+            + "stands for each of its addresses. When one fails, the next is used.",
+    }.Accepting(AreServers, "HOST, HOST:PORT or https://HOST:PORT, with commas between several");
+
     private readonly Option<string> _level = RoleOptions.LogLevel();
 
     public void AddTo(Command command)
     {
         command.Add(_kubeconfig);
+        command.Add(_servers);
         command.Add(_level);
     }
 
     public string LogLevelOf(ParseResult flags) => flags.GetRequiredValue(_level);
 
-    /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
-    public ApiClient Connect(ParseResult flags) =>
-        ApiClient.FromKubeconfig(flags.GetValue(_kubeconfig)).WithFieldManager(manager);
+    public ClientOptions Read(ParseResult flags, ILogger logger) => new()
+    {
+        Kubeconfig = flags.GetValue(_kubeconfig),
+        Servers = new ApiServers(flags.GetValue(_servers) ?? ""),
+        Logger = logger,
+    };
 
-    /// <inheritdoc cref="Connect"/>
-    public ApiClient ConnectAs(string user, ParseResult flags) =>
-        ApiClient.FromKubeconfigAs(user, flags.GetValue(_kubeconfig)).WithFieldManager(manager);
+    /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
+    public ApiClient Connect(ClientOptions access) => ApiClient.Connect(access).WithFieldManager(manager);
+
+    private static bool AreServers(string text)
+    {
+        try
+        {
+            _ = new ApiServers(text);
+            return text.Length > 0;
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
 }

@@ -23,6 +23,7 @@ internal static class PathRules
         ["--container-runtime-endpoint"] = FaultOfRuntime,
         ["--cloud-config"] = FaultOfCloud,
         ["--kubeconfig"] = FaultOfFile,
+        [NodeAccessFlags.Bootstrap] = FaultOfOptionalFile,
         ["--token-auth-file"] = FaultOfFile,
         ["--root-ca-file"] = FaultOfFile,
         ["--client-ca-file"] = FaultOfFile,
@@ -63,9 +64,15 @@ internal static class PathRules
     /// <summary>A path at which is not what its option needs; null if there is none.</summary>
     public static string? FindUnusable(ParseResult flags) =>
         (from path in PathsOf(flags)
-         let fault = path.Value.Length > 0 ? Rules.GetValueOrDefault(path.Name)?.Invoke(path.Value) : null
+         let fault = path.Value.Length > 0 ? RuleOf(path.Name, flags)?.Invoke(path.Value) : null
          where fault is not null
          select $"{path.Name} takes {fault}").FirstOrDefault();
+
+    /// <summary>A node with a token writes its kubeconfig itself.</summary>
+    private static Func<string, string?>? RuleOf(string name, ParseResult flags) =>
+        name == "--kubeconfig" && PathsOf(flags).Any(static path => path.Name == NodeAccessFlags.Bootstrap)
+            ? FaultOfOptionalFile
+            : Rules.GetValueOrDefault(name);
 
     private static IEnumerable<(string Name, string Value)> PathsOf(ParseResult flags)
     {
@@ -108,6 +115,8 @@ internal static class PathRules
             ? null
             : $"a file, and this user finds none at {Path.GetFullPath(path)}: correct the path, or create the file";
     }
+
+    private static string? FaultOfOptionalFile(string path) => Path.Exists(path) ? FaultOfFile(path) : null;
 
     private static string? FaultOfRuntime(string endpoint)
     {

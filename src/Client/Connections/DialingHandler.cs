@@ -15,7 +15,10 @@ internal sealed class DialingHandler(HttpMessageHandler inner) : DelegatingHandl
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new HttpRequestException((exception.InnerException ?? exception).Message, exception);
+            throw new HttpRequestException(
+                exception.InnerException is TimeoutException ? HttpRequestError.ConnectionError : default,
+                (exception.InnerException ?? exception).Message,
+                exception);
         }
     }
 }

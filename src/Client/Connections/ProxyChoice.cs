@@ -14,11 +14,11 @@ internal static class ProxyChoice
             return;
         }
 
-        string? exceptions = Environment.GetEnvironmentVariable("NO_PROXY") is { Length: > 0 } listed
-            ? listed
-            : Environment.GetEnvironmentVariable("no_proxy");
-        handler.UseProxy = !IsDirect(access.Server, exceptions ?? "");
+        handler.UseProxy = !IsExcepted(access);
     }
+
+    public static bool IsUsed(ServerAccess access) => access.Proxy is not null
+        || (!IsExcepted(access) && HttpClient.DefaultProxy.GetProxy(access.Server) is not null);
 
     /// <summary>.NET knows no networks, ports and subdomains in the list, and sends loopback to the proxy.</summary>
     /// <param name="server">Where requests go.</param>
@@ -26,6 +26,14 @@ internal static class ProxyChoice
     public static bool IsDirect(Uri server, string exceptions) => server.IsLoopback || exceptions
         .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
         .Any(entry => Matches(server, entry));
+
+    private static bool IsExcepted(ServerAccess access)
+    {
+        string? exceptions = Environment.GetEnvironmentVariable("NO_PROXY") is { Length: > 0 } listed
+            ? listed
+            : Environment.GetEnvironmentVariable("no_proxy");
+        return access.BypassesProxy || IsDirect(access.Server, exceptions ?? "");
+    }
 
     private static bool Matches(Uri server, string entry)
     {

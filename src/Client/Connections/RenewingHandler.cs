@@ -14,7 +14,10 @@ internal sealed class RenewingHandler : HttpMessageHandler
     private readonly TimeProvider _time;
     private readonly Func<TlsIdentity, HttpMessageHandler> _connect;
     private TlsIdentity _files;
-    private long _readAt;
+
+    /// <summary>Null before the first request: the files may be newer than the configuration.</summary>
+    private long? _readAt;
+
     private Pool _pool;
 
     /// <param name="access">Has the certificates, and the files that they came from.</param>
@@ -33,7 +36,6 @@ internal sealed class RenewingHandler : HttpMessageHandler
         _time = time;
         _connect = connect;
         _files = new TlsIdentity(access.Authorities.Text, access.Certificate.Text, access.Key.Text);
-        _readAt = time.GetTimestamp();
         _pool = new Pool(_files, connect(_files));
     }
 
@@ -82,7 +84,7 @@ internal sealed class RenewingHandler : HttpMessageHandler
     private void Renew()
     {
         TlsIdentity files = _files;
-        if (_time.GetElapsedTime(_readAt) >= FileAge)
+        if (_readAt is not { } last || _time.GetElapsedTime(last) >= FileAge)
         {
             _readAt = _time.GetTimestamp();
             files = new TlsIdentity(

@@ -19,6 +19,9 @@ internal sealed record ServerAccess
 
     public Uri? Proxy { get; init; }
 
+    /// <summary>The address is that of a name which is reached without the environment's proxy.</summary>
+    public bool BypassesProxy { get; init; }
+
     public PemSource Certificate { get; init; } = PemSource.None;
 
     public PemSource Key { get; init; } = PemSource.None;

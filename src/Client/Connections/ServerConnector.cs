@@ -18,13 +18,21 @@ internal static class ServerConnector
     /// </param>
     /// <exception cref="FormatException">A certificate, a key or a token is not what it should be.</exception>
     public static HttpConnection Connect(
-        ServerAccess access, string userAgent, TimeProvider time, TimeSpan? silence = null)
+        ServerAccess access, string userAgent, TimeProvider time, TimeSpan? silence = null) =>
+        HttpConnection.Over(PrepareHandlers(access, time, silence)(access), access.Server, userAgent, time);
+
+    /// <summary>Makes handlers for the servers of one cluster, which share the user's credentials.</summary>
+    /// <inheritdoc cref="Connect"/>
+    public static Func<ServerAccess, HttpMessageHandler> PrepareHandlers(
+        ServerAccess access, TimeProvider time, TimeSpan? silence = null)
     {
         IUserCredentials credentials = CredentialsOf(access, time);
-        var renewing = new RenewingHandler(
-            access, credentials as PluginCredentials, time, tls => CreatePool(access, tls, silence ?? UsualSilence));
-        var known = new CredentialHandler(credentials, new AccessHeaders(access, new DialingHandler(renewing)));
-        return HttpConnection.Over(known, access.Server, userAgent, time);
+        return one =>
+        {
+            var renewing = new RenewingHandler(
+                one, credentials as PluginCredentials, time, tls => CreatePool(one, tls, silence ?? UsualSilence));
+            return new CredentialHandler(credentials, new AccessHeaders(one, new DialingHandler(renewing)));
+        };
     }
 
     /// <summary>A plugin runs only for a user who has nothing else (client-go, plugin/pkg/client/auth/exec).</summary>

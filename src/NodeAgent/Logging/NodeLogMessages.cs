@@ -46,4 +46,13 @@ internal static partial class NodeLogMessages
 
     [LoggerMessage(4021, LogLevel.Information, "a CSI driver is registered")]
     public static partial void DriverRegistered(this ILogger logger, string driver, string socket);
+
+    [LoggerMessage(4040, LogLevel.Warning, "the request for the node's certificate waits to be approved and signed")]
+    public static partial void CertificateAwaited(this ILogger logger, string command);
+
+    [LoggerMessage(4041, LogLevel.Error, "the node's certificate could not be renewed; trying again")]
+    public static partial void CertificateNotRenewed(this ILogger logger, string reason);
+
+    [LoggerMessage(4042, LogLevel.Information, "the node has a new certificate")]
+    public static partial void CertificateRenewed(this ILogger logger, string node);
 }

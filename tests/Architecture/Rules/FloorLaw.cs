@@ -37,7 +37,7 @@ internal static class FloorLaw
         new("Keelson.NodeAgent",
             ["CloudMembership.cs", "MachineSupport.cs", "NodeCaller.cs", "NodeDescription.cs",
                 "NodeServerOptions.cs", "NodeSettings.cs"],
-            ["Clocks", "Files", "Logging", "Runtime"], ["Csi", "Isolation", "Network", "Situation"],
+            ["Clocks", "Files", "Logging", "Runtime"], ["Credentials", "Csi", "Isolation", "Network", "Situation"],
             ["Configs", "Probes", "Status"], ["Admission", "Planning"], ["Context"], ["Inputs", "Logs", "Resources"],
             ["Cri", "Images", "Nodes", "Volumes"], ["Workers"], ["Eviction", "Static"], ["Stats"], ["Serving"],
             [Floors.Top], ["Simulated"]),

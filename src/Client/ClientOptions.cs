@@ -1,0 +1,26 @@
+using Keelson.Client.Failover;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Keelson.Client;
+
+/// <summary>How <see cref="ApiClient.Connect(ClientOptions)"/> reaches a cluster.</summary>
+public sealed record ClientOptions
+{
+    /// <summary>Null for the files in KUBECONFIG, or else ~/.kube/config, or else the pod's account.</summary>
+    public string? Kubeconfig { get; init; }
+
+    /// <summary>Null for the current one.</summary>
+    public string? Context { get; init; }
+
+    /// <summary>Another user to act as, like <c>kubectl --as</c>; null for none.</summary>
+    public string? ActsAs { get; init; }
+
+    /// <summary>Several clients may share them.</summary>
+    public ApiServers Servers { get; init; } = new();
+
+    /// <summary>Hears when the client goes to another server, and when none is ready.</summary>
+    public ILogger Logger { get; init; } = NullLogger.Instance;
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+}

@@ -1,0 +1,58 @@
+using System.Net;
+
+namespace Keelson.Client.Failover;
+
+/// <summary>The API servers of one cluster: those that somebody named, and those that were learned since.</summary>
+public sealed class ApiServers
+{
+    private const int UsualPort = 6443;
+
+    /// <summary>More than any cluster has masters at a time.</summary>
+    private const int LearnedMax = 16;
+
+    private readonly Lock _lock = new();
+    private IPEndPoint[] _learned = [];
+
+    /// <param name="addresses">
+    /// HOST, HOST:PORT or https://HOST:PORT, with commas between several; empty for the server of the kubeconfig. A
+    /// name stands for each of its addresses.
+    /// </param>
+    /// <exception cref="FormatException">One is no address.</exception>
+    public ApiServers(string addresses = "")
+    {
+        Named = addresses.Length == 0 ? [] : [.. addresses.Split(',', StringSplitOptions.TrimEntries).Select(Parse)];
+    }
+
+    /// <summary>Those that were seen last come first.</summary>
+    public IReadOnlyList<IPEndPoint> Learned => Volatile.Read(ref _learned);
+
+    internal IReadOnlyList<Uri> Named { get; }
+
+    /// <summary>
+    /// Adds servers. Earlier ones stay behind them: of masters that are stopped one by one, the last need not be the
+    /// one that comes back.
+    /// </summary>
+    /// <returns>Whether <see cref="Learned"/> has changed.</returns>
+    public bool Learn(IEnumerable<IPEndPoint> servers)
+    {
+        lock (_lock)
+        {
+            IPEndPoint[] before = _learned;
+            Volatile.Write(ref _learned, [.. servers.Concat(before).Distinct().Take(LearnedMax)]);
+            return !before.SequenceEqual(_learned);
+        }
+    }
+
+    private static Uri Parse(string address)
+    {
+        string host = IPAddress.TryParse(address, out _) && address.Contains(':') && !address.StartsWith('[')
+            ? $"[{address}]"
+            : address;
+        bool hasPort = host.LastIndexOf(':') > host.LastIndexOf(']');
+        string text = host.Contains('/') ? host : hasPort ? $"https://{host}" : $"https://{host}:{UsualPort}";
+        return Uri.TryCreate(text, UriKind.Absolute, out Uri? server)
+            && server is { Scheme: "https", UserInfo: "", Port: > 0 }
+            ? server
+            : throw new FormatException($"expected HOST, HOST:PORT or https://HOST:PORT, found \"{address}\"");
+    }
+}

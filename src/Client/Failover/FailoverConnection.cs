@@ -1,0 +1,141 @@
+using System.Runtime.CompilerServices;
+using Keelson.Client.Connections;
+using Keelson.Objects.MetaV1;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Client.Failover;
+
+/// <summary>
+/// Whichever API server of a cluster is ready. Reads and watches go on at the next one. A write does only if it
+/// cannot have reached the first; otherwise the caller gets the error, and has to look what became of it.
+/// </summary>
+internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
+{
+    private const int TriesMax = 3;
+
+    /// <summary>After it a watch is tried anyway: a server may serve although it says that it is not ready.</summary>
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
+
+    /// <exception cref="FormatException">A certificate, a key or a token is not what it should be.</exception>
+    public static FailoverConnection Over(ServerCandidates candidates, TimeProvider time, ILogger logger)
+    {
+        Func<ServerAccess, HttpMessageHandler> handlerOf = ServerConnector.PrepareHandlers(candidates.First, time);
+        return new FailoverConnection(
+            new ServerChoice(candidates, one => ServerLink.Over(one.Server, handlerOf(one), time), time, logger));
+    }
+
+    public Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation) => AskAsync(
+        (server, token) => server.SendAsync(request, token), isRead: request.Verb == ApiVerb.Get, cancellation);
+
+    public Task<ObjectList<KubernetesObject>> ListAsync(ListRequest request, CancellationToken cancellation) =>
+        AskAsync((server, token) => server.ListAsync(request, token), isRead: true, cancellation);
+
+    public async IAsyncEnumerable<WatchEvent<KubernetesObject>> WatchAsync(
+        ListRequest request, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        // The objects with which any other watch begins are in no order: none of them is a place to go on from.
+        bool isOrdered = request.Options is { ResourceVersion: not ("" or "0"), SendInitialEvents: not true };
+        // Null once there is no such place.
+        string? version = request.Options.ResourceVersion;
+        while (true)
+        {
+            ListOptions options = request.Options.Clone();
+            options.ResourceVersion = version!;
+            ServerLink link = await choice.EnterAsync(cancellation);
+            try
+            {
+                using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, link.Left);
+                await using IAsyncEnumerator<WatchEvent<KubernetesObject>> events = link.Connection
+                    .WatchAsync(request with { Options = options }, either.Token).GetAsyncEnumerator(either.Token);
+                bool? hasNext;
+                while ((hasNext = await MoveAsync(events, link, version is not null, cancellation)) == true)
+                {
+                    version = isOrdered ? events.Current.Object.Metadata.ResourceVersion : null;
+                    yield return events.Current;
+                }
+
+                if (hasNext == false)
+                {
+                    yield break;
+                }
+            }
+            finally
+            {
+                choice.Leave();
+            }
+        }
+    }
+
+    /// <summary>Whether another server might do better.</summary>
+    private static bool IsOfServer(Exception fault, ServerLink link) =>
+        fault is HttpRequestException or IOException or ApiException { Code: >= 500 } || WasGivenUp(fault, link);
+
+    private static bool WasGivenUp(Exception fault, ServerLink link) =>
+        fault is OperationCanceledException or ObjectDisposedException && link.Left.IsCancellationRequested;
+
+    private static bool WasNotSent(Exception fault) => fault is HttpRequestException
+    {
+        HttpRequestError: HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError
+            or HttpRequestError.SecureConnectionError or HttpRequestError.ProxyTunnelError,
+    };
+
+    private async Task<T> AskAsync<T>(
+        Func<IApiConnection, CancellationToken, Task<T>> ask, bool isRead, CancellationToken cancellation)
+    {
+        for (int tries = 1; ; tries++)
+        {
+            ServerLink link = await choice.EnterAsync(cancellation);
+            using var either =
+                CancellationTokenSource.CreateLinkedTokenSource(cancellation, isRead ? link.Left : link.Closed);
+            try
+            {
+                return await ask(link.Connection, either.Token);
+            }
+            catch (Exception fault) when (IsOfServer(fault, link) && !cancellation.IsCancellationRequested)
+            {
+                // Also for a write that is not repeated: the caller's next request finds a server that is ready.
+                ServerLink? next = await choice.CheckAsync(link).WaitAsync(cancellation);
+                bool mayHelp = next is not null && (next != link || fault is not ApiException);
+                if (mayHelp && (isRead || WasNotSent(fault)) && tries < TriesMax)
+                {
+                    continue;
+                }
+
+                if (WasGivenUp(fault, link))
+                {
+                    throw new HttpRequestException(
+                        $"{link.Server.Authority} has not answered, and may have carried out the request", fault);
+                }
+
+                throw;
+            }
+            finally
+            {
+                choice.Leave();
+            }
+        }
+    }
+
+    /// <returns>Whether there is another event; null if the watch is to be opened again.</returns>
+    private async ValueTask<bool?> MoveAsync(
+        IAsyncEnumerator<WatchEvent<KubernetesObject>> events,
+        ServerLink link,
+        bool mayResume,
+        CancellationToken cancellation)
+    {
+        try
+        {
+            return await events.MoveNextAsync();
+        }
+        catch (Exception fault) when (IsOfServer(fault, link) && !cancellation.IsCancellationRequested)
+        {
+            if (await choice.CheckAsync(link).WaitAsync(cancellation) == link)
+            {
+                throw;
+            }
+
+            await choice.WaitAsync(WaitMax, cancellation);
+            return mayResume ? null : throw new IOException($"the watch at {link.Server.Authority} broke", fault);
+        }
+    }
+}

@@ -1,0 +1,167 @@
+using Keelson.Client.Connections;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Client.Failover;
+
+/// <summary>
+/// Which server a client uses. It stays with one until that is not ready and another is, so that nothing is given up
+/// while all wait for the same election.
+/// </summary>
+/// <param name="candidates">Where servers may be.</param>
+/// <param name="connect">Makes connections to one.</param>
+/// <param name="time">For pauses.</param>
+/// <param name="logger">Hears of each change.</param>
+internal sealed class ServerChoice(
+    ServerCandidates candidates, Func<ServerAccess, ServerLink> connect, TimeProvider time, ILogger logger)
+{
+    /// <summary>How often the server is asked whether it is ready, and how long it may take to say so.</summary>
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan OutagePeriod = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>With time for the name server and a handshake.</summary>
+    private static readonly TimeSpan SearchMax = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private volatile ServerLink _current = connect(candidates.First);
+    private Task? _firstCheck;
+    private Task<ServerLink?>? _check;
+
+    /// <summary>Null unless the last check found no server. Completes with the first that finds one.</summary>
+    private volatile TaskCompletionSource? _outage;
+
+    private int _users;
+    private bool _isMonitored;
+
+    /// <summary>The server for a request. It is checked now and then until <see cref="Leave"/> is called.</summary>
+    public async Task<ServerLink> EnterAsync(CancellationToken cancellation)
+    {
+        Task first;
+        lock (_lock)
+        {
+            // A master that is cut off from the others would answer a first list with old objects.
+            first = _firstCheck ??= candidates.IsSingle ? Task.CompletedTask : _check = CheckOnceAsync(isFirst: true);
+        }
+
+        await first.WaitAsync(cancellation);
+        lock (_lock)
+        {
+            _users++;
+            _ = _isMonitored ? Task.CompletedTask : MonitorAsync();
+            _isMonitored = true;
+            return _current;
+        }
+    }
+
+    public void Leave()
+    {
+        lock (_lock)
+        {
+            _users--;
+        }
+    }
+
+    /// <summary>The server to use after a request to one has failed; null if none is ready.</summary>
+    public Task<ServerLink?> CheckAsync(ServerLink suspect)
+    {
+        lock (_lock)
+        {
+            return suspect != _current ? Task.FromResult<ServerLink?>(_current)
+                : _check is { IsCompleted: false } running ? running
+                : _check = CheckOnceAsync(isFirst: false);
+        }
+    }
+
+    /// <summary>Ends when a server is ready, or after the time. The caller has entered.</summary>
+    public async Task WaitAsync(TimeSpan limit, CancellationToken cancellation)
+    {
+        try
+        {
+            await (_outage?.Task ?? Task.CompletedTask).WaitAsync(limit, time, cancellation);
+        }
+        catch (TimeoutException)
+        {
+            // The caller tries anyway.
+        }
+    }
+
+    /// <summary>
+    /// A server that is paused or cut off says nothing, and one without its store's majority keeps its watches open.
+    /// </summary>
+    private async Task MonitorAsync()
+    {
+        while (true)
+        {
+            await Task.Delay(_outage is null ? Period : OutagePeriod, time);
+            lock (_lock)
+            {
+                if (_users == 0)
+                {
+                    _isMonitored = false;
+                    return;
+                }
+            }
+
+            if (_outage is not null || !candidates.IsSingle)
+            {
+                await CheckAsync(_current);
+            }
+        }
+    }
+
+    private async Task<ServerLink?> CheckOnceAsync(bool isFirst)
+    {
+        await Task.Yield();
+        ServerLink old = _current;
+        string? fault = null;
+        if (!isFirst && _outage is null)
+        {
+            using var timeout = new CancellationTokenSource(Period, time);
+            if ((fault = await old.ProbeAsync(timeout.Token)) is null)
+            {
+                return old;
+            }
+        }
+
+        var search = new ServerSearch(old, connect);
+        if (await search.RunAsync(candidates, SearchMax, time) is not { } found)
+        {
+            BeginOutage(search.Faults);
+            return null;
+        }
+
+        if (_outage is not null)
+        {
+            logger.ServerFound(found.Server.Authority);
+        }
+        else if (fault is not null && found != old)
+        {
+            logger.ServerChanged(found.Server.Authority, $"{old.Server.Authority}: {fault}");
+        }
+
+        Use(found);
+        return found;
+    }
+
+    private void BeginOutage(string faults)
+    {
+        if (_outage is null)
+        {
+            _outage = new TaskCompletionSource();
+            logger.NoServerReady(faults);
+        }
+    }
+
+    private void Use(ServerLink found)
+    {
+        ServerLink old = _current;
+        TaskCompletionSource? outage = _outage;
+        _current = found;
+        _outage = null;
+        outage?.SetResult();
+        if (old != found)
+        {
+            old.Dispose();
+        }
+    }
+}

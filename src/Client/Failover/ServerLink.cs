@@ -1,0 +1,71 @@
+using System.Net;
+using Keelson.Client.Connections;
+
+namespace Keelson.Client.Failover;
+
+/// <summary>A client's connections to one API server.</summary>
+/// <param name="server">Its address.</param>
+/// <param name="connection">For requests.</param>
+/// <param name="isReady">Asks whether it can serve.</param>
+/// <param name="time">For the time that writes are given.</param>
+internal sealed class ServerLink(
+    Uri server, IApiConnection connection, Func<CancellationToken, Task<bool>> isReady, TimeProvider time) : IDisposable
+{
+    /// <summary>A server that stops in order still answers the writes that it has taken.</summary>
+    private static readonly TimeSpan WritesGrace = TimeSpan.FromSeconds(1);
+
+    private readonly CancellationTokenSource _left = new();
+    private readonly CancellationTokenSource _closed = new(Timeout.InfiniteTimeSpan, time);
+
+    public Uri Server => server;
+
+    public IApiConnection Connection => connection;
+
+    /// <summary>The client has gone to another server.</summary>
+    public CancellationToken Left => _left.Token;
+
+    /// <summary>A little later: no answer is waited for any more.</summary>
+    public CancellationToken Closed => _closed.Token;
+
+    /// <param name="server">Its address.</param>
+    /// <param name="handler">Sends requests, with the user's credentials. It ends with the link.</param>
+    /// <param name="time">For pauses.</param>
+    public static ServerLink Over(Uri server, HttpMessageHandler handler, TimeProvider time)
+    {
+        var plain = new HttpMessageInvoker(handler);
+        var page = new Uri($"{server.GetLeftPart(UriPartial.Path).TrimEnd('/')}/readyz");
+        var connection = HttpConnection.Over(handler, server, UserAgent.Default, time);
+        var link = new ServerLink(server, connection, timeout => IsReadyAsync(plain, page, timeout), time);
+        link.Closed.Register(plain.Dispose);
+        return link;
+    }
+
+    /// <summary>Why the server cannot serve; null if it can.</summary>
+    public async Task<string?> ProbeAsync(CancellationToken timeout)
+    {
+        try
+        {
+            return await isReady(timeout) ? null : "it is not ready";
+        }
+        catch (Exception exception)
+        {
+            return timeout.IsCancellationRequested ? "no answer" : exception.GetBaseException().Message;
+        }
+    }
+
+    /// <summary>The sources stay usable, since requests that are on their way still look at their tokens.</summary>
+    public void Dispose()
+    {
+        _closed.CancelAfter(WritesGrace);
+        _left.Cancel();
+    }
+
+    /// <summary>One that refuses this user is ready, too: no other would answer differently.</summary>
+    private static async Task<bool> IsReadyAsync(HttpMessageInvoker http, Uri page, CancellationToken timeout)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, page) { Version = HttpVersion.Version20 };
+        using HttpResponseMessage response = await http.SendAsync(request, timeout);
+        await response.Content.CopyToAsync(Stream.Null, timeout);
+        return response.StatusCode < HttpStatusCode.InternalServerError;
+    }
+}

@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using Keelson.Client.Connections;
+
+namespace Keelson.Client.Failover;
+
+/// <summary>Asks all servers at once, and takes the first that is ready.</summary>
+/// <param name="current">The server in use. It takes part with the connections that it has.</param>
+/// <param name="connect">Makes connections to another one.</param>
+internal sealed class ServerSearch(ServerLink current, Func<ServerAccess, ServerLink> connect)
+{
+    private readonly TaskCompletionSource<ServerLink?> _found = new();
+    private readonly ConcurrentDictionary<Uri, string> _faults = new();
+
+    /// <summary>What is wrong with each, when none was found.</summary>
+    public string Faults => string.Join(
+        "; ", _faults.Select(static one => $"{one.Key.Authority}: {one.Value}").Order(StringComparer.Ordinal));
+
+    /// <returns>Null if none is ready in time.</returns>
+    public async Task<ServerLink?> RunAsync(ServerCandidates candidates, TimeSpan limit, TimeProvider time)
+    {
+        using var timeout = new CancellationTokenSource(limit, time);
+        CancellationToken late = timeout.Token;
+        Task all = Task.WhenAll(candidates.Find(late).Select(
+            async entry => await Task.WhenAll((await entry).Select(one => AskAsync(one, late)))));
+        await Task.WhenAny(_found.Task, all);
+        _found.TrySetResult(null);
+        timeout.Cancel();
+        return await _found.Task;
+    }
+
+    private async Task AskAsync(ServerAccess candidate, CancellationToken timeout)
+    {
+        ServerLink link = candidate.Server == current.Server ? current : connect(candidate);
+        string? fault = await link.ProbeAsync(timeout);
+        if (fault is not null)
+        {
+            _faults[link.Server] = fault;
+        }
+
+        if ((fault is not null || !_found.TrySetResult(link)) && link != current)
+        {
+            link.Dispose();
+        }
+    }
+}

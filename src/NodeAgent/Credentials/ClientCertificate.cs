@@ -1,0 +1,27 @@
+using System.Security.Cryptography.X509Certificates;
+using Keelson.Base.Codec;
+using Keelson.Client.Connections;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.NodeAgent.Credentials;
+
+/// <summary>What a node has to know of its certificate.</summary>
+/// <param name="User">Whose it is.</param>
+/// <param name="End">When it runs out.</param>
+/// <param name="Renewal">When to ask for the next one.</param>
+internal sealed record ClientCertificate(string User, DateTimeOffset End, DateTimeOffset Renewal)
+{
+    /// <summary>The agent wrote its file, and may replace it.</summary>
+    public bool IsOwn { get; init; }
+
+    /// <exception cref="FormatException">They are no certificate and its key.</exception>
+    public static ClientCertificate Of(string certificate, string key)
+    {
+        using X509Certificate2 read = TlsIdentity.ReadCertificate(certificate, key);
+        DateTimeOffset start = new(read.NotBefore), end = new(read.NotAfter);
+        // At 70 to 90 % of its life, so that nodes that joined together do not ask together (client-go,
+        // util/certificate/certificate_manager.go). The hash stands for chance, and is the same after a restart.
+        double share = 0.7 + (0.2 * Hash64.Compute(read.RawData) / ulong.MaxValue);
+        return new(CertificateSubject.Read(read.SubjectName.RawData).Name, end, start + ((end - start) * share));
+    }
+}

@@ -1,0 +1,124 @@
+using Keelson.Client;
+using Keelson.NodeAgent.Credentials;
+using Keelson.NodeAgent.Logging;
+
+namespace Keelson.NodeAgent;
+
+/// <summary>Gets the certificate by which the API server knows a node, and the next one in time.</summary>
+/// <param name="node">The node's name.</param>
+/// <param name="options">How the node reaches the cluster. Its kubeconfig need not exist yet.</param>
+/// <param name="bootstrap">A kubeconfig with a bootstrap token; null for none. Only read when it is needed.</param>
+public sealed class NodeCredentials(string node, ClientOptions options, string? bootstrap)
+{
+    private const string Advice = "join again with a new token, which `keelson token create` prints on a master";
+
+    /// <summary>Timers stand still while a machine sleeps, and its clock may be set.</summary>
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromMinutes(1);
+
+    private readonly CredentialFiles _files = new(
+        options.Kubeconfig ?? throw new ArgumentException("expected the path of a kubeconfig", nameof(options)));
+
+    private string User => $"system:node:{node}";
+
+    private DateTimeOffset Now => options.Time.GetUtcNow();
+
+    /// <summary>Returns when the kubeconfig is usable. Waits while no API server answers.</summary>
+    /// <exception cref="IOException">No certificate is to be had; the message says what to do.</exception>
+    /// <exception cref="FormatException">A kubeconfig has a mistake.</exception>
+    public async Task PrepareAsync(CancellationToken cancellation)
+    {
+        if (FindFault() is not { } fault)
+        {
+            return;
+        }
+
+        if (!File.Exists(bootstrap))
+        {
+            string missing = bootstrap is null ? "--bootstrap-kubeconfig" : bootstrap;
+            throw new IOException($"{fault}, and there is no {missing}: {Advice}");
+        }
+
+        try
+        {
+            ApiClient client = ApiClient.Connect(options with { Kubeconfig = bootstrap });
+            _files.Create(await OrderAsync(client, cancellation), bootstrap);
+        }
+        catch (ApiException exception) when (exception.Code is 401 or 403)
+        {
+            string refusal = exception.Code == 401 ? "has run out or is unknown" : $"is refused ({exception.Message})";
+            throw new IOException($"{fault}, and the token in {bootstrap} {refusal}: {Advice}", exception);
+        }
+    }
+
+    /// <summary>Renews a certificate that came by <see cref="PrepareAsync"/>, until it is cancelled.</summary>
+    /// <param name="client">The node's. It takes each new certificate from the file by itself.</param>
+    /// <param name="cancellation">Ends it.</param>
+    public async Task RenewAsync(ApiClient client, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            TimeSpan pause = CheckPeriod;
+            try
+            {
+                pause = await RenewIfDueAsync(client, cancellation);
+            }
+            catch (Exception exception) when (exception is IOException or FormatException or ApiException
+                or UnauthorizedAccessException)
+            {
+                options.Logger.CertificateNotRenewed(exception.Message);
+            }
+
+            await Task.Delay(pause, options.Time, cancellation);
+        }
+    }
+
+    /// <returns>When to look again.</returns>
+    private async Task<TimeSpan> RenewIfDueAsync(ApiClient client, CancellationToken cancellation)
+    {
+        if (_files.Read() is not { IsOwn: true } present)
+        {
+            return CheckPeriod;
+        }
+
+        if (present.Renewal - Now is { Ticks: > 0 } left)
+        {
+            return left < CheckPeriod ? left : CheckPeriod;
+        }
+
+        if (present.End <= Now)
+        {
+            await PrepareAsync(cancellation);
+        }
+        else
+        {
+            _files.Replace(await OrderAsync(client, cancellation));
+        }
+
+        options.Logger.CertificateRenewed(node);
+        return CheckPeriod;
+    }
+
+    private Task<string> OrderAsync(ApiClient client, CancellationToken cancellation) =>
+        new CertificateOrder(client, User, options.Time, options.Logger).RunAsync(cancellation);
+
+    /// <summary>Why the kubeconfig is of no use; null if it is.</summary>
+    private string? FindFault()
+    {
+        try
+        {
+            return _files.Read() switch
+            {
+                { } present when present.End <= Now => $"the node's certificate ran out at {present.End:u}",
+                { IsOwn: true } present when present.User != User =>
+                    $"the node's certificate is for {present.User}, not for {User}",
+                _ => null,
+            };
+        }
+        catch (Exception exception) when (exception is IOException or FormatException && bootstrap is not null)
+        {
+            return File.Exists(_files.Kubeconfig)
+                ? $"{_files.Kubeconfig} is of no use ({exception.Message})"
+                : "the node has no certificate yet";
+        }
+    }
+}
