@@ -12,9 +12,12 @@ internal static class NodeRunner
     /// <param name="begin">
     /// Called once clients are served. Starts what runs beside the store and is stopped before it; may be null.
     /// </param>
+    /// <param name="opened">Is shown the node before that, even if it is no member any more; may be null.</param>
     /// <exception cref="IOException">A log file cannot be written.</exception>
     public static async Task<int> RunAsync(
-        OptionsReading.Serve serve, Func<StoreNode, ILogger, Task<IAsyncDisposable>>? begin = null)
+        OptionsReading.Serve serve,
+        Func<StoreNode, ILogger, Task<IAsyncDisposable>>? begin = null,
+        Action<StoreNode>? opened = null)
     {
         var signals = new StopSignals();
         using var heap = new HeapTrimmer();
@@ -35,6 +38,7 @@ internal static class NodeRunner
 
         await using (node)
         {
+            opened?.Invoke(node);
             IAsyncDisposable? beside = null;
             if (!node.Removed.IsCompleted)
             {

@@ -39,9 +39,17 @@ internal static class Program
             return exitCode;
         }
 
+        return await RunAsync(args);
+    }
+
+    private static async Task<int> RunAsync(string[] args)
+    {
         var root = new RootCommand("Keelson: a key-value store with etcd's API, and a Kubernetes cluster over it.")
         {
             UpCommand.Create(),
+            TokenCommand.Create(),
+            JoinCommand.Create(RunAsync),
+            LeaveCommand.Create(),
             StoreCommand.Create(),
             GatewayCommand.Create(),
             GrpcProxyCommand.Create(),

@@ -37,6 +37,15 @@ public sealed class CertificateFiles : IDisposable
         FrontProxies = LoadOrCreate("front-proxy-ca", "keelson-front-proxy-ca");
     }
 
+    /// <summary>The files in <c>pki</c> that all API servers of a cluster have in common.</summary>
+    public static IReadOnlyList<string> SharedFiles { get; } =
+    [
+        .. from authority in (string[])["serving-ca", "client-ca", "store-ca", "node-ca", "front-proxy-ca"]
+           from extension in (string[])["crt", "key"]
+           select $"{authority}.{extension}",
+        "service-accounts.key",
+    ];
+
     /// <summary>Signs the tokens of service accounts. RSA, because every client library can verify that.</summary>
     public RSA LoadTokenKey()
     {
@@ -127,6 +136,21 @@ public sealed class CertificateFiles : IDisposable
             RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 shown
                 && StoreClients.HasSigned(shown, Authority.ClientAuthentication, Now),
         };
+    }
+
+    /// <summary>
+    /// The files with which a member of the store meets the others, as their server and their client.
+    /// </summary>
+    /// <param name="address">The member's.</param>
+    public (string Certificate, string Key, string Authority) PreparePeer(IPAddress address)
+    {
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(address);
+        Keep(
+            "store-peer",
+            () => StoreClients.Sign(new X500DistinguishedName("CN=keelson-store-peer"), "", names.Build(), Now, Life),
+            kept => kept.MatchesHostname($"{address}"));
+        return (PathOf("store-peer", "crt"), PathOf("store-peer", "key"), PathOf("store-ca", "crt"));
     }
 
     /// <summary>TLS settings for a node's port, which only the API server may use.</summary>

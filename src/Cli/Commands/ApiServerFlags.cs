@@ -1,11 +1,8 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Net;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
 using Keelson.Cli.Tools;
-using Keelson.Etcd.Client;
-using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Commands;
 
@@ -13,25 +10,6 @@ namespace Keelson.Cli.Commands;
 internal static class ApiServerFlags
 {
     private const int ApiPort = 6443;
-
-    private static readonly Option<string> Servers = RoleOptions.Text(
-        "--etcd-servers", "http://127.0.0.1:2379", "The store's members (etcd or keelson store), with commas between.")
-        .Accepting(StoreEndpoints.AreGood, StoreEndpoints.Expected);
-
-    private static readonly Option<string?> StoreAuthority = new("--etcd-cafile")
-    {
-        Description = "PEM file with the authorities that may sign the store's certificates.",
-    };
-
-    private static readonly Option<string?> StoreCertificate = new("--etcd-certfile")
-    {
-        Description = "PEM file with the certificate that this server shows the store.",
-    };
-
-    private static readonly Option<string?> StoreKey = new("--etcd-keyfile")
-    {
-        Description = "PEM file with that certificate's key.",
-    };
 
     private static readonly Option<int> Port =
         RoleOptions.Port<int>("--secure-port", "Its port there; 0 for a free one.");
@@ -53,38 +31,26 @@ internal static class ApiServerFlags
 
     private static readonly Option<string> Level = RoleOptions.LogLevel();
 
+    public static RemoteStoreFlags Store { get; } = new(RoleOptions.Text(
+        "--etcd-servers",
+        "http://127.0.0.1:2379",
+        "The store's members (etcd or keelson store), with commas between."));
+
     public static void AddTo(Command command)
     {
+        Store.AddTo(command);
         Port.DefaultValueFactory = static _ => ApiPort;
         Option[] all =
         [
-            Servers, StoreAuthority, StoreCertificate, StoreKey, ApiAddressFlags.Bound, Port,
-            ApiAddressFlags.Advertised, Directory, Tokens, EventLife, CompactionInterval, Reads, Writes,
-            ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Level,
+            ApiAddressFlags.Bound, Port, ApiAddressFlags.Advertised, Directory, Tokens, EventLife, CompactionInterval,
+            Reads, Writes, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Level,
         ];
         Array.ForEach(all, command.Options.Add);
-        command.Validators.Add(static result =>
-        {
-            if (FindTlsFault(result) is { } fault)
-            {
-                result.AddError(fault);
-            }
-        });
     }
-
-    public static string ReadServers(ParseResult flags) => flags.GetRequiredValue(Servers);
 
     public static string ReadDirectory(ParseResult flags) => Path.GetFullPath(flags.GetRequiredValue(Directory));
 
     public static string ReadLevel(ParseResult flags) => flags.GetRequiredValue(Level);
-
-    /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
-    public static EtcdChannelOptions ReadStore(ParseResult flags) => new()
-    {
-        Endpoints = [.. StoreEndpoints.Read(ReadServers(flags)).OfType<Uri>()],
-        TlsPerConnection = ClientTls.Follow(
-            flags.GetValue(StoreAuthority), flags.GetValue(StoreCertificate), flags.GetValue(StoreKey)),
-    };
 
     public static ApiServerOptions ReadOptions(ParseResult flags, CertificateFiles certificates) => new ApiServerOptions
     {
@@ -100,20 +66,6 @@ internal static class ApiServerFlags
         ReadsInFlightMax = flags.GetValue(Reads),
         WritesInFlightMax = flags.GetValue(Writes),
     }.WithServiceRanges(flags);
-
-    /// <summary>Certificates without TLS have no effect, so the combination is refused.</summary>
-    private static string? FindTlsFault(CommandResult flags)
-    {
-        bool hasCertificate = flags.GetValue(StoreCertificate) is not null;
-        if (!hasCertificate && flags.GetValue(StoreKey) is not null)
-        {
-            return "--etcd-keyfile is the key of a certificate: name that too, with --etcd-certfile";
-        }
-
-        Uri? plain = StoreEndpoints.Read(flags.GetValue(Servers) ?? "").FirstOrDefault(uri => uri?.Scheme != "https");
-        return plain is null || (!hasCertificate && flags.GetValue(StoreAuthority) is null) ? null
-            : $"--etcd-cafile and --etcd-certfile are for https:// addresses, and --etcd-servers has {plain}";
-    }
 
     private static Option<int> Limit(string name, int initial, string which) =>
         new Option<int>(name)

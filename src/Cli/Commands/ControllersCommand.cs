@@ -16,8 +16,6 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson controllers</c>: the controllers alone, at any API server.</summary>
 internal static class ControllersCommand
 {
-    private const string Lease = "kube-controller-manager";
-
     public static Option<bool> WithoutProvisioner() => new("--disable-provisioner")
     {
         Description = "Claims get no directories of the nodes, and the storage class standard is not made.",
@@ -61,7 +59,8 @@ internal static class ControllersCommand
                 };
             using RSA? tokenKey = signing.ReadTokenKey(flags);
             var keys = new Keys(signing.ReadSigners(flags), tokenKey, signing.ReadUnusedTokenLife(flags));
-            await session.LeadAsync(Lease, client => term => WorkAsync(session, client, settings, keys, term), stop);
+            await session.LeadAsync(
+                Elections.OfControllers, client => term => WorkAsync(session, client, settings, keys, term), stop);
         }));
         return command;
     }

@@ -11,6 +11,8 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson node</c>: this machine as a node of any API server.</summary>
 internal static class NodeCommand
 {
+    public static string MachineName => Environment.MachineName.ToLowerInvariant();
+
     public static Command Create()
     {
         var options = new ClusterOptions(OwnPrograms.NodeAgent);
@@ -80,7 +82,7 @@ internal static class NodeCommand
         session.Informers.For<Pod>("", new ListOptions { FieldSelector = $"spec.nodeName={node}" });
 
     public static Option<string> NodeName() =>
-        RoleOptions.Text("--hostname-override", Environment.MachineName.ToLowerInvariant(), "The name of the node.");
+        RoleOptions.Text("--hostname-override", MachineName, "The name of the node.");
 
     public static Option<string> RuntimeEndpoint(string initial) => RoleOptions.Text(
         "--container-runtime-endpoint",

@@ -9,7 +9,6 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson scheduler</c>: the scheduler alone, at any API server.</summary>
 internal static class SchedulerCommand
 {
-    private const string Lease = "kube-scheduler";
     private const string UsualName = "default-scheduler";
 
     public static Command Create()
@@ -23,7 +22,7 @@ internal static class SchedulerCommand
         {
             string chosen = flags.GetRequiredValue(name);
             return session.LeadAsync(
-                chosen == UsualName ? Lease : chosen,
+                chosen == UsualName ? Elections.OfScheduler : chosen,
                 client => new PodScheduler(new SchedulerOptions
                 {
                     Client = client,

@@ -17,31 +17,15 @@ internal sealed class ClusterSession(ApiClient client, ClientOptions access) : I
 
     public SharedInformers Informers { get; } = OwnPrograms.CreateCaches(client, access.Logger);
 
-    /// <summary>
-    /// Works whenever this process holds the lease, until it is cancelled. The leases are upstream's, so that of
-    /// Kubernetes' program and ours only one works.
-    /// </summary>
+    /// <summary>Works whenever this process holds the lease, until it is cancelled.</summary>
     /// <param name="lease">In kube-system.</param>
     /// <param name="prepare">Gets the client for the leader's writes, and returns the work.</param>
     /// <param name="cancellation">Ends the wait or the work.</param>
-    public async Task LeadAsync(
+    public Task LeadAsync(
         string lease, Func<ApiClient, Func<CancellationToken, Task>> prepare, CancellationToken cancellation)
     {
-        var elector = new LeaderElector(
-            Client,
-            new LeaderElectionOptions
-            {
-                Namespace = "kube-system",
-                Name = lease,
-                Identity = $"{Environment.MachineName}_{Guid.NewGuid()}",
-            },
-            TimeProvider.System,
-            Logger);
-        Func<CancellationToken, Task> work = prepare(new ApiClient(new LeaderConnection(Client.Connection, elector)));
-        while (!cancellation.IsCancellationRequested)
-        {
-            await elector.RunAsync(work, cancellation);
-        }
+        var elector = new LeaderElector(Client, Elections.For(lease), TimeProvider.System, Logger);
+        return elector.LeadAsync(prepare(Client.Of(elector)), cancellation);
     }
 
     public ValueTask DisposeAsync() => Informers.DisposeAsync();

@@ -9,6 +9,18 @@ namespace Keelson.Cli.ControlPlane;
 /// <summary>What runs beside the API server, in its process.</summary>
 internal sealed record ControlPlaneOptions
 {
+    /// <summary>The machine's, as a node.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>By which other machines reach this master; null if there can be no others.</summary>
+    public IPAddress? Address { get; init; }
+
+    /// <summary>Other masters may run too, and the controllers and the scheduler of one work for all.</summary>
+    public bool HoldsElections { get; init; }
+
+    /// <summary>Simulated nodes belong to the first master.</summary>
+    public bool HasJoined { get; init; }
+
     public bool HasControllers { get; init; } = true;
 
     /// <summary>

@@ -19,14 +19,14 @@ internal static class EarlierNodes
     /// <summary>To be called before anything else writes nodes or places pods.</summary>
     /// <param name="client">An administrator's.</param>
     /// <param name="options">Which nodes run now.</param>
-    /// <param name="machine">The name that this machine has as a node.</param>
-    public static async Task RetireAsync(ApiClient client, ControlPlaneOptions options, string machine)
+    public static async Task RetireAsync(ApiClient client, ControlPlaneOptions options)
     {
         IReadOnlyList<Node> nodes = (await client.ListAsync<Node>()).Items;
-        await RemoveAsync(client, [.. nodes.Where(node => IndexOf(node) >= options.SimulatedNodes)]);
+        await RemoveAsync(
+            client, [.. nodes.Where(node => !options.HasJoined && IndexOf(node) >= options.SimulatedNodes)]);
         // An agent in a process of its own names its certificate, if it listens at all.
         if (options is { RuntimeEndpoint: "", HasControllers: true }
-            && nodes.FirstOrDefault(node => node.Metadata.Name == machine)
+            && nodes.FirstOrDefault(node => node.Metadata.Name == options.Name)
                 is { Status.DaemonEndpoints.KubeletEndpoint.Port: > 0 } own
             && own.Metadata.Annotations?.ContainsKey(ServingFingerprint.Annotation) != true)
         {

@@ -6,6 +6,7 @@ using Keelson.Cli.Tools;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Connections;
+using Keelson.Client.Elections;
 using Keelson.Controllers;
 using Keelson.Controllers.Certificates;
 using Keelson.NodeAgent;
@@ -18,8 +19,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Cli.ControlPlane;
 
 /// <summary>
-/// The controllers, the scheduler and the nodes in the API server's process. They share one cache for each kind. No
-/// election is needed: a second process cannot open the same store.
+/// The controllers, the scheduler and the nodes in the API server's process. They share one cache for each kind. Where
+/// there can be other masters, controllers and scheduler are elected.
 /// </summary>
 internal sealed class LocalControlPlane : IAsyncDisposable
 {
@@ -29,25 +30,22 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _running = [];
     private readonly List<IAsyncDisposable> _nodes = [];
-    private ControllerHost? _controllers;
-    private LocalCloud? _cloud;
-    private RSA? _tokenKey;
 
     private LocalControlPlane(ApiServerNode server, ILogger logger)
     {
         _server = server;
         _logger = logger;
         // Caches serve all controllers, and no controller may read everything.
-        _informers = OwnPrograms.CreateCaches(ClientOf("system:apiserver", "system:masters"), logger);
+        _informers = OwnPrograms.CreateCaches(Admin, logger);
     }
 
-    private static string MachineName => Environment.MachineName.ToLowerInvariant();
+    private ApiClient Admin => ClientOf("system:apiserver", "system:masters");
 
     public static async Task<LocalControlPlane> StartAsync(
         ApiServerNode server, ControlPlaneOptions options, ILogger logger)
     {
         var plane = new LocalControlPlane(server, logger);
-        await EarlierNodes.RetireAsync(plane.ClientOf("system:apiserver", "system:masters"), options, MachineName);
+        await EarlierNodes.RetireAsync(plane.Admin, options);
         if (options.HasControllers)
         {
             plane.StartControllers(options);
@@ -55,7 +53,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
 
         if (options.HasScheduler)
         {
-            plane.StartScheduler();
+            plane.StartScheduler(options);
         }
 
         try
@@ -76,30 +74,52 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         await _stop.CancelAsync();
         await Task.WhenAll(_running);
         await Task.WhenAll(_nodes.Select(static node => node.DisposeAsync().AsTask()));
-        if (_controllers is not null)
-        {
-            await _controllers.DisposeAsync();
-        }
-
-        await (_cloud?.DisposeAsync() ?? default);
         await _informers.DisposeAsync();
-        _tokenKey?.Dispose();
         _stop.Dispose();
     }
 
     private ApiClient ClientOf(string user, params string[] groups) => new(HttpConnection.Over(
         _server.CreateHandler(user, groups), new Uri(_server.Address), $"keelson/{user}", TimeProvider.System));
 
+    /// <summary>Null where there is nobody to compete with.</summary>
+    private LeaderElector? ElectorOf(string lease, ControlPlaneOptions options) => options.HoldsElections
+        ? new(ClientOf($"system:{lease}"), Elections.AmongMasters(lease, options.Name), TimeProvider.System, _logger)
+        : null;
+
+    private void Start(LeaderElector? elector, Func<CancellationToken, Task> work) =>
+        Start(elector is null ? work(_stop.Token) : elector.LeadAsync(work, _stop.Token));
+
+    private void Start(Task work) => _running.Add(UntilStoppedAsync(work));
+
+    private async Task UntilStoppedAsync(Task work)
+    {
+        try
+        {
+            await work;
+        }
+        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        {
+            // It was waiting.
+        }
+    }
+
     private void StartControllers(ControlPlaneOptions options)
     {
-        _cloud = options.CloudConfig is { } file ? new LocalCloud(file, _logger) : null;
-        _tokenKey = options.Certificates?.LoadTokenKey();
+        LeaderElector? elector = ElectorOf(Elections.OfControllers, options);
+        Start(elector, term => ControlAsync(options, elector, term));
+    }
+
+    private async Task ControlAsync(ControlPlaneOptions options, LeaderElector? elector, CancellationToken term)
+    {
+        // Others may have led before, and old caches may not show yet what they have written: each term has its own.
+        await using SharedInformers? ofTerm = elector is null ? null : OwnPrograms.CreateCaches(Admin, _logger);
+        await using LocalCloud? cloud = options.CloudConfig is { } file ? new LocalCloud(file, _logger) : null;
+        using RSA? tokenKey = options.Certificates?.LoadTokenKey();
         X509Certificate2? clients = options.Certificates?.Clients.Certificate;
-        _controllers = new ControllerHost(new ControllerHostOptions
+        await using var controllers = new ControllerHost(new ControllerHostOptions
         {
-            ClientOf = name =>
-                ClientOf($"system:serviceaccount:kube-system:{name}").WithFieldManager(OwnPrograms.Controllers),
-            Informers = _informers,
+            ClientOf = name => WriterOf($"system:serviceaccount:kube-system:{name}", OwnPrograms.Controllers, elector),
+            Informers = ofTerm ?? _informers,
             RootCertificates = _server.RootCertificates,
             Signers = new SigningAuthorities
             {
@@ -108,46 +128,65 @@ internal sealed class LocalControlPlane : IAsyncDisposable
                 NodeServers = options.Certificates?.Servers.Certificate,
                 Legacy = clients,
             },
-            TokenKey = _tokenKey,
+            TokenKey = tokenKey,
             ClusterCidr = options.PodRanges.Primary(),
             SecondaryClusterCidr = options.PodRanges.Secondary(),
-            Cloud = _cloud,
+            Cloud = cloud,
             Autoscalers = options.Autoscalers,
             BalancerPool = options.BalancerPool,
             HasProvisioner = options.HasProvisioner,
             Logger = _logger,
         });
-        _running.Add(_controllers.RunAsync(_stop.Token));
+        await controllers.RunAsync(term);
     }
 
-    private void StartScheduler()
+    private void StartScheduler(ControlPlaneOptions options)
     {
+        LeaderElector? elector = ElectorOf(Elections.OfScheduler, options);
         var scheduler = new PodScheduler(new SchedulerOptions
         {
-            Client = ClientOf("system:kube-scheduler").WithFieldManager(OwnPrograms.Scheduler),
+            Client = WriterOf("system:kube-scheduler", OwnPrograms.Scheduler, elector),
             Informers = _informers,
             Random = new SystemRandom(),
             Logger = _logger,
         });
-        _running.Add(scheduler.RunAsync(_stop.Token));
+        Start(elector, scheduler.RunAsync);
+    }
+
+    private ApiClient WriterOf(string user, string manager, LeaderElector? elector) =>
+        (elector is null ? ClientOf(user) : ClientOf(user).Of(elector)).WithFieldManager(manager);
+
+    private async Task StartMachineAsync(ControlPlaneOptions options)
+    {
+        var machine = new MachineNodeOptions(options.Name, options.RuntimeEndpoint)
+        {
+            Pods = _informers.For<Pod>(),
+            Services = _informers.For<Service>(),
+            Network = options.Network,
+            Informers = _informers,
+            Address = options.Address is { } address && MachineNode.HasAddress(address) ? $"{address}" : null,
+            DataDirectory = options.DataDirectory,
+            Server = options.NodeServer,
+            EndsPods = options.EndsPods,
+        };
+        MachineNode node = await MachineNode.StartAsync(machine, ClientOfNode(options.Name), _logger);
+        _nodes.Add(node);
+        if (options.Address is not null)
+        {
+            Start(node.EndAtDepartureAsync(Admin, options.Name, _stop.Token));
+            // Nodes may not give themselves a role.
+            await Admin.PatchAsync(
+                new Node { Metadata = new() { Name = options.Name } },
+                """{"metadata":{"labels":{"node-role.kubernetes.io/control-plane":""}}}"""u8.ToArray(),
+                PatchType.Merge);
+        }
     }
 
     private async Task StartNodesAsync(ControlPlaneOptions options)
     {
         if (options.RuntimeEndpoint.Length > 0)
         {
-            string name = MachineName;
-            var machine = new MachineNodeOptions(name, options.RuntimeEndpoint)
-            {
-                Pods = _informers.For<Pod>(),
-                Services = _informers.For<Service>(),
-                Network = options.Network,
-                Informers = _informers,
-                DataDirectory = options.DataDirectory,
-                Server = options.NodeServer,
-                EndsPods = options.EndsPods,
-            };
-            _nodes.Add(await MachineNode.StartAsync(machine, ClientOfNode(name), _logger));
+            await StartMachineAsync(options);
         }
 
         if (options.SimulatedNodes > 0)

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Keelson.ApiServer;
+using Keelson.Cli.Machines;
 using Keelson.Client;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
@@ -23,6 +24,7 @@ internal sealed class MachineNode : IAsyncDisposable
     private readonly ILogger _logger;
     private NodeNetwork? _network;
     private NodeAgentHost? _agent;
+    private bool _hasEnded;
 
     private MachineNode(string socket, ILogger logger)
     {
@@ -32,7 +34,7 @@ internal sealed class MachineNode : IAsyncDisposable
     }
 
     /// <summary>Pods end with the node. Otherwise they go on, and the next agent of the node finds them.</summary>
-    public bool EndsPods { get; init; }
+    public bool EndsPods { get; private set; }
 
     /// <exception cref="RuntimeException">The container runtime does not answer.</exception>
     public static async Task<MachineNode> StartAsync(MachineNodeOptions options, ApiClient client, ILogger logger)
@@ -78,8 +80,26 @@ internal sealed class MachineNode : IAsyncDisposable
          where address.Address.AddressFamily == AddressFamily.InterNetwork
          select address.Address.ToString()).FirstOrDefault(IPAddress.Loopback.ToString());
 
+    /// <summary>Otherwise it is that of a gateway or a load balancer in front of it.</summary>
+    public static bool HasAddress(IPAddress address) => NetworkInterface.GetAllNetworkInterfaces()
+        .Any(card => card.GetIPProperties().UnicastAddresses.Any(own => own.Address.Equals(address)));
+
+    /// <summary>Waits until the node has left its cluster, and then ends its pods and its network.</summary>
+    public async Task EndAtDepartureAsync(ApiClient client, string name, CancellationToken cancellation)
+    {
+        await Departure.WaitAsync(client, name, cancellation);
+        EndsPods = true;
+        await DisposeAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
+        if (_hasEnded)
+        {
+            return;
+        }
+
+        _hasEnded = true;
         if (_agent is not null)
         {
             await _agent.DisposeAsync();

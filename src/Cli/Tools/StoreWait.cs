@@ -10,7 +10,7 @@ namespace Keelson.Cli.Tools;
 /// <summary>
 /// Waits for the store, and reports that, so that the parts of a cluster can be started in any order.
 /// </summary>
-internal sealed class StoreWait(EtcdChannel channel, string servers)
+internal sealed class StoreWait(EtcdChannel channel, string servers, string flag)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(30);
@@ -46,7 +46,7 @@ internal sealed class StoreWait(EtcdChannel channel, string servers)
                 said = Stopwatch.GetTimestamp();
                 await Console.Error.WriteLineAsync(
                     $"waiting for the store at {servers}: {status.Message}; is it running, and is this its address "
-                    + "(--etcd-servers)?");
+                    + $"({flag})?");
             }
 
             await Task.WhenAny(stop, Task.Delay(Pause));

@@ -30,10 +30,10 @@ internal static class Bootstrap
             return new MemberStart(known, Named(options, known)) { HasData = true };
         }
 
-        bool isJoining = options.InitialClusterState == "existing";
+        bool isJoining = options.InitialClusterState == "existing" || options.Introducers.Count > 0;
         RequireNoWrites(disk, options, isJoining);
-        MemberStart start = isJoining
-            ? await JoinAsync(options, tls, cancellationToken)
+        MemberStart start = options.Introducers.Count > 0 ? await IntroduceAsync(options, tls, cancellationToken)
+            : isJoining ? await JoinAsync(options, tls, cancellationToken)
             : await FoundAsync(options, tls, cancellationToken);
         IdentityFile.Write(disk, start.Origin);
         return start;
@@ -99,6 +99,13 @@ internal static class Bootstrap
             + $"without {options.Names.Joining}");
         Member? added = options.NamesFutureMembers ? ExistingMembers.FindAt(existing, options) : null;
         return Join(existing, added ?? ExistingMembers.Match(existing, options));
+    }
+
+    private static async Task<MemberStart> IntroduceAsync(
+        StoreServerOptions options, PeerTls tls, CancellationToken cancellationToken)
+    {
+        MemberListResponse existing = await new SelfIntroduction(options, tls).RunAsync(cancellationToken);
+        return Join(existing, ExistingMembers.FindAt(existing, options)!);
     }
 
     private static MemberStart Join(MemberListResponse existing, Member added)

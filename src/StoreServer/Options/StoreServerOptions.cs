@@ -76,6 +76,12 @@ public sealed record StoreServerOptions
 
     public bool ForceNewCluster { get; init; }
 
+    /// <summary>
+    /// Peer URLs of a running cluster. With an empty directory this member asks them to add it, in the place of a lost
+    /// one at its address if there is one.
+    /// </summary>
+    public IReadOnlyList<EndpointUrl> Introducers { get; init; } = [];
+
     /// <summary>Members are not changed in a way that could cost the quorum.</summary>
     public bool StrictReconfigurationCheck { get; init; } = true;
 

@@ -1,0 +1,177 @@
+using System.CommandLine;
+using System.Net;
+using System.Net.Sockets;
+using Keelson.Cli.ControlPlane;
+using Keelson.Cli.Machines;
+using Keelson.Cli.Tools;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary>
+/// <c>keelson join</c>: makes this machine a node or a master of a cluster, and runs it, as <c>keelson node</c> or
+/// <c>keelson up</c>. Over a directory that has joined it only runs.
+/// </summary>
+internal static class JoinCommand
+{
+    private const string NameFlag = "--hostname-override";
+    private const string NewLine = "`keelson token create` on a master prints the whole line";
+
+    private static readonly Argument<string[]> Words = new("server-and-flags")
+    {
+        Description = "A master as HOST:PORT, or several with commas between. "
+            + "Then any flags of `keelson node`, or for a master those of `keelson up`.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    private static readonly Option<string> Token = new Option<string>("--token")
+    {
+        Description = "Proves this machine to the cluster.",
+    }.Accepting(JoinTokens.IsToken, "a token such as abcdef.0123456789abcdef");
+
+    private static readonly Option<string> Hash = new Option<string>("--ca-hash", "--discovery-token-ca-cert-hash")
+    {
+        Description = "Proves the cluster to this machine.",
+    }.Accepting(static text => text.Split(':') is ["sha256", var hex] && IsKey(hex), "sha256: and 64 hex digits");
+
+    private static readonly Option<bool> AsMaster = new("--master", "--control-plane")
+    {
+        Description = "Joins as a master: store, API server, controllers, scheduler, and a node if there is a runtime.",
+        Arity = ArgumentArity.Zero,
+    };
+
+    private static readonly Option<string> Key = new Option<string>("--key", "--certificate-key")
+    {
+        Description = "With --master: decrypts the cluster's authorities.",
+    }.Accepting(IsKey, "64 hex digits");
+
+    private static readonly Option<string> DataDirectory = MachineTool.DataDirectory();
+
+    private static readonly Option<bool> OnlyPrepares = new("--prepare-only")
+    {
+        Description = "Fetches what the machine needs and ends; `keelson join --data-dir` runs it later.",
+        Arity = ArgumentArity.Zero,
+    };
+
+    /// <param name="run">Runs another command line of this program, and returns its exit code.</param>
+    public static Command Create(Func<string[], Task<int>> run)
+    {
+        var command = new Command("join", "This machine as a node or a master of a cluster that runs elsewhere.")
+        {
+            Words, Token, Hash, AsMaster, Key, DataDirectory, OnlyPrepares,
+        };
+        command.SetAction(async (flags, _) =>
+        {
+            string[] line = [];
+            int code = await MachineTool.RunAsync(async () => line = await PrepareAsync(flags));
+            return code != ExitCode.Success || flags.GetValue(OnlyPrepares) ? code : await run(line);
+        });
+        return command;
+    }
+
+    private static bool IsKey(string text) =>
+        text.Length == 2 * MasterSecrets.KeyBytes && text.All(char.IsAsciiHexDigit);
+
+    /// <summary>Joins if that is still to be done, and returns the command line that runs the machine.</summary>
+    private static async Task<string[]> PrepareAsync(ParseResult flags)
+    {
+        string directory = Path.GetFullPath(flags.GetRequiredValue(DataDirectory));
+        string[] words = flags.GetValue(Words) ?? [];
+        bool hasServer = words is [var first, ..] && !first.StartsWith('-');
+        string[] servers = hasServer ? ServerList.Parse(words[0]) : [];
+        string[] given = hasServer ? words[1..] : words;
+        using FileStream held = MachineDirectory.Hold(directory);
+        MachineFile? machine = MachineFile.Find(directory);
+        RequireFit(flags, directory, machine);
+        if (machine is null)
+        {
+            bool isMaster = flags.GetValue(AsMaster);
+            machine = await ReadJoining(flags, servers).RunAsync(
+                directory,
+                SharedFlags.Find(given, NameFlag) ?? NodeCommand.MachineName,
+                SharedFlags.Find(given, isMaster ? "--advertise-address" : "--node-ip"));
+            await Console.Out.WriteLineAsync(
+                $"joining as the {(isMaster ? "master" : "node")} {machine.Name} at {machine.Address}");
+        }
+        else if (!machine.IsMaster && hasServer)
+        {
+            machine = Joining.Renew(directory, machine, servers, flags.GetValue(Token));
+        }
+
+        return machine.IsMaster ? LineOfMaster(directory, machine, given) : LineOfNode(directory, machine, given);
+    }
+
+    /// <summary>A directory belongs to one cluster, in one role, until it leaves.</summary>
+    private static void RequireFit(ParseResult flags, string directory, MachineFile? machine)
+    {
+        if (machine is { HasJoined: false } || (machine is null && Directory.Exists(Path.Combine(directory, "store"))))
+        {
+            throw new IOException(
+                $"{directory} has a cluster of its own, which `keelson up` starts: name another --data-dir");
+        }
+
+        if (machine is not null && flags.GetValue(Hash) is { } hash
+            && !hash.Equals(ClusterInfo.Read(directory, machine).Hash, StringComparison.OrdinalIgnoreCase))
+        {
+            throw new IOException(
+                $"{directory} has joined another cluster: name another --data-dir, or clear it with "
+                + "`keelson leave --force`");
+        }
+
+        if (machine is { IsMaster: false } && flags.GetValue(AsMaster))
+        {
+            throw new IOException(
+                $"{directory} is that of a node: type `keelson leave {machine.Name}` on a master first");
+        }
+    }
+
+    private static Joining ReadJoining(ParseResult flags, string[] servers)
+    {
+        string Require(Option<string> option) =>
+            flags.GetValue(option) ?? throw new IOException($"{option.Name} is missing: {NewLine}");
+
+        return servers.Length == 0 ? throw new IOException($"the address of a master is missing: {NewLine}")
+            : flags.GetValue(Key) is not null && !flags.GetValue(AsMaster)
+                ? throw new IOException("--key is for masters: add --master, or leave it out to join as a node")
+            : new Joining(
+                servers,
+                Require(Token),
+                Require(Hash),
+                flags.GetValue(AsMaster) ? Convert.FromHexString(Require(Key)) : null);
+    }
+
+    private static string[] LineOfNode(string directory, MachineFile machine, string[] given)
+    {
+        string bootstrap = Path.Combine(directory, Joining.BootstrapKubeconfig);
+        string[] defaults =
+        [
+            .. File.Exists(bootstrap) ? [$"--bootstrap-kubeconfig={bootstrap}"] : Array.Empty<string>(),
+            $"--kubeconfig={Path.Combine(directory, "node.kubeconfig")}",
+            $"--server={string.Join(',', machine.Servers)}",
+            $"--client-ca-file={Path.Combine(directory, ClusterInfo.NodeCallersFile)}",
+            $"--root-dir={directory}",
+            $"{NameFlag}={machine.Name}",
+            $"--node-ip={machine.Address}",
+            .. FindRuntime(),
+            .. machine.Flags,
+        ];
+        return ["node", .. SharedFlags.Merge(defaults, given)];
+    }
+
+    private static string[] LineOfMaster(string directory, MachineFile machine, string[] given)
+    {
+        var address = IPAddress.Parse(machine.Address);
+        IPAddress bound = IPAddress.IsLoopback(address) ? address
+            : address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any
+            : IPAddress.IPv6Any;
+        string[] defaults =
+        [
+            $"--data-dir={directory}", $"{NameFlag}={machine.Name}", $"--bind-address={bound}",
+            $"--advertise-address={address}", "--keep-pods=true", .. FindRuntime(), .. machine.Flags,
+        ];
+        return ["up", MasterFlags.Joined, "--simulated-nodes=0", .. SharedFlags.Merge(defaults, given)];
+    }
+
+    private static IEnumerable<string> FindRuntime() =>
+        ContainerRuntimes.UsualSockets.Where(Path.Exists).Take(1)
+            .Select(static path => $"--container-runtime-endpoint={path}");
+}

@@ -1,0 +1,98 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using Keelson.Base.Codec;
+using Keelson.Cli.Machines;
+using Keelson.Cli.Tools;
+using Keelson.NodeAgent.Simulated;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary><c>keelson token</c>: the lines with which other machines join.</summary>
+internal static class TokenCommand
+{
+    private static readonly TimeSpan NodeLife = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MasterLife = TimeSpan.FromHours(2);
+
+    public static Command Create() =>
+        new("token", "Tokens with which machines join; on a master.") { OfCreate(), OfList(), OfDelete() };
+
+    private static Command OfCreate()
+    {
+        Option<string> directory = MachineTool.DataDirectory();
+        var forMaster = new Option<bool>("--master") { Description = "The line makes masters instead of nodes." };
+        var life = new Option<string>("--ttl")
+        {
+            Description = "How long the line works; 0 for ever. Otherwise 24h, and 2h for masters.",
+        }.Accepting(
+            static text => GoDuration.TryParse(text, out TimeSpan time) && time >= TimeSpan.Zero,
+            "0 or a time such as 30m or 48h");
+        var command = new Command("create", "Prints the line for other machines.") { directory, forMaster, life };
+        command.SetAction((flags, _) => MachineTool.RunAsync(() => CreateAsync(
+            Open(flags, directory),
+            flags.GetValue(forMaster),
+            flags.GetValue(life) is not null ? flags.ReadDuration(life)
+                : flags.GetValue(forMaster) ? MasterLife
+                : NodeLife)));
+        return command;
+    }
+
+    private static Command OfList()
+    {
+        Option<string> directory = MachineTool.DataDirectory();
+        var command = new Command("list", "Shows the tokens, without their secret parts.") { directory };
+        command.SetAction((flags, _) => MachineTool.RunAsync(async () =>
+        {
+            await Console.Out.WriteLineAsync($"{"ID",-8}{"EXPIRES",-22}DESCRIPTION");
+            foreach (Secret token in await new JoinTokens(Open(flags, directory).Admin).ListAsync())
+            {
+                string end = JoinTokens.TextOf(token, "expiration") is { Length: > 0 } time ? time : "never";
+                await Console.Out.WriteLineAsync(
+                    $"{JoinTokens.TextOf(token, "token-id"),-8}{end,-22}{JoinTokens.TextOf(token, "description")}");
+            }
+        }));
+        return command;
+    }
+
+    private static Command OfDelete()
+    {
+        Option<string> directory = MachineTool.DataDirectory();
+        var token = new Argument<string>("token") { Description = "The token, or its id." };
+        var command = new Command("delete", "Ends a token; machines that joined with it stay.") { token, directory };
+        command.SetAction((flags, _) => MachineTool.RunAsync(
+            () => new JoinTokens(Open(flags, directory).Admin).DeleteAsync(flags.GetRequiredValue(token))));
+        return command;
+    }
+
+    private static LocalMaster Open(ParseResult flags, Option<string> directory) =>
+        LocalMaster.Open(Path.GetFullPath(flags.GetRequiredValue(directory)));
+
+    private static async Task CreateAsync(LocalMaster master, bool isForMaster, TimeSpan life)
+    {
+        var tokens = new JoinTokens(master.Admin);
+        var info = ClusterInfo.Read(master.Directory, master.Machine);
+        string server = master.Machine.Servers[0];
+        await tokens.OpenClusterAsync(info.ToConfigMap(server));
+        byte[] key = RandomNumberGenerator.GetBytes(MasterSecrets.KeyBytes);
+        string token = await tokens.CreateAsync(
+            life == TimeSpan.Zero ? null : TimeProvider.System.GetUtcNow() + life,
+            isForMaster ? (await ReadSecretsAsync(master)).Encrypt(key) : null);
+        await Console.Out.WriteLineAsync($"keelson join {server} --token {token} --ca-hash {info.Hash}"
+            + (isForMaster ? $" --master --key {Convert.ToHexStringLower(key)}" : ""));
+        var simulated = new ListOptions { LabelSelector = SimulatedNode.Label, Limit = 1 };
+        if ((await master.Admin.ListAsync<Node>("", simulated)).Items.Count > 0)
+        {
+            await Console.Error.WriteLineAsync(
+                "This cluster has simulated nodes, whose pods run nothing; `keelson up --simulated-nodes 0` has none.");
+        }
+    }
+
+    private static async Task<MasterSecrets> ReadSecretsAsync(LocalMaster master)
+    {
+        IEnumerable<Uri> members =
+            (await master.ListMembersAsync()).SelectMany(static one => one.PeerURLs).Select(static url => new Uri(url));
+        return MasterSecrets.Read(
+            master.Directory, master.Machine, [.. members.Select(static url => $"{url.Host}:{url.Port}")]);
+    }
+}

@@ -1,0 +1,215 @@
+using System.CommandLine;
+using System.Net;
+using System.Security.Cryptography;
+using Keelson.ApiServer;
+using Keelson.ApiServer.Access;
+using Keelson.ApiServer.Certificates;
+using Keelson.Cli.ControlPlane;
+using Keelson.Cli.Machines;
+using Keelson.Cli.Tools;
+using Keelson.Client;
+using Keelson.Etcd;
+using Keelson.NodeAgent.Runtime;
+using Keelson.StoreServer;
+using Keelson.StoreServer.Options;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary>Starts the parts of <c>keelson up</c> in their order, and says why if one does not start.</summary>
+internal sealed class UpRun(UpSettings settings)
+{
+    /// <summary>A start that takes longer says what it may be waiting for.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(10);
+
+    private MachineFile? _machine;
+    private StoreNode? _store;
+    private bool _isReady;
+
+    private string Directory => settings.Directory;
+
+    private ParseResult Flags => settings.Flags;
+
+    public async Task<int> RunAsync()
+    {
+        try
+        {
+            _machine = MachineFile.Find(Directory);
+            if (_machine is { HasJoined: true } && !settings.ControlPlane.HasJoined)
+            {
+                throw new IOException(
+                    $"{Directory} has joined a cluster, whose flags it needs: `keelson join --data-dir {Directory}` "
+                    + "starts it");
+            }
+
+            return settings.RemoteStore.ReadServers(Flags) is { Length: > 0 } servers
+                ? await RunOverRemoteStoreAsync(servers.Split(','))
+                : await RunOverOwnStoreAsync();
+        }
+        catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
+            or RuntimeException or CryptographicException or ApiException)
+        {
+            await Console.Error.WriteLineAsync(StartFailure.Describe(exception, "--api-port chooses another port"));
+            return ExitCode.Failure;
+        }
+    }
+
+    /// <summary>The store's own lock is enough for a machine that is alone.</summary>
+    private FileStream? Hold() => settings.ControlPlane.HoldsElections ? MachineDirectory.Hold(Directory) : null;
+
+    private async Task<int> RunOverRemoteStoreAsync(string[] servers)
+    {
+        var signals = new StopSignals();
+        await using FileStream? held = Hold();
+        using var certificates = new CertificateFiles(Directory, TimeProvider.System);
+        // The store has its own quota.
+        ApiServerOptions api = ApiOptions(certificates) with { HistoryBytesMax = 0 };
+        await RemoteStoreRunner.RunAsync(
+            settings.RemoteStore,
+            Flags,
+            settings.LogLevel,
+            signals,
+            (store, logger) => StartAsync(api, store, servers, logger));
+        return ExitCode.Success;
+    }
+
+    private async Task<int> RunOverOwnStoreAsync()
+    {
+        var socket = EndpointUrl.Unix(StoreMembers.SocketIn(Directory));
+        var store = new StoreServerOptions
+        {
+            DataDirectory = Path.Combine(Directory, "store"),
+            ListenClientUrls = [socket],
+            AdvertiseClientUrls = [socket],
+            LogLevel = settings.LogLevel,
+        };
+        if (store.Validate() is { Count: > 0 } faults)
+        {
+            await Console.Error.WriteLineAsync(string.Join('\n', faults));
+            return ExitCode.Usage;
+        }
+
+        await using FileStream? held = Hold();
+        using var certificates = new CertificateFiles(Directory, TimeProvider.System);
+        store = OpenPort(store, certificates).AsMember(Flags, certificates, _machine);
+        await using ITimer hint =
+            TimeProvider.System.CreateTimer(_ => ExplainWait(), null, SilenceMax, Timeout.InfiniteTimeSpan);
+        int code = await NodeRunner.RunAsync(
+            new OptionsReading.Serve(store, []),
+            async (node, logger) =>
+            {
+                await AnnounceAddressAsync(store);
+                ApiServerOptions api = ApiOptions(certificates) with { UnsentAnswers = node.UnsentAnswers };
+                return await StartAsync(api, node.KeyValues!, node.Addresses, logger);
+            },
+            opened: node => _store = node);
+        await ExplainEndAsync(code);
+        return code;
+    }
+
+    private void ExplainWait()
+    {
+        if (_store is null && _machine is not null)
+        {
+            Console.Error.WriteLine(settings.ControlPlane.Address is null
+                ? $"still starting. This was a master at {_machine.Address}: if there are others, they need "
+                    + "--bind-address 0.0.0.0 here"
+                : "still starting: most masters must run and reach each other. If they are lost for ever, start "
+                    + "this one once with --force-new-cluster");
+        }
+    }
+
+    private async Task ExplainEndAsync(int code)
+    {
+        if (_store?.Removed.IsCompleted == true)
+        {
+            await Console.Error.WriteLineAsync(
+                $"this master has left its cluster; `keelson leave --force --data-dir {Directory}` removes its keys");
+        }
+        else if (!_isReady && code != ExitCode.Success)
+        {
+            const string Advice = "; --data-dir and --store-port choose another directory and port";
+            await Console.Error.WriteLineAsync(
+                $"did not start: see the reason above{(settings.ControlPlane.HasJoined ? "" : Advice)}");
+        }
+    }
+
+    /// <summary>Also serves the store on TCP, with mutual TLS.</summary>
+    private StoreServerOptions OpenPort(StoreServerOptions store, CertificateFiles certificates) =>
+        settings.StorePort is not { } port ? store : store with
+        {
+            ListenClientUrls =
+                [.. store.ListenClientUrls, EndpointUrl.Https(new IPEndPoint(IPAddress.Loopback, port))],
+            ClientTls = certificates.ServeStore(),
+        };
+
+    /// <summary>A member that began on loopback, or at another address, is found at this one from now on.</summary>
+    private async Task AnnounceAddressAsync(StoreServerOptions store)
+    {
+        if (settings.ControlPlane.Address is not null)
+        {
+            using var members = new StoreMembers(Directory);
+            string url = $"{store.InitialAdvertisePeerUrls[0]}";
+            if (await members.ListAsync() is [var only] && !only.PeerURLs.SequenceEqual([url]))
+            {
+                await members.MoveAsync(only, url);
+            }
+        }
+    }
+
+    private ApiServerOptions ApiOptions(CertificateFiles certificates) => new ApiServerOptions
+    {
+        Listen = new IPEndPoint(ApiAddressFlags.ReadBound(Flags), settings.ApiPort),
+        AdvertisedAddress = MasterFlags.FindAdvertised(Flags),
+        Certificates = certificates,
+        DataDirectory = Directory,
+        TokenFile = settings.TokenFile,
+        ChecksPolicyTypes = settings.ControlPlane.HasControllers,
+    }.WithServiceRanges(Flags);
+
+    private async Task<IAsyncDisposable> StartAsync(
+        ApiServerOptions api, IKeyValueStore store, IReadOnlyList<string> storeAddresses, ILogger logger)
+    {
+        ApiServerNode server = await ApiServerNode.StartAsync(api, store, logger);
+        ControlPlaneOptions plane = settings.ControlPlane with
+        {
+            DataDirectory = Directory,
+            Certificates = api.Certificates,
+            NodeServer = address => NodePort.At(
+                new IPEndPoint(address, 0), NodeCertificates.Of(api.Certificates, address, TimeProvider.System)),
+        };
+        Remember(new Uri(server.Address));
+        var whole = new RunningServer(server, await LocalControlPlane.StartAsync(server, plane, logger));
+        _isReady = true;
+        await Console.Out.WriteLineAsync(UpWelcome.Of(server, settings, storeAddresses));
+        return whole;
+    }
+
+    /// <summary>Commands beside a master learn from its file where it listens, and with which flags.</summary>
+    private void Remember(Uri server)
+    {
+        if (settings.ControlPlane.Address is { } address)
+        {
+            new MachineFile
+            {
+                IsMaster = true,
+                HasJoined = settings.ControlPlane.HasJoined,
+                Name = settings.ControlPlane.Name,
+                Address = $"{address}",
+                Servers = [$"{server.Host}:{server.Port}"],
+                Introducers = _machine?.Introducers ?? [],
+                Flags = SharedFlags.Read(Flags),
+            }.Write(Directory);
+        }
+    }
+
+    /// <summary>What uses the API server ends before it.</summary>
+    private sealed class RunningServer(ApiServerNode server, LocalControlPlane controlPlane) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync()
+        {
+            await controlPlane.DisposeAsync();
+            await server.DisposeAsync();
+        }
+    }
+}

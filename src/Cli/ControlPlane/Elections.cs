@@ -1,0 +1,48 @@
+using Keelson.Client;
+using Keelson.Client.Elections;
+
+namespace Keelson.Cli.ControlPlane;
+
+/// <summary>
+/// Decides which process's controllers, and which one's scheduler, work. The leases are upstream's, so that of
+/// Kubernetes' program and ours only one works.
+/// </summary>
+internal static class Elections
+{
+    public const string OfControllers = "kube-controller-manager";
+    public const string OfScheduler = "kube-scheduler";
+
+    /// <summary>With upstream's times: another takes over after 15 seconds.</summary>
+    public static LeaderElectionOptions For(string lease) => new()
+    {
+        Namespace = "kube-system",
+        Name = lease,
+        Identity = $"{Environment.MachineName}_{Guid.NewGuid()}",
+    };
+
+    /// <summary>
+    /// Masters take over after three seconds. That is safe because the API server refuses the writes of an ended term,
+    /// and cheap because a leader that loses its lease goes on running.
+    /// </summary>
+    public static LeaderElectionOptions AmongMasters(string lease, string master) => For(lease) with
+    {
+        Identity = $"{master}_{Guid.NewGuid()}",
+        LeaseDuration = TimeSpan.FromSeconds(3),
+        RenewDeadline = TimeSpan.FromSeconds(2.4),
+        RetryPeriod = TimeSpan.FromSeconds(0.5),
+    };
+
+    /// <summary>A client whose writes count only while the elector leads.</summary>
+    public static ApiClient Of(this ApiClient client, LeaderElector elector) =>
+        new(new LeaderConnection(client.Connection, elector));
+
+    /// <summary>Works in every term that it wins, until it is cancelled.</summary>
+    public static async Task LeadAsync(
+        this LeaderElector elector, Func<CancellationToken, Task> work, CancellationToken cancellation)
+    {
+        while (!cancellation.IsCancellationRequested)
+        {
+            await elector.RunAsync(work, cancellation);
+        }
+    }
+}

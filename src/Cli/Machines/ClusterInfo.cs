@@ -1,0 +1,112 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.RegularExpressions;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>
+/// The ConfigMap cluster-info, which everybody may read. A machine that knows the hash of the cluster's authority finds
+/// the authority there (kubernetes, cmd/kubeadm/app/discovery/token).
+/// </summary>
+/// <param name="Authority">Signs the certificates of the API servers; in PEM form.</param>
+/// <param name="NodeCallers">Signs the certificates that they show to nodes.</param>
+/// <param name="NodeFlags">See <see cref="SharedFlags.ForNodes"/>.</param>
+internal sealed partial record ClusterInfo(string Authority, string NodeCallers, IReadOnlyList<string> NodeFlags)
+{
+    public const string Space = "kube-public";
+    public const string Name = "cluster-info";
+
+    /// <summary>In the data directory of every machine.</summary>
+    public const string AuthorityFile = "pki/serving-ca.crt";
+
+    public const string NodeCallersFile = "pki/node-ca.crt";
+
+    private const string FlagsKey = "keelson-node-flags";
+
+    /// <summary>As kubeadm writes it: of the public key, so that it outlasts a renewal of the certificate.</summary>
+    public string Hash => HashOf(X509Certificate2.CreateFromPem(Authority));
+
+    public static ClusterInfo Read(string directory, MachineFile machine) => new(
+        File.ReadAllText(Path.Combine(directory, AuthorityFile)),
+        File.ReadAllText(Path.Combine(directory, NodeCallersFile)),
+        SharedFlags.ForNodes(machine.Flags));
+
+    /// <summary>Null if none of its authorities has this hash. Only that one is proved by it.</summary>
+    public static ClusterInfo? Find(ConfigMap map, string hash)
+    {
+        X509Certificate2Collection all = [];
+        string data = AuthorityData().Match(map.Data?.GetValueOrDefault("kubeconfig") ?? "").Groups[1].Value;
+        all.ImportFromPem(Base64.IsValid(data) ? Encoding.ASCII.GetString(Convert.FromBase64String(data)) : "");
+        if (all.FirstOrDefault(one => HashOf(one).Equals(hash, StringComparison.OrdinalIgnoreCase)) is not { } pinned)
+        {
+            return null;
+        }
+
+        all.Remove(pinned);
+        return new ClusterInfo(
+            pinned.ExportCertificatePem(),
+            (all.Count > 0 ? all : [pinned]).ExportCertificatePems(),
+            SharedFlags.ForNodes((map.Data!.GetValueOrDefault(FlagsKey) ?? "").Split('\n')));
+    }
+
+    /// <summary>
+    /// kubeadm gives a kubelet this one bundle, for its API server and for its callers: both are in it.
+    /// </summary>
+    /// <param name="server">HOST:PORT of an API server.</param>
+    public ConfigMap ToConfigMap(string server) => new()
+    {
+        Metadata = new ObjectMeta { Namespace = Space, Name = Name },
+        Data = new()
+        {
+            ["kubeconfig"] = $"""
+                apiVersion: v1
+                kind: Config
+                clusters:
+                - name: ""
+                  cluster:
+                    server: https://{server}
+                    certificate-authority-data: {Encode($"{Authority.Trim()}\n{NodeCallers.Trim()}\n")}
+
+                """,
+            [FlagsKey] = string.Join('\n', NodeFlags),
+        },
+    };
+
+    /// <summary>
+    /// For the holder of a token. Every API server's certificate has the name "kubernetes", so any address, name or
+    /// load balancer may lead to it.
+    /// </summary>
+    public string KubeconfigFor(string server, string token) => $"""
+        apiVersion: v1
+        kind: Config
+        clusters:
+        - name: keelson
+          cluster:
+            server: https://{server}
+            tls-server-name: {JoinConnection.ServerName}
+            certificate-authority-data: {Encode(Authority)}
+        users:
+        - name: bootstrap
+          user:
+            token: "{token}"
+        contexts:
+        - name: keelson
+          context:
+            cluster: keelson
+            user: bootstrap
+        current-context: keelson
+
+        """;
+
+    private static string HashOf(X509Certificate2 certificate) =>
+        $"sha256:{Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()))}";
+
+    private static string Encode(string pem) => Convert.ToBase64String(Encoding.ASCII.GetBytes(pem));
+
+    [GeneratedRegex(@"certificate-authority-data: *(\S+)")]
+    private static partial Regex AuthorityData();
+}

@@ -1,0 +1,125 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.Client;
+using Keelson.Client.Connections;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Json;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>The first contact of a machine with a master. The token is sent only once the master is proved.</summary>
+/// <param name="Server">HOST:PORT of the master that answered.</param>
+/// <param name="Own">The address of this machine from which it is reached.</param>
+/// <param name="Info">What the master says of its cluster.</param>
+/// <param name="Client">Of the token's user.</param>
+internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo Info, ApiClient Client)
+{
+    public const string ServerName = "kubernetes";
+
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>Asks the servers in turn.</summary>
+    /// <exception cref="IOException">None answers, or none is a master of the cluster with this hash.</exception>
+    public static async Task<JoinConnection> OpenAsync(IReadOnlyList<string> servers, string hash, string token)
+    {
+        List<string> faults = [];
+        foreach (string server in servers)
+        {
+            try
+            {
+                return await OpenAsync(server, hash, token);
+            }
+            catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+            {
+                string reason = exception is HttpRequestException ? exception.GetBaseException().Message : "no answer";
+                faults.Add($"{server}: {reason}. Does a master listen there (keelson up --bind-address 0.0.0.0)?");
+            }
+            catch (Exception exception) when (exception is ApiException or FormatException or CryptographicException
+                or ObjectFormatException or InvalidDataException)
+            {
+                faults.Add($"{server}: {exception.Message}. Run `keelson token create` there, and use its line");
+            }
+        }
+
+        throw new IOException(string.Join('\n', faults));
+    }
+
+    private static async Task<JoinConnection> OpenAsync(string server, string hash, string token)
+    {
+        using var late = new CancellationTokenSource(AnswerMax);
+        IPAddress own = IPAddress.None;
+        async Task<ClusterInfo> ReadAsync(string? authority)
+        {
+            using SocketsHttpHandler handler = HandlerOf(authority, address => own = address);
+            ConfigMap map = await ClientOf(server, handler, token: null)
+                .GetAsync<ConfigMap>(ClusterInfo.Space, ClusterInfo.Name, late.Token);
+            return ClusterInfo.Find(map, hash)
+                ?? throw new InvalidDataException($"it is a master of another cluster: its authority is not {hash}");
+        }
+
+        // Anybody can repeat the authority. Only a server whose certificate it signed is believed in the rest.
+        ClusterInfo info = await ReadAsync((await ReadAsync(authority: null)).Authority);
+        return new JoinConnection(server, own, info, ClientOf(server, HandlerOf(info.Authority, null), token));
+    }
+
+    private static ApiClient ClientOf(string server, HttpMessageHandler handler, string? token) => new(
+        HttpConnection.Over(
+            new Bearer(token, handler), new Uri($"https://{server}"), "keelson/join", TimeProvider.System));
+
+    private static SocketsHttpHandler HandlerOf(string? authority, Action<IPAddress>? connected)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ConnectTimeout = AnswerMax,
+            ConnectCallback = (context, cancellation) => DialAsync(context.DnsEndPoint, connected, cancellation),
+        };
+        if (authority is null)
+        {
+            ClientTls.AcceptAny(handler.SslOptions);
+            return handler;
+        }
+
+        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            CustomTrustStore = { X509Certificate2.CreateFromPem(authority) },
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
+        return handler;
+    }
+
+    private static async ValueTask<Stream> DialAsync(
+        DnsEndPoint server, Action<IPAddress>? connected, CancellationToken cancellation)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(server, cancellation);
+            IPAddress own = ((IPEndPoint)socket.LocalEndPoint!).Address;
+            connected?.Invoke(own.IsIPv4MappedToIPv6 ? own.MapToIPv4() : own);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private sealed class Bearer(string? token, HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            // .NET expects this name in the certificate.
+            request.Headers.Host = ServerName;
+            request.Headers.Authorization = token is null ? null : new("Bearer", token);
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using System.Diagnostics;
+using System.Net;
+using Keelson.Client;
+using Keelson.Objects.CoreV1;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>
+/// Makes a data directory that of a cluster's machine. It changes nothing in the cluster: the node and the member come
+/// when the machine runs.
+/// </summary>
+/// <param name="Servers">Masters as HOST:PORT.</param>
+/// <param name="Token">Proves this machine.</param>
+/// <param name="Hash">Proves the master.</param>
+/// <param name="Key">Opens the <see cref="MasterSecrets"/>; null for a node.</param>
+internal sealed record Joining(IReadOnlyList<string> Servers, string Token, string Hash, byte[]? Key)
+{
+    public const string BootstrapKubeconfig = "bootstrap.kubeconfig";
+
+    /// <summary>Roles that were made a moment ago may not have reached every API server.</summary>
+    private static readonly TimeSpan RightsMax = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    /// <param name="directory">Has not joined yet.</param>
+    /// <param name="name">The machine's.</param>
+    /// <param name="address">The machine's; null for the one from which it reaches the master.</param>
+    /// <exception cref="IOException">The cluster does not answer, or refuses.</exception>
+    public async Task<MachineFile> RunAsync(string directory, string name, string? address)
+    {
+        JoinConnection master = await JoinConnection.OpenAsync(Servers, Hash, Token);
+        var machine = new MachineFile
+        {
+            IsMaster = Key is not null,
+            HasJoined = true,
+            Name = name,
+            Address = address ?? $"{master.Own}",
+            Servers = Servers,
+            Introducers = [],
+            Flags = master.Info.NodeFlags,
+        };
+        RequireFreeName(await AskAsync(() => master.Client.FindAsync<Node>("", name)), machine);
+        MasterSecrets? secrets = Key is null ? null : MasterSecrets.Decrypt(await ReadSecretsAsync(master), Key);
+        PrivateFiles.CreateDirectory(Path.Combine(directory, "pki"));
+        if (secrets is null)
+        {
+            PrivateFiles.Write(Path.Combine(directory, ClusterInfo.AuthorityFile), master.Info.Authority);
+            PrivateFiles.Write(Path.Combine(directory, ClusterInfo.NodeCallersFile), master.Info.NodeCallers);
+            PrivateFiles.Write(
+                Path.Combine(directory, BootstrapKubeconfig), master.Info.KubeconfigFor(master.Server, Token));
+        }
+        else
+        {
+            machine = machine with { Flags = secrets.Install(directory), Introducers = secrets.Members };
+        }
+
+        // Last: with this file the directory counts as joined.
+        machine.Write(directory);
+        return machine;
+    }
+
+    /// <summary>
+    /// A node that has joined is told other masters, or a new token. It needs that only if its certificate has run out.
+    /// No master is asked here, so that the line with which it joined starts it at any time.
+    /// </summary>
+    public static MachineFile Renew(string directory, MachineFile node, IReadOnlyList<string> servers, string? token)
+    {
+        if (token is not null)
+        {
+            PrivateFiles.Write(
+                Path.Combine(directory, BootstrapKubeconfig),
+                ClusterInfo.Read(directory, node).KubeconfigFor(servers[0], token));
+        }
+
+        node = node with { Servers = servers };
+        node.Write(directory);
+        return node;
+    }
+
+    /// <summary>
+    /// Two machines of one name would run each other's pods. One at the same address is its successor.
+    /// </summary>
+    private static void RequireFreeName(Node? node, MachineFile machine)
+    {
+        string[] addresses =
+            [.. (node?.Status.Addresses ?? []).Where(one => one.Type == "InternalIP").Select(one => one.Address)];
+        if (node is not null && Departure.IsReady(node) && !addresses.Contains(machine.Address))
+        {
+            throw new IOException(
+                $"a node named {machine.Name} runs at {string.Join(", ", addresses)}: choose another name with "
+                + $"--hostname-override, or type `keelson leave {machine.Name}` on a master");
+        }
+    }
+
+    private async Task<byte[]> ReadSecretsAsync(JoinConnection master)
+    {
+        try
+        {
+            Secret secret =
+                await AskAsync(() => master.Client.GetAsync<Secret>(JoinTokens.Space, JoinTokens.SecretsNameOf(Token)));
+            return secret.Data?.GetValueOrDefault(JoinTokens.SecretsKey) ?? [];
+        }
+        catch (ApiException exception) when (exception.IsNotFound || exception.Code == (int)HttpStatusCode.Forbidden)
+        {
+            throw new IOException(
+                "this token is for nodes: `keelson token create --master` prints the line for a master", exception);
+        }
+    }
+
+    private static async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    {
+        long started = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await ask();
+            }
+            catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
+            {
+                throw new IOException(
+                    "the cluster does not know this token, or it has run out: `keelson token create` on a master "
+                    + "prints a new line",
+                    exception);
+            }
+            catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Forbidden
+                && Stopwatch.GetElapsedTime(started) < RightsMax)
+            {
+                await Task.Delay(Pause);
+            }
+        }
+    }
+}

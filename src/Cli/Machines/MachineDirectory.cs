@@ -1,0 +1,47 @@
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>The data directory of a machine as a whole.</summary>
+internal static class MachineDirectory
+{
+    private const string LockFile = "machine.lock";
+
+    /// <summary>Keeps other processes out of the directory until it is disposed; null if one is in it.</summary>
+    public static FileStream? TryHold(string directory)
+    {
+        const int WouldBlock = 11;
+        PrivateFiles.CreateDirectory(directory);
+        try
+        {
+            return new FileStream(
+                Path.Combine(directory, LockFile), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        }
+        catch (IOException exception) when (exception.HResult == WouldBlock)
+        {
+            return null;
+        }
+    }
+
+    /// <exception cref="IOException">Another process is in it.</exception>
+    public static FileStream Hold(string directory) => TryHold(directory)
+        ?? throw new IOException($"{directory} is in use by another keelson: stop that, or name another --data-dir");
+
+    /// <summary>
+    /// Removes keys, certificates and the member's data. The folder <c>node</c> has volumes, and stays.
+    /// </summary>
+    public static void Forget(string directory)
+    {
+        foreach (string folder in (string[])["store", "pki"])
+        {
+            if (Directory.Exists(Path.Combine(directory, folder)))
+            {
+                Directory.Delete(Path.Combine(directory, folder), recursive: true);
+            }
+        }
+
+        Array.ForEach(Directory.GetFiles(directory, "*.kubeconfig*"), File.Delete);
+        // Last, so that an attempt that was cut short can be repeated.
+        File.Delete(MachineFile.PathIn(directory));
+    }
+}

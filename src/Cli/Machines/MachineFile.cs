@@ -1,0 +1,52 @@
+using System.Text.Json;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>What a data directory knows of its cluster of several machines: <c>machine.json</c>.</summary>
+internal sealed record MachineFile
+{
+    /// <summary>Otherwise it is only a node.</summary>
+    public required bool IsMaster { get; init; }
+
+    /// <summary>By <c>keelson join</c>; otherwise it began its cluster, by <c>keelson up</c>.</summary>
+    public required bool HasJoined { get; init; }
+
+    /// <summary>Of its node, and of its member of the store.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The IP address by which the others reach it.</summary>
+    public required string Address { get; init; }
+
+    /// <summary>API servers as HOST:PORT: a master's own, or those that a node was told.</summary>
+    public required IReadOnlyList<string> Servers { get; init; }
+
+    /// <summary>The members that a master asks to add its own, as ADDRESS:PORT.</summary>
+    public required IReadOnlyList<string> Introducers { get; init; }
+
+    /// <summary>Those that all machines have in common, as NAME=VALUE.</summary>
+    public required IReadOnlyList<string> Flags { get; init; }
+
+    public static string PathIn(string directory) => Path.Combine(directory, "machine.json");
+
+    /// <summary>Null for a machine that is alone, and for an empty directory.</summary>
+    /// <exception cref="IOException">The file is damaged.</exception>
+    public static MachineFile? Find(string directory)
+    {
+        string path = PathIn(directory);
+        try
+        {
+            return File.Exists(path)
+                ? JsonSerializer.Deserialize(File.ReadAllText(path), MachineJson.Default.MachineFile)
+                    ?? throw new JsonException("it is null")
+                : null;
+        }
+        catch (JsonException exception)
+        {
+            throw new IOException($"{path} is damaged: {exception.Message}", exception);
+        }
+    }
+
+    public void Write(string directory) =>
+        PrivateFiles.Write(PathIn(directory), JsonSerializer.Serialize(this, MachineJson.Default.MachineFile) + "\n");
+}

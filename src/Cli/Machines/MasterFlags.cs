@@ -1,0 +1,84 @@
+using System.CommandLine;
+using System.Net;
+using Keelson.ApiServer.Certificates;
+using Keelson.Cli.Commands;
+using Keelson.Cli.ControlPlane;
+using Keelson.Cli.Tools;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>The flags of <c>keelson up</c> that matter once there are other machines.</summary>
+internal static class MasterFlags
+{
+    public const string Joined = "--joined";
+
+    private const int UsualPeerPort = 2380;
+
+    private static readonly Option<string> Name = NodeCommand.NodeName();
+
+    private static readonly Option<int> PeerPort = new Option<int>("--peer-port")
+    {
+        Description = "Where the store listens for other masters, if --bind-address lets other machines in.",
+        DefaultValueFactory = static _ => UsualPeerPort,
+    }.Between(1, IPEndPoint.MaxPort, $"1 to {IPEndPoint.MaxPort}");
+
+    private static readonly Option<bool> GoesOnAlone = new("--force-new-cluster")
+    {
+        Description = "Goes on as the only master, once most others are lost for ever. For one start.",
+    };
+
+    /// <summary>By it <c>keelson join</c> says that the cluster's flags are there.</summary>
+    private static readonly Option<bool> HasJoined = new(Joined) { Hidden = true };
+
+    public static void AddTo(Command command) =>
+        Array.ForEach<Option>([Name, PeerPort, GoesOnAlone, HasJoined], command.Options.Add);
+
+    public static string ReadName(ParseResult flags) => flags.GetRequiredValue(Name);
+
+    public static bool ReadJoined(ParseResult flags) => flags.GetValue(HasJoined);
+
+    /// <summary>Null for a master that only its own machine reaches.</summary>
+    public static IPAddress? FindAddress(ParseResult flags) =>
+        IPAddress.IsLoopback(ApiAddressFlags.ReadBound(flags)) && !flags.GetValue(HasJoined)
+            && flags.GetResult(PeerPort) is not { Implicit: false }
+            ? null
+            : FindAdvertised(flags) ?? ApiAddressFlags.ReadBound(flags);
+
+    /// <summary>Who listens at every address wants other machines to come, and their pods.</summary>
+    public static IPAddress? FindAdvertised(ParseResult flags) => ApiAddressFlags.ReadAdvertised(flags)
+        ?? (ApiAddressFlags.ReadBound(flags).GetAddressBytes().Any(static part => part != 0)
+            ? null : IPAddress.Parse(MachineNode.FindAddress()));
+
+    /// <summary>Lets the store meet the members of other masters.</summary>
+    public static StoreServerOptions AsMember(
+        this StoreServerOptions store, ParseResult flags, CertificateFiles certificates, MachineFile? machine)
+    {
+        store = store with { ForceNewCluster = flags.GetValue(GoesOnAlone) };
+        if (FindAddress(flags) is not { } address)
+        {
+            return store;
+        }
+
+        (string certificate, string key, string authority) = certificates.PreparePeer(address);
+        int port = flags.GetValue(PeerPort);
+        return store with
+        {
+            Name = ReadName(flags),
+            ListenPeerUrls = [EndpointUrl.Https(new IPEndPoint(ApiAddressFlags.ReadBound(flags), port))],
+            InitialAdvertisePeerUrls = [EndpointUrl.Https(new IPEndPoint(address, port))],
+            // A cluster that is restored at the same address must not pass for the old one.
+            InitialClusterToken = $"{Guid.NewGuid()}",
+            Introducers = [.. (machine?.Introducers ?? []).Select(IPEndPoint.Parse).Select(EndpointUrl.Https)],
+            PeerSecurity = new TransportSecurity
+            {
+                CertificateFile = certificate,
+                KeyFile = key,
+                TrustedAuthorityFile = authority,
+                RequiresClientCertificate = true,
+                // Machines have several addresses, and only masters have a certificate of this authority.
+                SkipsAddressCheck = true,
+            },
+        };
+    }
+}

@@ -1,0 +1,60 @@
+using System.Diagnostics;
+using Google.Protobuf;
+using Grpc.Core;
+using Keelson.Etcd;
+using Keelson.Etcd.Client;
+using Keelson.Rpc;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>The members of the store, asked through the socket of the master that runs over a data directory.</summary>
+internal sealed class StoreMembers(string directory) : IDisposable
+{
+    /// <summary>After a start, members need five seconds to count as healthy.</summary>
+    private static readonly TimeSpan HealthMax = TimeSpan.FromSeconds(8);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
+    private static readonly EtcdCallOptions Once =
+        new() { Retry = RetryRule.Never, Timeout = TimeSpan.FromSeconds(10) };
+
+    private readonly EtcdChannel _channel =
+        new(new EtcdChannelOptions { Endpoints = [new Uri($"unix://{SocketIn(directory)}")] });
+
+    public static string SocketIn(string directory) => Path.Combine(directory, "store.sock");
+
+    /// <summary>As this member knows them, with or without a majority.</summary>
+    /// <exception cref="IOException">The master does not run.</exception>
+    public async Task<IReadOnlyList<Member>> ListAsync() =>
+        (await CallAsync("MemberList", new MemberListRequest(), MemberListResponse.Parser)).Members;
+
+    /// <exception cref="IOException">The store refuses.</exception>
+    public Task MoveAsync(Member member, string url) => CallAsync(
+        "MemberUpdate", new MemberUpdateRequest { ID = member.ID, PeerURLs = { url } }, MemberUpdateResponse.Parser);
+
+    /// <exception cref="IOException">The store refuses.</exception>
+    public Task RemoveAsync(Member member) =>
+        CallAsync("MemberRemove", new MemberRemoveRequest { ID = member.ID }, MemberRemoveResponse.Parser);
+
+    public void Dispose() => _channel.Dispose();
+
+    private async Task<TResponse> CallAsync<TRequest, TResponse>(
+        string name, TRequest request, MessageParser<TResponse> parser)
+        where TRequest : class, IMessage<TRequest>
+        where TResponse : class, IMessage<TResponse>
+    {
+        Method<TRequest, TResponse> method =
+            MessageMethod.Create<TRequest, TResponse>(MethodType.Unary, $"/etcdserverpb.Cluster/{name}", parser);
+        long started = Stopwatch.GetTimestamp();
+        RpcResult<TResponse> result = await _channel.CallAsync(method, request, Once);
+        while (result.Status == EtcdErrors.Unhealthy && Stopwatch.GetElapsedTime(started) < HealthMax)
+        {
+            await Task.Delay(Pause);
+            result = await _channel.CallAsync(method, request, Once);
+        }
+
+        return result.IsOK ? result.Value : throw new IOException(result.Status == EtcdErrors.Unhealthy
+            ? "another master is down, and the rest would lack a majority: start it, or let it leave first"
+            : $"the store at {SocketIn(directory)} says: {result.Status.Message}");
+    }
+}

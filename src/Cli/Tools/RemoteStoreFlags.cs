@@ -1,0 +1,71 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Keelson.Etcd.Client;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Cli.Tools;
+
+/// <summary>A store that runs elsewhere. The names for TLS are kube-apiserver's.</summary>
+/// <param name="servers">The command's option for the members.</param>
+internal sealed class RemoteStoreFlags(Option<string> servers)
+{
+    public const string EndpointsOfUp = "--store-endpoints";
+
+    private readonly Option<string> _servers = servers.Accepting(StoreEndpoints.AreGood, StoreEndpoints.Expected);
+
+    private readonly Option<string?> _authority = new("--etcd-cafile")
+    {
+        Description = "PEM file with the authorities that may sign the store's certificates.",
+    };
+
+    private readonly Option<string?> _certificate = new("--etcd-certfile")
+    {
+        Description = "PEM file with the certificate that this server shows the store.",
+    };
+
+    private readonly Option<string?> _key = new("--etcd-keyfile")
+    {
+        Description = "PEM file with that certificate's key.",
+    };
+
+    public string Name => _servers.Name;
+
+    public void AddTo(Command command)
+    {
+        Array.ForEach<Option>([_servers, _authority, _certificate, _key], command.Options.Add);
+        command.Validators.Add(result =>
+        {
+            if (FindTlsFault(result) is { } fault)
+            {
+                result.AddError(fault);
+            }
+        });
+    }
+
+    /// <summary>Empty for none.</summary>
+    public string ReadServers(ParseResult flags) => flags.GetValue(_servers) ?? "";
+
+    /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
+    public EtcdChannelOptions Read(ParseResult flags) => new()
+    {
+        Endpoints = [.. StoreEndpoints.Read(ReadServers(flags)).OfType<Uri>()],
+        TlsPerConnection =
+            ClientTls.Follow(flags.GetValue(_authority), flags.GetValue(_certificate), flags.GetValue(_key)),
+    };
+
+    /// <summary>Certificates without TLS have no effect, so the combination is refused.</summary>
+    private string? FindTlsFault(CommandResult flags)
+    {
+        bool hasCertificate = flags.GetValue(_certificate) is not null;
+        if (!hasCertificate && flags.GetValue(_key) is not null)
+        {
+            return "--etcd-keyfile is the key of a certificate: name that too, with --etcd-certfile";
+        }
+
+        string? plain = flags.GetValue(_servers) is { } text
+            ? StoreEndpoints.Read(text).FirstOrDefault(uri => uri?.Scheme != "https")?.ToString()
+            : "none";
+        return plain is null || (!hasCertificate && flags.GetValue(_authority) is null) ? null
+            : $"--etcd-cafile and --etcd-certfile are for https:// addresses, and {Name} has {plain}";
+    }
+}

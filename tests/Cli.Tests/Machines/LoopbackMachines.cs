@@ -1,0 +1,99 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Keelson.Client;
+
+namespace Keelson.Cli.Tests.Machines;
+
+/// <summary>Machines m1, m2 and so on as processes, each with a loopback address and a directory of its own.</summary>
+internal sealed class LoopbackMachines : IDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    private readonly string _root = Directory.CreateTempSubdirectory("keelson-machines-").FullName;
+
+    /// <summary>No other test has these addresses, so no port has to be chosen.</summary>
+    private readonly string _network =
+        $"127.{RandomNumberGenerator.GetInt32(16, 255)}.{RandomNumberGenerator.GetInt32(255)}";
+
+    private readonly List<(int Machine, KeelsonProcess Process)> _started = [];
+
+    /// <summary>The last process of a machine.</summary>
+    public KeelsonProcess this[int machine] => _started.FindLast(one => one.Machine == machine).Process;
+
+    public string AddressOf(int machine) => $"{_network}.{machine}";
+
+    public string DirectoryOf(int machine) => Path.Combine(_root, $"m{machine}");
+
+    public ApiClient ClientOf(int machine) =>
+        ApiClient.FromKubeconfig(Path.Combine(DirectoryOf(machine), "admin.kubeconfig"));
+
+    /// <summary>Runs <c>keelson up</c> so that others can join.</summary>
+    public Task UpAsync(int machine, params string[] flags) => Start(
+        machine,
+        [
+            "up", "--bind-address", AddressOf(machine), "--api-port", "26443", "--peer-port", "22380",
+            "--hostname-override", $"m{machine}", .. flags,
+        ]).WaitForLineAsync("Ctrl+C");
+
+    /// <summary>The words that <c>keelson token create</c> prints, from "join" on.</summary>
+    public async Task<string[]> CreateLineAsync(int master, params string[] flags)
+    {
+        (int code, string text) = await RunAsync(master, ["token", "create", .. flags]);
+        Assert.That(code, Is.Zero, text);
+        string line = text.Split('\n').Single(static one => one.StartsWith("keelson join", StringComparison.Ordinal));
+        return line.Split(' ')[1..];
+    }
+
+    /// <summary>What a master adds to its line.</summary>
+    public string[] FlagsOf(int machine) =>
+    [
+        "--hostname-override", $"m{machine}", "--advertise-address", AddressOf(machine),
+        "--container-runtime-endpoint", "",
+    ];
+
+    public Task JoinAsync(int machine, params string[] line) =>
+        Start(machine, [.. line, .. FlagsOf(machine)]).WaitForLineAsync("Ctrl+C");
+
+    public KeelsonProcess Start(int machine, params string[] words)
+    {
+        var process = KeelsonProcess.Start([.. words, "--data-dir", DirectoryOf(machine)]);
+        _started.Add((machine, process));
+        return process;
+    }
+
+    /// <summary>Types a command on a machine, and waits for its end.</summary>
+    public async Task<(int Code, string Text)> RunAsync(int machine, params string[] words)
+    {
+        using var process = KeelsonProcess.Start([.. words, "--data-dir", DirectoryOf(machine)]);
+        return (await process.WaitForExitAsync(), process.Text);
+    }
+
+    /// <summary>Asks until the answer is yes; servers may fail meanwhile.</summary>
+    public async Task UntilAsync(string what, Func<Task<bool>> ask)
+    {
+        string fault = "";
+        for (var waited = Stopwatch.StartNew(); waited.Elapsed < Patience; await Task.Delay(50))
+        {
+            try
+            {
+                if (await ask())
+                {
+                    return;
+                }
+            }
+            catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
+            {
+                fault = exception.Message;
+            }
+        }
+
+        Assert.Fail($"{what} did not happen. {fault}\n"
+            + string.Concat(_started.Select(static one => $"m{one.Machine}:\n{one.Process.Text}")));
+    }
+
+    public void Dispose()
+    {
+        _started.ForEach(static one => one.Process.Dispose());
+        Directory.Delete(_root, recursive: true);
+    }
+}
