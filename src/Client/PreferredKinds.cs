@@ -11,7 +11,8 @@ internal static class PreferredKinds
     /// </summary>
     public static IEnumerable<KindDescription> Of(APIGroupDiscovery group) => (group.Versions ?? [])
         .SelectMany(version => (version.Resources ?? [])
-            .Where(static resource => resource.ResponseKind is not null)
+            // Adapters of custom metrics have resources without objects, only as the parents of subresources.
+            .Where(static resource => resource.ResponseKind is { Kind.Length: > 0 })
             .Select(resource => Describe(resource, group.Metadata.Name, version.Version)))
         .DistinctBy(static kind => kind.Plural);
 
