@@ -63,7 +63,15 @@ internal static class JoinCommand
         {
             string[] line = [];
             int code = await MachineTool.RunAsync(async () => line = await PrepareAsync(flags));
-            return code != ExitCode.Success || flags.GetValue(OnlyPrepares) ? code : await run(line);
+            if (code != ExitCode.Success || flags.GetValue(OnlyPrepares))
+            {
+                return code;
+            }
+
+            // A master holds its directory itself.
+            await using FileStream? held =
+                line[0] == "node" ? MachineDirectory.TryHold(flags.GetRequiredValue(DataDirectory)) : null;
+            return await run(line);
         });
         return command;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.ControlPlane;
+using Keelson.Cli.Machines;
 using Keelson.Cli.Tools;
 using Keelson.Client;
 using Keelson.Client.Caches;
@@ -73,8 +74,34 @@ internal static class NodeCommand
             session.Informers.Start();
             ofNetwork.Start();
             await Console.Out.WriteLineAsync($"node {node} is registered");
-            await access.KeepAsync(flags, session, reader, stop);
+            await RunUntilDepartureAsync(
+                token => access.KeepAsync(flags, session, reader, token),
+                token => running.EndAtDepartureAsync(session.Client, node, token),
+                flags.GetRequiredValue(data),
+                stop);
         }
+    }
+
+    /// <summary>Returns only when the node has left its cluster.</summary>
+    private static async Task RunUntilDepartureAsync(
+        Func<CancellationToken, Task> keep,
+        Func<CancellationToken, Task> depart,
+        string directory,
+        CancellationToken stop)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task[] both = [keep(ending.Token), depart(ending.Token)];
+        Task first = await Task.WhenAny(both);
+        await ending.CancelAsync();
+        await Task.WhenAll(both).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await first;
+        if (MachineFile.Find(directory) is { IsMaster: false })
+        {
+            MachineDirectory.Forget(directory);
+        }
+
+        await Console.Out.WriteLineAsync("this node has left its cluster");
     }
 
     /// <summary>A node may not read the pods of others.</summary>

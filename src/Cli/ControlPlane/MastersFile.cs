@@ -11,6 +11,8 @@ namespace Keelson.Cli.ControlPlane;
 /// </summary>
 internal sealed class MastersFile(string path, ClientOptions access)
 {
+    public static string PathIn(string directory) => Path.Combine(directory, "node", "masters");
+
     public void Read() => access.Servers.Learn(
         from line in File.Exists(path) ? File.ReadAllLines(path) : []
         let server = IPEndPoint.TryParse(line, out IPEndPoint? parsed) ? parsed : null

@@ -19,7 +19,8 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
 {
     public const string ServerName = "kubernetes";
 
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
+    /// <summary>For two handshakes and two answers of a master that may be busy.</summary>
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(20);
 
     /// <summary>Asks the servers in turn.</summary>
     /// <exception cref="IOException">None answers, or none is a master of the cluster with this hash.</exception>

@@ -1,3 +1,4 @@
+using Keelson.Cli.ControlPlane;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Machines;
@@ -40,7 +41,8 @@ internal static class MachineDirectory
             }
         }
 
-        Array.ForEach(Directory.GetFiles(directory, "*.kubeconfig*"), File.Delete);
+        string[] files = [.. Directory.GetFiles(directory, "*.kubeconfig*"), MastersFile.PathIn(directory)];
+        Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
         // Last, so that an attempt that was cut short can be repeated.
         File.Delete(MachineFile.PathIn(directory));
     }

@@ -62,7 +62,7 @@ internal sealed class NodeAccessFlags(Option<string> name, Option<string> data)
     }
 
     private MastersFile MastersOf(ParseResult flags, ClientOptions access) =>
-        new(Path.Combine(flags.GetRequiredValue(data), "node", "masters"), access);
+        new(MastersFile.PathIn(flags.GetRequiredValue(data)), access);
 
     private NodeCredentials? CredentialsOf(ParseResult flags, ClientOptions access) => access.Kubeconfig is null
         ? null

@@ -1,0 +1,60 @@
+using Keelson.Client;
+using Keelson.NodeAgent.Tests.Containers;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.PolicyV1;
+
+namespace Keelson.Cli.Tests.Machines;
+
+/// <summary>Goal: a node joins with one line, starts again without its token, and leaves within its budgets.</summary>
+[NonParallelizable]
+internal sealed class JoinedNodeTests
+{
+    [Test]
+    public async Task Node_Joins_RunsAPod_AndLeavesWhenItsBudgetAllows()
+    {
+        if (TestContainerd.Fault is { } fault)
+        {
+            Assert.Ignore(fault);
+        }
+
+        using var machines = new LoopbackMachines();
+        await using TestContainerd containerd = await TestContainerd.StartAsync();
+        await machines.UpAsync(1, ["--simulated-nodes", "0", .. KeelsonProcess.WithoutNetwork]);
+        string[] line = await machines.CreateLineAsync(1);
+        string[] own = ["--container-runtime-endpoint", containerd.Socket, "--port", "0"];
+        await machines.Start(2, [.. line, .. own, "--hostname-override", "annex"]).WaitForLineAsync("is registered");
+        ApiClient client = machines.ClientOf(1);
+        await RunPodAsync(machines, client);
+        (_, string text) =
+            await machines.RunAsync(3, [.. line, "--hostname-override", "annex", "--node-ip", "127.0.0.3"]);
+        Assert.That(text, Does.Contain("a node named annex runs at"));
+
+        await machines.RunAsync(1, "token", "delete", line[3]);
+        await machines[2].KillAsync();
+        await machines.Start(2, ["join", .. own]).WaitForLineAsync("node annex is registered");
+        PodDisruptionBudget budget = await client.CreateAsync(new PodDisruptionBudget
+        {
+            Metadata = { Namespace = "default", Name = "all" },
+            Spec = { Selector = new(), MinAvailable = 1 },
+        });
+        (_, text) = await machines.RunAsync(1, "leave", "annex", "--timeout", "1s");
+        Assert.That(text, Does.Contain("annex still has default/cook (kept by its disruption budget)"));
+
+        await client.DeleteAsync(budget);
+        (int code, text) = await machines.RunAsync(1, "leave", "annex");
+        Assert.That(code, Is.Zero, text);
+        Assert.That(await machines[2].WaitForExitAsync(), Is.Zero, machines[2].Text);
+        Assert.That((await client.ListAsync<Node>()).Items, Is.Empty);
+        Assert.That(Directory.GetFiles(machines.DirectoryOf(2)).Select(Path.GetFileName), Is.EqualTo(["machine.lock"]));
+    }
+
+    private static async Task RunPodAsync(LoopbackMachines machines, ApiClient client)
+    {
+        var pod = new Pod { Metadata = { Name = "cook", Namespace = "default" } };
+        pod.Spec.Containers = [new() { Name = "main", Image = TestContainerd.Image, Command = ["sleep", "1000"] }];
+        pod.Spec.TerminationGracePeriodSeconds = 1;
+        await machines.UntilAsync("the pod's creation", async () => await client.CreateAsync(pod) is not null);
+        await machines.UntilAsync(
+            "the pod's start", async () => (await client.GetAsync<Pod>("default", "cook")).Status.Phase == "Running");
+    }
+}
