@@ -78,7 +78,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         {
             Claims = _quotas.Before(_addresses.Writer),
         };
-        _nodes = new NodeLink(options.Certificates.ReachNodes());
+        _nodes = new NodeLink(options.Certificates.ReachNodes()) { TrustsUnknown = options.TrustsUnknownNodes };
         _proxy = new ProxyVerb(new ObjectReader(storage), names, _nodes, options.ProxyConnect);
         _signer = new TokenSigner(options.Certificates.LoadTokenKey(), time);
         Authentication authentication = CreateAuthentication(options, storage, _signer, time);

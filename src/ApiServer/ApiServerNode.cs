@@ -36,15 +36,16 @@ public sealed class ApiServerNode : IAsyncDisposable
     private readonly HttpServer _server;
     private readonly IPAddress _address;
     private ApiServerCore? _core;
+    private CertificateRenewal? _renewal;
 
     private ApiServerNode(ApiServerOptions options, CertificateFiles certificates)
     {
         _address = options.AdvertisedAddress ?? ReachableBy(options.Listen.Address);
-        SslStreamCertificateContext serving =
-            ServingTls.Load(certificates, "serving", [_address, .. options.ServiceRanges.Select(FirstAddressOf)]);
+        KeptCertificate serving = ServingTls.Load(
+            certificates, "serving", [_address, .. options.ServiceRanges.Select(FirstAddressOf)], options.FurtherNames);
         _server = new HttpServer(new HttpServerOptions
         {
-            Listen = [ListenAddress.Tcp(options.Listen, () => Tls(serving))],
+            Listen = [ListenAddress.Tcp(options.Listen, () => Tls(serving.Context))],
             HeaderBytesMax = HeaderBytesMax,
             IdleTimeout = IdleMax,
             StreamsPerConnectionMax = StreamsPerConnectionMax,
@@ -82,8 +83,8 @@ public sealed class ApiServerNode : IAsyncDisposable
             node._core = await ApiServerCore.StartAsync(options, store, node._server, TimeProvider.System, logger);
             await node._server.StartAsync(node._core.Application, CancellationToken.None);
             await node._core.AnnounceAsync(node.EndPoint);
-            Kubeconfig.Write(
-                node.KubeconfigPath, node.Address, certificates.Servers.Certificate, certificates.LoadAdmin());
+            node._renewal = new CertificateRenewal(certificates, node.KubeconfigPath, node.Address, logger);
+            node._renewal.Start();
             logger.ServingApi(node.Address);
             return node;
         }
@@ -113,6 +114,7 @@ public sealed class ApiServerNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await (_renewal?.DisposeAsync() ?? default);
         await StopAsync();
         await _server.DisposeAsync();
         if (_core is not null)

@@ -18,6 +18,15 @@ public sealed record ApiServerOptions
     /// </summary>
     public IPAddress? AdvertisedAddress { get; init; }
 
+    /// <summary>DNS names and IP addresses that its certificate has beside its own.</summary>
+    public IReadOnlyList<string> FurtherNames { get; init; } = [];
+
+    /// <summary>
+    /// Whoever answers at the address of a node that has named no certificate is taken for it. A kubelet signs its
+    /// certificate itself unless it is told otherwise.
+    /// </summary>
+    public bool TrustsUnknownNodes { get; init; }
+
     /// <summary>Owned by the caller; must stay valid while the server runs.</summary>
     public required CertificateFiles Certificates { get; init; }
 

@@ -163,7 +163,11 @@ public sealed class NodeAgentHost : IAsyncDisposable
             VolumeFolder = DirectoryVolume.FolderOf(_options.Settings),
         };
         var removals = new DirectoryRemovals(_agent);
-        var reports = new NodeReports(_agent, description) { Seen = removals.See };
+        var reports = new NodeReports(_agent, description)
+        {
+            Seen = removals.See,
+            Fingerprint = _options.Server?.CurrentFingerprint,
+        };
         await reports.RegisterAsync(cancellation);
         var pods = new StaticPods(_agent, _workers, _options.ReadManifest);
         pods.Compare();

@@ -20,4 +20,7 @@ public sealed record NodeServerOptions(IPEndPoint Listen, Func<SslServerAuthenti
     /// The certificate's, by which the API server recognises the node; empty if it knows the certificate's authority.
     /// </summary>
     public string Fingerprint { get; init; } = "";
+
+    /// <summary>The same for a certificate that may be renewed; asked at each heartbeat.</summary>
+    public Func<string>? CurrentFingerprint { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
+using Keelson.ApiServer.Access;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Verbs;
@@ -41,5 +42,18 @@ public sealed class NodeLinkTests
         await http.Response.BodyWriter.FlushAsync();
         Assert.That(http.Response.StatusCode, Is.EqualTo(500));
         Assert.That(Encoding.UTF8.GetString(body.ToArray()), Does.Contain(expected));
+    }
+
+    [TestCase(false, "", "give its kubelet serverTLSBootstrap: true")]
+    [TestCase(true, "", "well")]
+    [TestCase(true, "another.certificate", "another certificate than its object names")]
+    public async Task SelfSignedNode_IsBelieved_OnlyOnRequest(bool asked, string named, string expected)
+    {
+        await using TestApiServer api = await TestApiServer.StartAsync(one => one with { TrustsUnknownNodes = asked });
+        using var own = NodeCertificates.Create("pier", IPAddress.Loopback, "", TimeProvider.System);
+        await using var agent = new TestNodeAgent(api, own) { Answer = http => http.Response.WriteAsync("well") };
+        await agent.StartAsync("pier", named);
+        using HttpResponseMessage page = await api.Admin.GetAsync("/api/v1/nodes/pier/proxy/healthz");
+        Assert.That(await page.Content.ReadAsStringAsync(), Does.Contain(expected));
     }
 }

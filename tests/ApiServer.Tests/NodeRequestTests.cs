@@ -122,6 +122,16 @@ public sealed class NodeRequestTests
     }
 
     [Test]
+    public async Task Exec_EscapesSemicolons_AsAKubeletNeedsIt()
+    {
+        string query = "";
+        _node.Answer = http => http.Response.WriteAsync(query = $"{http.Request.QueryString}");
+        using WebSocket socket = await OpenAsync("exec?command=a%3Bb&stdout=true", "v5.channel.k8s.io");
+        await ReadAsync(socket);
+        Assert.That(query, Does.EndWith("command=a%3Bb"));
+    }
+
+    [Test]
     public async Task Exec_WhoseNodeBreaksOff_IsNoSuccess()
     {
         _node.Answer = static async http =>

@@ -51,6 +51,8 @@ internal sealed class TestApiServer : IAsyncDisposable
 
     public CertificateFiles Certificates { get; }
 
+    public string KubeconfigPath => _node.KubeconfigPath;
+
     /// <summary>A cluster administrator.</summary>
     public HttpClient Admin { get; }
 
@@ -58,8 +60,11 @@ internal sealed class TestApiServer : IAsyncDisposable
 
     /// <param name="change">Changes the options; may be null.</param>
     /// <param name="store">The store to use; null for a new one.</param>
+    /// <param name="clock">The time by which certificates are made and renewed; null for the true one.</param>
     public static async Task<TestApiServer> StartAsync(
-        Func<ApiServerOptions, ApiServerOptions>? change = null, IKeyValueStore? store = null)
+        Func<ApiServerOptions, ApiServerOptions>? change = null,
+        IKeyValueStore? store = null,
+        TimeProvider? clock = null)
     {
         string directory = Directory.CreateTempSubdirectory("keelson-api-").FullName;
         StoreNode? embedded = store is null ? await StartStoreAsync(directory) : null;
@@ -67,7 +72,7 @@ internal sealed class TestApiServer : IAsyncDisposable
         var options = new ApiServerOptions
         {
             Listen = new IPEndPoint(IPAddress.Loopback, 0),
-            Certificates = new CertificateFiles(directory, TimeProvider.System),
+            Certificates = new CertificateFiles(directory, clock ?? TimeProvider.System),
             DataDirectory = directory,
             ChecksPolicyTypes = false,
         };

@@ -14,11 +14,12 @@ public sealed class NodeCertificates : IDisposable
     /// <summary>Longer than any agent runs: the key is in no file, and ends with the process.</summary>
     private const int LifeYears = 100;
 
-    private readonly SslStreamCertificateContext _own;
+    private readonly Func<SslStreamCertificateContext> _own;
     private readonly Authority[] _authorities;
     private readonly TimeProvider _time;
 
-    private NodeCertificates(SslStreamCertificateContext own, IEnumerable<Authority> authorities, TimeProvider time)
+    private NodeCertificates(
+        Func<SslStreamCertificateContext> own, IEnumerable<Authority> authorities, TimeProvider time)
     {
         _own = own;
         _authorities = [.. authorities];
@@ -26,14 +27,17 @@ public sealed class NodeCertificates : IDisposable
     }
 
     /// <summary>By it the API server recognises the node, whoever has signed the certificate.</summary>
-    public string Fingerprint => ServingFingerprint.Of(_own.TargetCertificate);
+    public string Fingerprint => ServingFingerprint.Of(_own().TargetCertificate);
 
-    /// <param name="certificate">The node's own, as a file in PEM form with or without the key.</param>
+    /// <param name="certificate">The node's own, as a file in PEM form with or without the key; may be renewed.</param>
     /// <param name="key">The file with its key.</param>
     /// <param name="authorities">The file with the authorities of callers; empty if none is known.</param>
     /// <param name="time">The clock.</param>
-    public static NodeCertificates Load(string certificate, string key, string authorities, TimeProvider time) =>
-        new(CertificatePem.ReadPair([File.ReadAllBytes(certificate), File.ReadAllBytes(key)]), Read(authorities), time);
+    public static NodeCertificates Load(string certificate, string key, string authorities, TimeProvider time)
+    {
+        var files = new CertificateFile<SslStreamCertificateContext>([certificate, key], CertificatePem.ReadPair);
+        return new NodeCertificates(() => files.Current, Read(authorities), time);
+    }
 
     /// <summary>
     /// For the node in the API server's process. Whoever trusts the API server's certificate trusts the node's.
@@ -41,10 +45,12 @@ public sealed class NodeCertificates : IDisposable
     /// <param name="files">The API server's.</param>
     /// <param name="address">The node's.</param>
     /// <param name="time">The clock.</param>
-    public static NodeCertificates Of(CertificateFiles files, IPAddress address, TimeProvider time) => new(
-        SslStreamCertificateContext.Create(files.LoadNode(address), additionalCertificates: null, offline: true),
-        [Authority.Of(X509CertificateLoader.LoadCertificate(files.NodeClients.Certificate.RawData))],
-        time);
+    public static NodeCertificates Of(CertificateFiles files, IPAddress address, TimeProvider time)
+    {
+        KeptCertificate own = files.LoadNode(address);
+        X509Certificate2 callers = X509CertificateLoader.LoadCertificate(files.NodeClients.Certificate.RawData);
+        return new NodeCertificates(() => own.Context, [Authority.Of(callers)], time);
+    }
 
     /// <summary>Makes a certificate for the node that only lasts as long as its agent.</summary>
     /// <param name="name">The node's.</param>
@@ -63,16 +69,14 @@ public sealed class NodeCertificates : IDisposable
         request.CertificateExtensions.Add(
             new X509EnhancedKeyUsageExtension([new Oid(Authority.ServerAuthentication)], critical: false));
         X509Certificate2 own = request.CreateSelfSigned(now.AddHours(-1), now.AddYears(LifeYears));
-        return new NodeCertificates(
-            SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true),
-            Read(authorities),
-            time);
+        var context = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true);
+        return new NodeCertificates(() => context, Read(authorities), time);
     }
 
     /// <summary>TLS settings for the node's port. Whoever connects is looked at later.</summary>
     public Func<SslServerAuthenticationOptions> Serve() => () => new SslServerAuthenticationOptions
     {
-        ServerCertificateContext = _own,
+        ServerCertificateContext = _own(),
         ClientCertificateRequired = true,
         RemoteCertificateValidationCallback = static (_, shown, _, _) => shown is null or X509Certificate2,
     };
@@ -84,11 +88,7 @@ public sealed class NodeCertificates : IDisposable
             ? CertificateSubject.Read(certificate.SubjectName.RawData)
             : null;
 
-    public void Dispose()
-    {
-        _own.TargetCertificate.Dispose();
-        Array.ForEach(_authorities, static one => one.Dispose());
-    }
+    public void Dispose() => Array.ForEach(_authorities, static one => one.Dispose());
 
     private static IEnumerable<Authority> Read(string file)
     {

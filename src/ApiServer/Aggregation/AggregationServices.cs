@@ -1,5 +1,5 @@
 using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Outbound;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Resources;
@@ -17,7 +17,7 @@ internal sealed record AggregationServices(
     ObjectStorage Storage, Func<ObjectWriter> Writer, ServedKinds Kinds, TimeProvider Time, ILogger Logger)
 {
     /// <summary>By this, aggregated servers recognise this one.</summary>
-    public required X509Certificate2 Identity { get; init; }
+    public required KeptCertificate Identity { get; init; }
 
     /// <summary>Null for TCP.</summary>
     public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
@@ -25,7 +25,7 @@ internal sealed record AggregationServices(
     /// <summary>A client that trusts a server as its APIService says.</summary>
     public HttpMessageInvoker CreateClient(APIServiceSpec spec)
     {
-        var tls = new SslClientAuthenticationOptions { ClientCertificates = [Identity] };
+        var tls = new SslClientAuthenticationOptions { LocalCertificateSelectionCallback = Identity.ShowAsClient() };
         if (spec.InsecureSkipTLSVerify)
         {
             tls.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;

@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Certificates;
 
 /// <summary>
 /// The certificates of a data directory, in <c>pki</c>: authorities for servers, clients and clients of the store, and
-/// the certificates that they signed. Created at the first start.
+/// the certificates that they signed. Created at the first start; the signed ones are renewed.
 /// </summary>
 public sealed class CertificateFiles : IDisposable
 {
@@ -19,9 +19,11 @@ public sealed class CertificateFiles : IDisposable
 
     private static readonly TimeSpan Life = TimeSpan.FromDays(365);
 
-    /// <summary>Certificates that expire sooner are renewed at the next start.</summary>
+    /// <summary>Certificates that expire sooner are renewed.</summary>
     private static readonly TimeSpan LeftMin = TimeSpan.FromDays(90);
 
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, KeptCertificate> _kept = [];
     private readonly string _folder;
     private readonly TimeProvider _time;
 
@@ -80,13 +82,15 @@ public sealed class CertificateFiles : IDisposable
     /// <summary>Signs the certificate whose holder may tell aggregated servers who has asked.</summary>
     internal Authority FrontProxies { get; }
 
+    internal TimeProvider Time => _time;
+
     private DateTimeOffset Now => _time.GetUtcNow();
 
     /// <summary>The server's certificate, for its names and addresses.</summary>
-    internal X509Certificate2 LoadServing(string file, IEnumerable<string> names, IEnumerable<IPAddress> addresses) =>
+    internal KeptCertificate LoadServing(string file, IEnumerable<string> names, IEnumerable<IPAddress> addresses) =>
         LoadServer(file, "CN=keelson-apiserver", names, addresses);
 
-    private X509Certificate2 LoadServer(
+    private KeptCertificate LoadServer(
         string file, string subject, IEnumerable<string> names, IEnumerable<IPAddress> addresses)
     {
         var builder = new SubjectAlternativeNameBuilder();
@@ -119,7 +123,7 @@ public sealed class CertificateFiles : IDisposable
         Authority.ClientAuthentication,
         null,
         Now,
-        Life));
+        Life)).Current;
 
     /// <summary>
     /// TLS settings for the store's port, which only clients with the certificate <c>pki/store-client</c> may use.
@@ -128,10 +132,10 @@ public sealed class CertificateFiles : IDisposable
     {
         Keep("store-client", () => StoreClients.Sign(
             new X500DistinguishedName("CN=keelson-store-client"), Authority.ClientAuthentication, null, Now, Life));
-        SslStreamCertificateContext serving = ServingTls.Load(this, "store-serving", []);
+        KeptCertificate serving = ServingTls.Load(this, "store-serving", []);
         return () => new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = serving,
+            ServerCertificateContext = serving.Context,
             ClientCertificateRequired = true,
             RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 shown
                 && StoreClients.HasSigned(shown, Authority.ClientAuthentication, Now),
@@ -157,11 +161,10 @@ public sealed class CertificateFiles : IDisposable
     /// <param name="address">The node's.</param>
     public Func<SslServerAuthenticationOptions> ServeNode(IPAddress address)
     {
-        var serving =
-            SslStreamCertificateContext.Create(LoadNode(address), additionalCertificates: null, offline: true);
+        KeptCertificate serving = LoadNode(address);
         return () => new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = serving,
+            ServerCertificateContext = serving.Context,
             ClientCertificateRequired = true,
             RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 shown
                 && NodeClients.HasSigned(shown, Authority.ClientAuthentication, Now),
@@ -169,7 +172,7 @@ public sealed class CertificateFiles : IDisposable
     }
 
     /// <summary>The certificate of the node in the API server's process.</summary>
-    internal X509Certificate2 LoadNode(IPAddress address) =>
+    internal KeptCertificate LoadNode(IPAddress address) =>
         LoadServer("node-serving", "CN=keelson-node", [], [address]);
 
     /// <summary>TLS settings with which the API server connects to nodes.</summary>
@@ -179,13 +182,10 @@ public sealed class CertificateFiles : IDisposable
         var subject = new X500DistinguishedName("CN=keelson-apiserver, O=system:masters");
         return new SslClientAuthenticationOptions
         {
-            ClientCertificates =
-            [
-                Keep(
-                    "node-client",
-                    () => NodeClients.Sign(subject, Authority.ClientAuthentication, null, Now, Life),
-                    kept => kept.SubjectName.RawData.AsSpan().SequenceEqual(subject.RawData)),
-            ],
+            LocalCertificateSelectionCallback = Keep(
+                "node-client",
+                () => NodeClients.Sign(subject, Authority.ClientAuthentication, null, Now, Life),
+                kept => kept.SubjectName.RawData.AsSpan().SequenceEqual(subject.RawData)).ShowAsClient(),
             CertificateChainPolicy = new X509ChainPolicy
             {
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
@@ -196,8 +196,36 @@ public sealed class CertificateFiles : IDisposable
     }
 
     /// <summary>The certificate with which the API server connects to aggregated servers.</summary>
-    internal X509Certificate2 LoadFrontProxy() => Keep(FrontProxyName, () => FrontProxies.Sign(
+    internal KeptCertificate LoadFrontProxy() => Keep(FrontProxyName, () => FrontProxies.Sign(
         new X500DistinguishedName($"CN={FrontProxyName}"), Authority.ClientAuthentication, null, Now, Life));
+
+    /// <summary>Replaces those of the certificates in use that expire soon.</summary>
+    /// <returns>What could not be done.</returns>
+    internal List<string> Renew()
+    {
+        List<string> faults = [];
+        lock (_lock)
+        {
+            foreach ((string file, KeptCertificate kept) in _kept)
+            {
+                try
+                {
+                    kept.Reload();
+                    if (!HasTimeLeft(kept.Current))
+                    {
+                        faults.Add($"{file} ends with its authority, at {kept.Current.NotAfter.ToUniversalTime():u}");
+                    }
+                }
+                catch (Exception exception)
+                    when (exception is IOException or UnauthorizedAccessException or CryptographicException)
+                {
+                    faults.Add($"{file}: {exception.Message}");
+                }
+            }
+        }
+
+        return faults;
+    }
 
     public void Dispose()
     {
@@ -208,7 +236,9 @@ public sealed class CertificateFiles : IDisposable
         Clients.Dispose();
     }
 
-    private bool HasTimeLeft(X509Certificate2 certificate) => certificate.NotAfter - Now.LocalDateTime > LeftMin;
+    /// <summary>One that is not valid yet was made while the clock was wrong.</summary>
+    private bool HasTimeLeft(X509Certificate2 certificate) =>
+        certificate.NotAfter - Now.LocalDateTime > LeftMin && new DateTimeOffset(certificate.NotBefore) <= Now;
 
     private Authority LoadOrCreate(string file, string name)
     {
@@ -222,12 +252,25 @@ public sealed class CertificateFiles : IDisposable
         return created;
     }
 
-    /// <summary>Returns the existing certificate if it is valid long enough, else a new one.</summary>
-    private X509Certificate2 Keep(
+    /// <summary>The existing certificate while it is valid long enough, else a new one.</summary>
+    private KeptCertificate Keep(
         string file, Func<X509Certificate2> create, Func<X509Certificate2, bool>? isGood = null)
     {
-        X509Certificate2? kept = Load(file);
-        return kept is not null && HasTimeLeft(kept) && (isGood is null || isGood(kept)) ? kept : Save(file, create());
+        X509Certificate2 Find() =>
+            Load(file) is { } found && HasTimeLeft(found) && isGood?.Invoke(found) != false
+                ? found
+                : Save(file, create());
+
+        lock (_lock)
+        {
+            if (_kept.TryGetValue(file, out KeptCertificate? kept))
+            {
+                kept.Reload(Find);
+                return kept;
+            }
+
+            return _kept[file] = new KeptCertificate(Find);
+        }
     }
 
     private X509Certificate2? Load(string file)
@@ -241,7 +284,7 @@ public sealed class CertificateFiles : IDisposable
         {
             return X509Certificate2.CreateFromPemFile(PathOf(file, "crt"), PathOf(file, "key"));
         }
-        catch (ArgumentException)
+        catch (Exception exception) when (exception is ArgumentException or CryptographicException)
         {
             // The key is an older one: the program ended as it renewed the certificate.
             return null;

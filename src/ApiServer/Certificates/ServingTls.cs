@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Security;
 
 namespace Keelson.ApiServer.Certificates;
 
@@ -19,10 +18,13 @@ internal static class ServingTls
     /// <param name="files">The certificates.</param>
     /// <param name="file">The name under which it is kept.</param>
     /// <param name="own">The server's addresses.</param>
-    public static SslStreamCertificateContext Load(CertificateFiles files, string file, IEnumerable<IPAddress> own)
+    /// <param name="further">Names and addresses by which others reach it, such as a load balancer's.</param>
+    public static KeptCertificate Load(
+        CertificateFiles files, string file, IEnumerable<IPAddress> own, params IReadOnlyList<string> further)
     {
-        IPAddress[] addresses = [IPAddress.Loopback, IPAddress.IPv6Loopback, .. own];
-        return SslStreamCertificateContext.Create(
-            files.LoadServing(file, Names, addresses.Distinct()), additionalCertificates: null, offline: true);
+        ILookup<bool, string> byKind = further.ToLookup(static one => IPAddress.TryParse(one, out _));
+        IPAddress[] addresses =
+            [IPAddress.Loopback, IPAddress.IPv6Loopback, .. own, .. byKind[true].Select(IPAddress.Parse)];
+        return files.LoadServing(file, Names.Union(byKind[false]), addresses.Distinct());
     }
 }

@@ -55,4 +55,7 @@ internal static partial class ApiLogMessages
 
     [LoggerMessage(1012, LogLevel.Warning, "roles of the system are missing; trying again")]
     public static partial void BootstrapIncomplete(this ILogger logger, int count, string reason);
+
+    [LoggerMessage(1081, LogLevel.Error, "certificates could not be renewed; trying again")]
+    public static partial void CertificatesNotRenewed(this ILogger logger, string reason);
 }

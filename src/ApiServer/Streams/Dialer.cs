@@ -9,6 +9,9 @@ internal static class Dialer
 {
     private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(10);
 
+    /// <summary>A connection keeps the certificate that it was made with, which must not expire under it.</summary>
+    private static readonly TimeSpan ReuseMax = TimeSpan.FromDays(1);
+
     /// <param name="tls">How to recognise servers, and to be recognised.</param>
     /// <param name="connectMax">How long a server may take to accept a connection; null for the usual time.</param>
     /// <param name="connect">Null for TCP to the request's address.</param>
@@ -25,6 +28,7 @@ internal static class Dialer
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
             ConnectTimeout = connectMax ?? ConnectMax,
+            PooledConnectionLifetime = ReuseMax,
             ConnectCallback = connect,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
             // A character for each byte, whatever the server meant.

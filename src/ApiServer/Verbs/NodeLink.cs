@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Streams;
@@ -22,11 +24,12 @@ internal sealed class NodeLink : IDisposable
     /// <param name="connectMax">How long a node may take to accept a connection; null for the usual time.</param>
     public NodeLink(SslClientAuthenticationOptions tls, TimeSpan? connectMax = null)
     {
-        tls.RemoteCertificateValidationCallback = static (stream, certificate, _, faults) =>
-            faults == SslPolicyErrors.None
-            || (certificate is not null && ((SslStream)stream).TargetHostName == ServingFingerprint.Of(certificate));
+        tls.RemoteCertificateValidationCallback = Check;
         _agents = Dialer.CreateClient(tls, connectMax);
     }
+
+    /// <summary>Any certificate is accepted from a node that has named none.</summary>
+    public bool TrustsUnknown { get; init; }
 
     /// <summary>By name, the nodes in this process that have no port and yet say what they use.</summary>
     public ConcurrentDictionary<string, Func<byte[]>> Summaries { get; } = new(StringComparer.Ordinal);
@@ -90,13 +93,15 @@ internal sealed class NodeLink : IDisposable
         string container = call.Query("container") is { Length: > 0 } name ? name : pod.Spec.Containers![0].Name;
         IEnumerable<KeyValuePair<string, string?>> Passed(string from, string to) =>
             request.Query[from].Select(value => KeyValuePair.Create(to, value));
-        return call.Info.Subresource switch
+        string path = call.Info.Subresource switch
         {
             "log" => $"/containerLogs/{place}/{container}{request.QueryString}",
             "portforward" => $"/portForward/{place}{QueryString.Create(Passed("ports", "port"))}",
             var part => $"/{part}/{place}/{container}"
                 + QueryString.Create(ProgramStreams.Of(request).ToParameters().Concat(Passed("command", "command"))),
         };
+        // .NET leaves it as it is, and a kubelet drops each parameter that has one (Go, net/url: ParseQuery).
+        return path.Replace(";", "%3B", StringComparison.Ordinal);
     }
 
     private static async Task<Answer> ReadLogAsync(Backend agent, ApiCall call)
@@ -127,5 +132,24 @@ internal sealed class NodeLink : IDisposable
                 ? StatusErrors.BadRequest(message)
                 : new StatusError((int)response.StatusCode, "InternalError", message);
         }
+    }
+
+    /// <exception cref="AuthenticationException">Instead of false, which would not say what to do.</exception>
+    private bool Check(object stream, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors faults)
+    {
+        string name = ((SslStream)stream).TargetHostName;
+        if (faults == SslPolicyErrors.None || (certificate is not null && name == ServingFingerprint.Of(certificate)))
+        {
+            return true;
+        }
+
+        if (Uri.CheckHostName(name) == UriHostNameType.Dns)
+        {
+            throw new AuthenticationException("the node shows another certificate than its object names");
+        }
+
+        return TrustsUnknown ? certificate is not null : throw new AuthenticationException(
+            "the node's certificate is not one of this cluster: give its kubelet serverTLSBootstrap: true and approve "
+            + "its request (kubectl get csr), or start the API server with --kubelet-insecure-tls");
     }
 }

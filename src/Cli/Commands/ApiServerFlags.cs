@@ -43,7 +43,8 @@ internal static class ApiServerFlags
         Option[] all =
         [
             ApiAddressFlags.Bound, Port, ApiAddressFlags.Advertised, Directory, Tokens, EventLife, CompactionInterval,
-            Reads, Writes, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Level,
+            Reads, Writes, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Level, ApiAddressFlags.Names,
+            ApiAddressFlags.InsecureNodes,
         ];
         Array.ForEach(all, command.Options.Add);
     }
@@ -65,7 +66,7 @@ internal static class ApiServerFlags
         HistoryBytesMax = 0,
         ReadsInFlightMax = flags.GetValue(Reads),
         WritesInFlightMax = flags.GetValue(Writes),
-    }.WithServiceRanges(flags);
+    }.WithServiceRanges(flags).WithTls(flags);
 
     private static Option<int> Limit(string name, int initial, string which) =>
         new Option<int>(name)

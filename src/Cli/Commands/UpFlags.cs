@@ -73,7 +73,8 @@ internal static class UpFlags
         [
             DataDirectory, Port, StorePort, Tokens, Level, Runtime, KeepsPods, Nodes, WithoutControllers,
             WithoutScheduler, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Pods, ApiAddressFlags.Bound,
-            ApiAddressFlags.Advertised, Balancers, CloudFlags.Config, WithoutProvisioner,
+            ApiAddressFlags.Advertised, ApiAddressFlags.Names, ApiAddressFlags.InsecureNodes, Balancers,
+            CloudFlags.Config, WithoutProvisioner,
         ];
         Array.ForEach(all, command.Options.Add);
         Network.AddTo(command);

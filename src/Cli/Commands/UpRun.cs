@@ -165,7 +165,7 @@ internal sealed class UpRun(UpSettings settings)
         DataDirectory = Directory,
         TokenFile = settings.TokenFile,
         ChecksPolicyTypes = settings.ControlPlane.HasControllers,
-    }.WithServiceRanges(Flags);
+    }.WithServiceRanges(Flags).WithTls(Flags);
 
     private async Task<IAsyncDisposable> StartAsync(
         ApiServerOptions api, IKeyValueStore store, IReadOnlyList<string> storeAddresses, ILogger logger)

@@ -19,7 +19,7 @@ internal static class SharedFlags
         "--service-cluster-ip-range", "--service-node-port-range", "--cluster-cidr", "--load-balancer-range",
         "--disable-controllers", "--disable-scheduler", "--disable-provisioner",
         "--horizontal-pod-autoscaler-sync-period", "--horizontal-pod-autoscaler-downscale-stabilization",
-        "--horizontal-pod-autoscaler-tolerance",
+        "--horizontal-pod-autoscaler-tolerance", "--tls-san", "--kubelet-insecure-tls",
     ];
 
     /// <summary>Those that were given, as NAME=VALUE.</summary>
@@ -28,7 +28,9 @@ internal static class SharedFlags
         .. from given in flags.CommandResult.Children.OfType<OptionResult>()
            let name = given.Option.Name
            where !given.Implicit && OfMasters.Contains(name)
-           let value = given.Tokens is [.., var last] ? last.Value : "true"
+           let value = given.Tokens.Count == 0 ? "true"
+               : given.Option is Option<string[]> ? string.Join(',', given.Tokens.Select(static one => one.Value))
+               : given.Tokens[^1].Value
            where value.Length > 0
            select $"{name}={(OfFiles.Contains(name) ? Path.GetFullPath(value) : value)}",
     ];

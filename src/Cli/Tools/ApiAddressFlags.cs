@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using Keelson.ApiServer;
 
 namespace Keelson.Cli.Tools;
 
@@ -15,10 +16,45 @@ internal static class ApiAddressFlags
         Description = "The IP address by which others reach it: its certificate and admin.kubeconfig name it.",
     }.Accepting(IsAddress, "an IP address");
 
+    public static Option<string[]> Names { get; } = CreateNames();
+
+    public static Option<bool> InsecureNodes { get; } = new("--kubelet-insecure-tls")
+    {
+        Description = "For logs and exec, whoever answers at a kubelet's address is believed, as by kube-apiserver.",
+    };
+
+    public static ApiServerOptions WithTls(this ApiServerOptions options, ParseResult flags) => options with
+    {
+        FurtherNames = [.. (flags.GetValue(Names) ?? []).SelectMany(Split)],
+        TrustsUnknownNodes = flags.GetValue(InsecureNodes),
+    };
+
     public static IPAddress ReadBound(ParseResult flags) => IPAddress.Parse(flags.GetRequiredValue(Bound));
 
     public static IPAddress? ReadAdvertised(ParseResult flags) =>
         flags.GetValue(Advertised) is { } address ? IPAddress.Parse(address) : null;
 
     private static bool IsAddress(string text) => IPAddress.TryParse(text, out _);
+
+    private static string[] Split(string names) => names.Split(',', StringSplitOptions.TrimEntries);
+
+    private static bool IsName(string text) => IsAddress(text)
+        || (text.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '*')
+            && Uri.CheckHostName(text is ['*', '.', .. var domain] ? domain : text) == UriHostNameType.Dns);
+
+    private static Option<string[]> CreateNames()
+    {
+        var option = new Option<string[]>("--tls-san")
+        {
+            Description = "Further DNS names and IP addresses for its certificate, with commas between.",
+        };
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens.SelectMany(static one => Split(one.Value)).FirstOrDefault(one => !IsName(one)) is { } bad)
+            {
+                result.AddError($"{option.Name} takes DNS names and IP addresses, not \"{bad}\"");
+            }
+        });
+        return option;
+    }
 }

@@ -61,7 +61,7 @@ internal sealed class NodeServerFlags
         IPAddress address = flags.GetValue(_address) is { } text ? IPAddress.Parse(text) : own;
         return NodePort.At(new IPEndPoint(address, flags.GetRequiredValue(_port)), certificates) with
         {
-            Fingerprint = certificates.Fingerprint,
+            CurrentFingerprint = () => certificates.Fingerprint,
         };
     }
 }

@@ -1,3 +1,5 @@
+using System.Security.Authentication;
+
 namespace Keelson.Client.Connections;
 
 /// <summary>
@@ -19,6 +21,11 @@ internal sealed class DialingHandler(HttpMessageHandler inner) : DelegatingHandl
                 exception.InnerException is TimeoutException ? HttpRequestError.ConnectionError : default,
                 (exception.InnerException ?? exception).Message,
                 exception);
+        }
+        catch (HttpRequestException exception) when (exception.InnerException is AuthenticationException refusal)
+        {
+            // Its own text only refers to the inner one.
+            throw new HttpRequestException(exception.HttpRequestError, refusal.Message, refusal);
         }
     }
 }

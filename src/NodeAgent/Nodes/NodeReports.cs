@@ -4,6 +4,7 @@ using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Csi;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Nodes;
 
@@ -24,6 +25,12 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
 
     /// <summary>Is shown the node as each heartbeat finds it.</summary>
     public required Action<Node> Seen { get; init; }
+
+    /// <summary>That of the port's certificate, if it may be renewed.</summary>
+    public Func<string>? Fingerprint { get; init; }
+
+    private NodeDescription Description =>
+        Fingerprint is null ? description : description with { Fingerprint = Fingerprint() };
 
     /// <summary>Returns when the API server has the node with its status.</summary>
     /// <exception cref="ApiException">The API server refused it.</exception>
@@ -122,6 +129,12 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         agent.Node.Latest = node;
         Seen(node);
         await _lease.RenewAsync(node, cancellation);
+        if (Fingerprint?.Invoke() is { } shown
+            && shown != node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation))
+        {
+            node = await DescribeAsync(cancellation);
+        }
+
         NodeStatus status = await StatusOfAsync(node, cancellation);
         if (NodeObjects.HasNews(node.Status, status) || agent.Clock.Now - _reportedAt >= StatusPeriod)
         {
@@ -172,7 +185,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     {
         try
         {
-            return await agent.Client.CreateAsync(NodeObjects.New(agent.NodeName, description), cancellation);
+            return await agent.Client.CreateAsync(NodeObjects.New(agent.NodeName, Description), cancellation);
         }
         catch (ApiException exception) when (exception.IsAlreadyExists)
         {
@@ -184,6 +197,6 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private async Task<Node> DescribeAsync(CancellationToken cancellation)
     {
         Node node = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
-        return NodeObjects.Describe(node, description) ? await agent.Client.UpdateAsync(node, cancellation) : node;
+        return NodeObjects.Describe(node, Description) ? await agent.Client.UpdateAsync(node, cancellation) : node;
     }
 }

@@ -50,7 +50,8 @@ public sealed class Authority : IDisposable
     /// <param name="purpose">Object identifier of the extended key usage; empty for every purpose.</param>
     /// <param name="names">DNS names and addresses of a server; null for a client.</param>
     /// <param name="now">Beginning of the validity.</param>
-    /// <param name="life">Duration of the validity.</param>
+    /// <param name="life">Duration of the validity, which ends with the authority's at the latest.</param>
+    /// <exception cref="CryptographicException">The authority itself is not valid at that time.</exception>
     public X509Certificate2 Sign(
         X500DistinguishedName subject, string purpose, X509Extension? names, DateTimeOffset now, TimeSpan life)
     {
@@ -75,7 +76,15 @@ public sealed class Authority : IDisposable
         byte[] serial = RandomNumberGenerator.GetBytes(16);
         serial[0] &= 0x7F;
         serial[0] |= 0x40;
-        using X509Certificate2 signed = request.Create(Certificate, now - Slack, now + life, serial);
+        DateTimeOffset first = new(Certificate.NotBefore), last = new(Certificate.NotAfter);
+        (DateTimeOffset from, DateTimeOffset to) = (now - Slack < first ? first : now - Slack, now + life);
+        if (now - Slack >= last || to <= from)
+        {
+            throw new CryptographicException(
+                $"the authority {Certificate.Subject} is valid from {first:u} to {last:u}, and the clock says {now:u}");
+        }
+
+        using X509Certificate2 signed = request.Create(Certificate, from, to < last ? to : last, serial);
         return signed.CopyWithPrivateKey(key);
     }
 
