@@ -1,7 +1,6 @@
 using System.Text;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Logging;
-using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
@@ -54,21 +53,22 @@ internal sealed class PolicyView(ObjectStorage storage, ServedKinds kinds, TimeP
         AccessPolicy policy = AccessPolicy.Empty;
         foreach (ServedKind kind in _kinds)
         {
-            var keys = KeyBounds.Prefix(ObjectKeys.All(kind.Description, ""));
-            ApiResult<RangeReply> read =
-                await storage.ReadAsync(new RangeCommand(keys) { Revision = revision }, cancellation);
-            if (!read.IsOK)
-            {
-                return false;
-            }
-
-            using RangeReply found = read.Value;
-            foreach (StoredValue stored in found.Values)
+            void Add(StoredValue stored)
             {
                 var value = new StoredObject(kind, stored.Value, stored.ModRevision);
                 policy = Decode(value, Encoding.UTF8.GetString(stored.Key.Span)) is { } grant
                     ? policy.With(grant)
                     : policy;
+            }
+
+            var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(kind.Description))
+            {
+                Cancellation = cancellation,
+                Revision = revision,
+            };
+            if (await pages.VisitAsync(Add) is not null)
+            {
+                return false;
             }
         }
 

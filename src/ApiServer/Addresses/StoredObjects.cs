@@ -48,22 +48,13 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
             Revision = asOf,
             Cancellation = cancellation,
         };
-        while (pages.HasMore)
+        return await pages.VisitAsync(stored =>
         {
-            ApiResult<RangeReply> read = await pages.ReadNextAsync();
-            if (!read.IsOK)
-            {
-                return read.Error;
-            }
-
-            using RangeReply page = read.Value;
-            foreach (T value in page.Values.Select(stored => Decode(stored).Value).OfType<T>())
+            if (Decode(stored).Value is { } value)
             {
                 visit(value);
             }
-        }
-
-        return null;
+        });
     }
 
     /// <summary>Gives a new object what the server gives each: uid, time of creation, generation.</summary>

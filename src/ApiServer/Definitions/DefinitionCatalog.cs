@@ -138,22 +138,7 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFo
     private async Task<bool> ReadAllAsync(Dictionary<string, ServedDefinition> into, CancellationToken stop)
     {
         var pages = new ObjectPages(services.Storage, ObjectKeys.PrefixOf(Kind)) { Cancellation = stop };
-        while (pages.HasMore)
-        {
-            ApiResult<RangeReply> read = await pages.ReadNextAsync();
-            if (!read.IsOK)
-            {
-                return false;
-            }
-
-            using RangeReply page = read.Value;
-            foreach (StoredValue stored in page.Values)
-            {
-                Add(stored, into);
-            }
-        }
-
-        return true;
+        return await pages.VisitAsync(stored => Add(stored, into)) is null;
     }
 
     private void Add(StoredValue stored, Dictionary<string, ServedDefinition> into)

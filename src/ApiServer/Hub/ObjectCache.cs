@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
 using Keelson.ApiServer.Admission;
-using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
-using Keelson.Etcd;
 using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Hub;
@@ -44,17 +42,10 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
             Cancellation = cancellation,
             Revision = revision,
         };
-        while (pages.HasMore)
+        if (await pages.VisitAsync(stored => all.AddRange(
+            Decode(stored.Value, stored.ModRevision, Encoding.UTF8.GetString(stored.Key.Span)))) is not null)
         {
-            ApiResult<RangeReply> read = await pages.ReadNextAsync();
-            if (!read.IsOK)
-            {
-                return false;
-            }
-
-            using RangeReply page = read.Value;
-            all.AddRange(page.Values.SelectMany(
-                stored => Decode(stored.Value, stored.ModRevision, Encoding.UTF8.GetString(stored.Key.Span))));
+            return false;
         }
 
         _bySpace = all.GroupBy(static one => one.Metadata.Namespace)

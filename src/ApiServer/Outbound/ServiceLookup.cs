@@ -2,7 +2,6 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Tokens;
-using Keelson.Etcd;
 using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
@@ -40,20 +39,10 @@ internal sealed class ServiceLookup(ObjectStorage storage)
         {
             Cancellation = cancellation,
         };
-        while (pages.HasMore)
-        {
-            ApiResult<RangeReply> read = await pages.ReadNextAsync();
-            if (!read.IsOK)
-            {
-                return null;
-            }
-
-            using RangeReply page = read.Value;
-            slices.AddRange(page.Values
-                .Select(static one => (EndpointSlice)Slices.Decode(one.Value.Span, one.ModRevision))
-                .Where(one => one.Metadata.Labels?.GetValueOrDefault(ServicePlaces.ServiceLabel) == wanted.Name));
-        }
-
-        return slices;
+        StatusError? error =
+            await pages.VisitAsync(one => slices.Add((EndpointSlice)Slices.Decode(one.Value.Span, one.ModRevision)));
+        return error is null
+            ? slices.FindAll(one => one.Metadata.Labels?.GetValueOrDefault(ServicePlaces.ServiceLabel) == wanted.Name)
+            : null;
     }
 }

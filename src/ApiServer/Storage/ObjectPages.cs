@@ -58,6 +58,27 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
         return read;
     }
 
+    /// <summary>Shows each value that is left; its memory is valid during the call. Null if all were shown.</summary>
+    public async ValueTask<StatusError?> VisitAsync(Action<StoredValue> visit)
+    {
+        while (HasMore)
+        {
+            ApiResult<RangeReply> read = await ReadNextAsync();
+            if (!read.IsOK)
+            {
+                return read.Error;
+            }
+
+            using RangeReply page = read.Value;
+            foreach (StoredValue stored in page.Values)
+            {
+                visit(stored);
+            }
+        }
+
+        return null;
+    }
+
     private void Advance(RangeReply page)
     {
         Revision = Revision.Value == 0 ? page.Header.Revision : Revision;

@@ -1,7 +1,6 @@
 using System.Text;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Logging;
-using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
@@ -111,16 +110,9 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
                 // One node's request begins what all need.
                 Cancellation = CancellationToken.None,
             };
-            while (pages.HasMore)
+            if (await pages.VisitAsync(stored => Take(kind, stored, changed)) is not null)
             {
-                ApiResult<RangeReply> page = await pages.ReadNextAsync();
-                if (!page.IsOK)
-                {
-                    return false;
-                }
-
-                using RangeReply found = page.Value;
-                Take(kind, found, changed);
+                return false;
             }
         }
 
@@ -128,17 +120,14 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
     }
 
     /// <summary>What has changed meanwhile is newer than what was read.</summary>
-    private void Take(ServedKind kind, RangeReply found, HashSet<string> changed)
+    private void Take(ServedKind kind, StoredValue stored, HashSet<string> changed)
     {
+        string key = Encoding.UTF8.GetString(stored.Key.Span);
         lock (_gate)
         {
-            foreach (StoredValue stored in found.Values)
+            if (_changed == changed && !changed.Contains(key))
             {
-                string key = Encoding.UTF8.GetString(stored.Key.Span);
-                if (_changed == changed && !changed.Contains(key))
-                {
-                    Put(key, new StoredObject(kind, stored.Value, stored.ModRevision));
-                }
+                Put(key, new StoredObject(kind, stored.Value, stored.ModRevision));
             }
         }
     }
