@@ -1,6 +1,6 @@
 # What people and scripts call. `make` alone lists the targets; the work is in eng/.
 .DEFAULT_GOAL := help
-.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos overload mutants cluster bench bench-full bench-cluster bench-raft bench-micro bench-scheduler bench-network bench-sets bench-definitions bench-embedded bench-api package compare-kinds
+.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos chaos-masters masters bench-masters overload mutants cluster bench bench-full bench-cluster bench-raft bench-micro bench-scheduler bench-network bench-sets bench-definitions bench-embedded bench-api package compare-kinds
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -13,6 +13,9 @@ run: build ## build, then run everything in one process with its data in ./data;
 
 cluster: build ## build, then three members on loopback with their data in ./data/cluster and a line that says how they are
 	@exec eng/cluster.sh
+
+masters: ## three masters in network namespaces, and a rollout that goes on while the leading one is killed; as root
+	@eng/masters.sh rollout --nodes "$(or $(NODES),2)"
 
 check: ## the quick gate: restore, format verified, build, unit and architecture tests
 	@eng/check.sh
@@ -34,6 +37,9 @@ simulate: ## nodes and clusters in virtual time, on all cores; SECONDS=n KIND=cl
 
 chaos: ## kills, pauses and cuts off members of a real cluster, and judges what clients saw; SECONDS=n SEED=n SERVER=program
 	@eng/chaos.sh "$(or $(SECONDS),60)" "$(SEED)" "$(SERVER)"
+
+chaos-masters: ## the same for three masters and their nodes, with a report in HTML; as root; SECONDS=n SEED=n NODES=n
+	@eng/masters.sh masters --seconds "$(or $(SECONDS),120)" --nodes "$(or $(NODES),3)" $(if $(SEED),--seed "$(SEED)")
 
 overload: ## thousands of clients against a real cluster: others must still be served, and nothing lost; SECONDS=n SERVER=program
 	@eng/chaos.sh "$(or $(SECONDS),60)" "" "$(SERVER)" --overload --clients 3072
@@ -67,6 +73,9 @@ bench-network: build ## how soon services work on a node, as root; SERVICES=n, K
 
 bench-sets: build ## 1,000 StatefulSets and 100 DaemonSets on 1,000 simulated nodes, and an idle cluster; NODES=n
 	@eng/bench-sets.sh "$(or $(NODES),1000)"
+
+bench-masters: ## how long joining takes, and the loss of the leading master; as root; ROUNDS=n NODES=n
+	@eng/masters.sh failover --rounds "$(or $(ROUNDS),5)" --nodes "$(or $(NODES),3)"
 
 bench-definitions: build ## memory and discovery with 1,000 custom resource definitions; COUNT=n
 	@eng/bench-definitions.sh "$(or $(COUNT),1000)"

@@ -32,4 +32,9 @@ internal sealed record ChaosOptions
     /// notice.
     /// </summary>
     public bool HasStaleReads { get; init; }
+
+    /// <summary>
+    /// Another one: pods of the StatefulSet are deleted without a grace period, so that their successors do not wait.
+    /// </summary>
+    public bool HasForcedDeletions { get; init; }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Keelson.Chaos.Clients;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Servers;
@@ -8,26 +7,24 @@ namespace Keelson.Chaos;
 /// <summary>Clients and faults against a cluster of real processes, and then the verdict.</summary>
 internal sealed class ChaosRun(ChaosOptions options, Action<string> report)
 {
-    private readonly long _began = Stopwatch.GetTimestamp();
+    private readonly RunClock _clock = new(report);
 
     /// <summary>Describes a broken promise; null if the cluster kept all.</summary>
     public async Task<string?> RunAsync(CancellationToken stopping)
     {
         using Cluster cluster = await Cluster.StartAsync(options);
-        Say($"{options.Members} members serve{(cluster.Network.CanCut ? "" : "; nothing is cut without root")}");
+        bool canCut = cluster.Network.CanCut;
+        _clock.Say($"{options.Members} members serve{(canCut ? "" : "; nothing is cut without root")}");
         using var crowd = new Crowd(options, cluster.Members);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Task running = crowd.RunAsync(cluster.WaitUntilReadyAsync, ended.Token);
         Task time = Task.Delay(options.Duration, stopping);
-        await new FaultRunner(cluster, Say).RunAsync(FaultPlan.Make(options, cluster.Network.CanCut), stopping);
+        await new FaultRunner([.. cluster.Members.Select(static one => one.Process)], cluster.Network, _clock)
+            .RunAsync(FaultPlan.Make(options, canCut), stopping);
         await time.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ended.CancelAsync();
         await running;
-        Say($"{crowd}: judging");
+        _clock.Say($"{crowd}: judging");
         return crowd.Judge();
     }
-
-    private void Say(string text) =>
-        report(string.Create(
-            CultureInfo.InvariantCulture, $"{Stopwatch.GetElapsedTime(_began).TotalSeconds,6:0.0} s  {text}"));
 }

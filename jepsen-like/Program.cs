@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Keelson.Chaos;
 using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters;
 using Keelson.Chaos.Overload;
 using Keelson.Chaos.Servers;
 
@@ -31,27 +32,36 @@ Option<FaultKind[]> faults = new("--fault")
     DefaultValueFactory = static _ => Enum.GetValues<FaultKind>(),
 };
 Option<bool> staleReads = new("--stale-reads") { Description = "plant an error: the verdict has to be one" };
+Option<bool> forced = new("--forced-deletions") { Description = "plant an error: pods of an ordinal overlap" };
 Option<bool> overload = new("--overload") { Description = "no faults, but far more clients than can be served" };
 RootCommand root = new("chaos: kills, pauses and cuts off the members of a cluster, and judges what clients saw")
 {
     server, other, members, clients, seconds, seed, faults, staleReads,
     overload,
 };
+ChaosOptions ReadShared(ParseResult line) => new()
+{
+    Server = [],
+    Folder = "",
+    Clients = line.GetValue(clients),
+    Duration = TimeSpan.FromSeconds(line.GetValue(seconds)),
+    Seed = line.GetValue(seed),
+    Faults = line.GetValue(faults)!,
+    HasStaleReads = line.GetValue(staleReads),
+    HasForcedDeletions = line.GetValue(forced),
+};
+Array.ForEach(
+    MastersCommands.Create([clients, seconds, seed, faults, staleReads, forced], ReadShared), root.Subcommands.Add);
 root.SetAction(async (line, stopping) =>
 {
     string folder = Path.GetFullPath(Path.Combine(".state/chaos", $"{DateTime.Now:yyyyMMdd-HHmmss}"));
     Directory.CreateDirectory(folder);
-    ChaosOptions options = new()
+    ChaosOptions options = ReadShared(line) with
     {
         Server = line.GetValue(server)!.Split(' '),
         OtherServer = line.GetValue(other)?.Split(' '),
         Members = line.GetValue(members),
-        Clients = line.GetValue(clients),
-        Duration = TimeSpan.FromSeconds(line.GetValue(seconds)),
-        Seed = line.GetValue(seed),
-        Faults = line.GetValue(faults)!,
         Folder = folder,
-        HasStaleReads = line.GetValue(staleReads),
     };
     Console.WriteLine($"seed {options.Seed}");
     string? fault;

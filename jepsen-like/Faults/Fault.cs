@@ -7,9 +7,9 @@ namespace Keelson.Chaos.Faults;
 /// <param name="Length">How long it lasts.</param>
 internal sealed record Fault(FaultKind Kind, IReadOnlyList<int> Members, TimeSpan Wait, TimeSpan Length)
 {
-    public override string ToString()
-    {
-        string members = string.Join(", ", Members.Select(static member => $"m{member + 1}"));
-        return string.Create(CultureInfo.InvariantCulture, $"{Kind} {members} for {Length.TotalSeconds:0.0} s");
-    }
+    public string Describe(Func<int, string> nameOf) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{Kind} {string.Join(", ", Members.Select(nameOf))} for {Length.TotalSeconds:0.0} s");
+
+    public override string ToString() => Describe(static member => $"m{member + 1}");
 }

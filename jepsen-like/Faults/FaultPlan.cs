@@ -8,7 +8,11 @@ internal static class FaultPlan
     /// <summary>Most elections are over after two seconds: some faults end before, some after.</summary>
     private const double LengthSecondsMax = 5;
 
-    public static IReadOnlyList<Fault> Make(ChaosOptions options, bool canCut)
+    /// <param name="options">Seed, time, kinds, and how many members there are.</param>
+    /// <param name="canCut">Otherwise members are only killed and paused.</param>
+    /// <param name="stretch">Says for each fault how many times as long as usual its times are.</param>
+    public static IReadOnlyList<Fault> Make(
+        ChaosOptions options, bool canCut, Func<Random, (double Wait, double Length)>? stretch = null)
     {
         var random = new Random(options.Seed);
         FaultKind[] kinds =
@@ -18,11 +22,16 @@ internal static class FaultPlan
         while (kinds.Length > 0 && left > TimeSpan.Zero)
         {
             Fault fault = Next(random, kinds, options.Members);
-            left -= fault.Wait + fault.Length;
+            (double wait, double length) = stretch?.Invoke(random) ?? (1, 1);
+            fault = fault with { Wait = fault.Wait * wait, Length = fault.Length * length };
+            left -= fault.Wait;
             if (left > TimeSpan.Zero)
             {
-                faults.Add(fault);
+                // Shortened, not left out: or else short runs would never have a long fault.
+                faults.Add(fault.Length < left ? fault : fault with { Length = left });
             }
+
+            left -= fault.Length;
         }
 
         return faults;

@@ -3,8 +3,16 @@ using Keelson.Chaos.Servers;
 namespace Keelson.Chaos.Faults;
 
 /// <summary>Brings faults about, one after the other, and ends each.</summary>
-internal sealed class FaultRunner(Cluster cluster, Action<string> report)
+/// <param name="servers">In the order of the network's members.</param>
+/// <param name="network">Between them.</param>
+/// <param name="clock">Tells of each fault.</param>
+internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNetwork network, RunClock clock)
 {
+    private readonly List<FaultSpan> _spans = [];
+
+    /// <summary>To be read when the faults are over.</summary>
+    public IReadOnlyList<FaultSpan> Spans => _spans;
+
     public async Task RunAsync(IReadOnlyList<Fault> faults, CancellationToken stopping)
     {
         foreach (Fault fault in faults)
@@ -15,44 +23,47 @@ internal sealed class FaultRunner(Cluster cluster, Action<string> report)
                 return;
             }
 
-            report($"{fault}");
+            clock.Say(fault.Describe(member => servers[member].Name));
+            TimeSpan began = clock.Now;
             Begin(fault);
             // Whoever stops the run gets a whole cluster too.
             await Task.Delay(fault.Length, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             End(fault);
+            _spans.AddRange(
+                fault.Members.Select(member => new FaultSpan(fault.Kind, servers[member].Name, began, clock.Now)));
         }
     }
 
-    private void Begin(Fault fault)
+    public void Begin(Fault fault)
     {
         foreach (int member in fault.Members)
         {
             switch (fault.Kind)
             {
                 case FaultKind.Kill:
-                    cluster.Members[member].Kill();
+                    servers[member].Kill();
                     break;
                 case FaultKind.Pause:
-                    cluster.Members[member].Pause();
+                    servers[member].Pause();
                     break;
             }
         }
 
-        Links(fault).ForEach(link => cluster.Network.Cut(link.From, link.To));
+        Links(fault).ForEach(link => network.Cut(link.From, link.To));
     }
 
-    private void End(Fault fault)
+    public void End(Fault fault)
     {
-        Links(fault).ForEach(link => cluster.Network.Heal(link.From, link.To));
+        Links(fault).ForEach(link => network.Heal(link.From, link.To));
         foreach (int member in fault.Members)
         {
             switch (fault.Kind)
             {
                 case FaultKind.Kill:
-                    cluster.Members[member].Start();
+                    servers[member].Start();
                     break;
                 case FaultKind.Pause:
-                    cluster.Members[member].Resume();
+                    servers[member].Resume();
                     break;
             }
         }
@@ -67,7 +78,7 @@ internal sealed class FaultRunner(Cluster cluster, Action<string> report)
         }
 
         IEnumerable<(int From, int To)> sent = fault.Members.SelectMany(member => Enumerable
-            .Range(0, cluster.Members.Count).Where(other => other != member).Select(other => (member, other)));
+            .Range(0, servers.Count).Where(other => other != member).Select(other => (member, other)));
         return fault.Kind == FaultKind.Mute
             ? [.. sent]
             : [.. sent.Concat(sent.Select(static link => (link.To, link.From))).Distinct()];

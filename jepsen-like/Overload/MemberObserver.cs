@@ -26,7 +26,7 @@ internal sealed class MemberObserver(Member member) : IDisposable
     {
         while (!stopping.IsCancellationRequested)
         {
-            AnonymousBytesMax = Math.Max(AnonymousBytesMax, ProcessSample.Take(member.ProcessId).AnonymousBytes);
+            AnonymousBytesMax = Math.Max(AnonymousBytesMax, ProcessSample.Take(member.Process.Id).AnonymousBytes);
             await CheckHealthAsync();
             await Task.Delay(Pause, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

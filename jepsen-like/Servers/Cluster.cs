@@ -8,14 +8,14 @@ internal sealed class Cluster : IDisposable
 
     private Cluster(ChaosOptions options)
     {
-        Network = Network.Create(options.Members);
+        Network = MemberNetwork.Create(options.Members);
         Members =
         [
             .. Network.Members.Select((plan, member) => new Member(options, plan, Network.EntryOf(member))),
         ];
     }
 
-    public Network Network { get; }
+    public MemberNetwork Network { get; }
 
     public IReadOnlyList<Member> Members { get; }
 
@@ -26,7 +26,7 @@ internal sealed class Cluster : IDisposable
         {
             foreach (Member member in cluster.Members)
             {
-                member.Start();
+                member.Process.Start();
             }
 
             await cluster.WaitUntilReadyAsync();

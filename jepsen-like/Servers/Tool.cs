@@ -5,14 +5,13 @@ namespace Keelson.Chaos.Servers;
 /// <summary>Runs the system's own programs.</summary>
 internal static class Tool
 {
+    /// <returns>What it printed.</returns>
     /// <exception cref="InvalidOperationException">The program failed; the message has what it printed.</exception>
-    public static void Run(string program, params string[] arguments)
+    public static string Run(string program, params string[] arguments)
     {
         string output = Start(program, arguments, out int exitCode);
-        if (exitCode != 0)
-        {
-            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {output.Trim()}");
-        }
+        return exitCode == 0 ? output
+            : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {output.Trim()}");
     }
 
     /// <summary>Whether it succeeded.</summary>

@@ -68,8 +68,8 @@ public sealed class ChaosRunTests
         {
             Assert.That(FaultPlan.Make(Options, canCut: true).Select(static fault => $"{fault}"),
                 Is.EqualTo(plan.Select(static fault => $"{fault}")).And.Not.Empty);
-            Assert.That(plan.Sum(static fault => (fault.Wait + fault.Length).TotalSeconds),
-                Is.LessThanOrEqualTo(Options.Duration.TotalSeconds));
+            Assert.That(plan.Sum(static fault => (fault.Wait + fault.Length).Ticks),
+                Is.LessThanOrEqualTo(Options.Duration.Ticks));
             Assert.That(FaultPlan.Make(Options, canCut: false).Select(static fault => fault.Kind),
                 Has.All.AnyOf(FaultKind.Kill, FaultKind.Pause));
         });
@@ -81,10 +81,10 @@ public sealed class ChaosRunTests
     {
         string[] server = ["sh", "-c", "printf '{a log line}\nno such flag\nUsage:\n' >&2; exit 3"];
         using var member = new Member(Options with { Server = server }, MemberPlan.Make(1)[0], entry: []);
-        member.Start();
+        member.Process.Start();
         Assert.That(WaitUntilReadyAsync, Throws.TypeOf<MemberEndedException>());
         Assert.That(
-            member.Kill,
+            member.Process.Kill,
             Throws.TypeOf<MemberEndedException>().With.Message.Contains("with exit code 3: no such flag (log: "));
 
         async Task WaitUntilReadyAsync()
@@ -98,7 +98,7 @@ public sealed class ChaosRunTests
 
     private ChaosOptions Options => new() { Server = Program, Folder = _folder, Seed = 1 };
 
-    private static string[] Program => Environment.GetEnvironmentVariable("KEELSON_PROGRAM") switch
+    internal static string[] Program => Environment.GetEnvironmentVariable("KEELSON_PROGRAM") switch
     {
         { Length: > 0 } named when !named.EndsWith(".dll", StringComparison.Ordinal) => [named, "store"],
         _ => ["dotnet", Path.Combine(TestContext.CurrentContext.TestDirectory, "keelson.dll"), "store"],

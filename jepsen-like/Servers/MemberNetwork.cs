@@ -8,18 +8,24 @@ namespace Keelson.Chaos.Servers;
 /// that members can be cut off from each other while clients still reach them. Otherwise all use the loopback
 /// interface, and nothing can be cut.
 /// </summary>
-internal sealed class Network : IDisposable
+internal sealed class MemberNetwork : IDisposable
 {
     private const int ClientPort = 2379;
     private const int PeerPort = 2380;
 
+    /// <summary>No card has it. Unlike a route that refuses, it tells the sender nothing.</summary>
+    private const string Nowhere = "02:00:00:00:00:00";
+
     private static int _count;
+
+    /// <summary>How many faults cut each direction.</summary>
+    private readonly Dictionary<(int From, int To), int> _cuts = [];
 
     /// <summary>Before the addresses of the bridge (1) and the members (11, 12, ...).</summary>
     private readonly string _prefix;
     private readonly string _bridge;
 
-    private Network(int number)
+    private MemberNetwork(int number)
     {
         _prefix = $"10.213.{number % 250}.";
         _bridge = $"kc{number}";
@@ -30,10 +36,10 @@ internal sealed class Network : IDisposable
     /// <summary>Whether members can be cut off from each other.</summary>
     public bool CanCut { get; private set; }
 
-    public static Network Create(int members)
+    public static MemberNetwork Create(int members)
     {
         // The kernel removes the namespaces of an earlier network later, so that each needs names of its own.
-        var network = new Network(((Environment.ProcessId * 10) + Interlocked.Increment(ref _count)) % 1_000_000);
+        var network = new MemberNetwork(((Environment.ProcessId * 10) + Interlocked.Increment(ref _count)) % 1_000_000);
         try
         {
             network.Build(members);
@@ -49,10 +55,17 @@ internal sealed class Network : IDisposable
     /// <summary>What stands before a member's command, so that it runs in its namespace.</summary>
     public string[] EntryOf(int member) => CanCut ? ["ip", "netns", "exec", RoomOf(member)] : [];
 
-    /// <summary>From now on nothing that <paramref name="from"/> sends arrives at <paramref name="to"/>.</summary>
-    public void Cut(int from, int to) => ChangeRoute("add", from, to);
+    /// <summary>The file of a member's namespace, for <c>nsenter</c>.</summary>
+    public string PathOf(int member) => $"/run/netns/{RoomOf(member)}";
 
-    public void Heal(int from, int to) => ChangeRoute("delete", from, to);
+    /// <summary>Gives a member a default route, by which programs find their own address.</summary>
+    public void AddGateway(int member) =>
+        Tool.Run("ip", "-n", RoomOf(member), "route", "add", "default", "via", $"{_prefix}1");
+
+    /// <summary>From now on nothing that <paramref name="from"/> sends arrives at <paramref name="to"/>.</summary>
+    public void Cut(int from, int to) => CountCut(from, to, 1);
+
+    public void Heal(int from, int to) => CountCut(from, to, -1);
 
     public void Dispose()
     {
@@ -99,8 +112,17 @@ internal sealed class Network : IDisposable
         return [new(address, ClientPort), new(address, PeerPort)];
     }
 
-    private void ChangeRoute(string change, int from, int to) => Tool.Run(
-        "ip", "-n", RoomOf(from), "route", change, "blackhole", $"{Members[to].Client.Address}/32");
+    private void CountCut(int from, int to, int change)
+    {
+        lock (_cuts)
+        {
+            int count = _cuts[(from, to)] = _cuts.GetValueOrDefault((from, to)) + change;
+            string[] entry = [$"{Members[to].Client.Address}", "dev", "eth0"];
+            string[] words =
+                count > 0 ? ["replace", .. entry, "lladdr", Nowhere, "nud", "permanent"] : ["delete", .. entry];
+            Tool.Run("ip", ["-n", RoomOf(from), "neighbour", .. words]);
+        }
+    }
 
     private void MakeRoom(int member)
     {

@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# Three masters and their nodes in network namespaces: under faults, during a rollout, or measured.
+# usage: eng/masters.sh masters|rollout|failover [options]
+source "$(dirname "$0")/environment.sh"
+
+[ "$(id -u)" = 0 ] || fail "machines in network namespaces need root"
+eng/build.sh
+say "build jepsen-like (the first time takes a minute or two)"
+dotnet_with_progress build jepsen-like -c "$configuration"
+exec dotnet artifacts/bin/Keelson.Chaos/release/Keelson.Chaos.dll "$@"

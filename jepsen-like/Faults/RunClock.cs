@@ -1,0 +1,14 @@
+using System.Diagnostics;
+
+namespace Keelson.Chaos.Faults;
+
+/// <summary>The time since a run began, and lines that begin with it.</summary>
+internal sealed class RunClock(Action<string> report)
+{
+    private readonly long _began = Stopwatch.GetTimestamp();
+
+    public TimeSpan Now => Stopwatch.GetElapsedTime(_began);
+
+    public void Say(string text) =>
+        report(string.Create(CultureInfo.InvariantCulture, $"{Now.TotalSeconds,6:0.0} s  {text}"));
+}

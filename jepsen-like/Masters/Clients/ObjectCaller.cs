@@ -1,0 +1,107 @@
+using System.Collections.Concurrent;
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters.History;
+using Keelson.Chaos.Masters.Machines;
+using Keelson.Client;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Chaos.Masters.Clients;
+
+/// <summary>Makes calls about the ConfigMaps of a namespace, and records them.</summary>
+/// <param name="space">The namespace.</param>
+/// <param name="clock">The run's.</param>
+/// <param name="hasStaleLists">A planted error: lists ask for any version, and are judged as the latest.</param>
+internal sealed class ObjectCaller(string space, RunClock clock, bool hasStaleLists = false)
+{
+    /// <summary>The controllers put a ConfigMap of their own into each namespace.</summary>
+    public const string Label = "chaos";
+
+    private const string Key = "value";
+
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentQueue<ObjectCall> _calls = [];
+
+    public string Space => space;
+
+    public IReadOnlyCollection<ObjectCall> Calls => _calls;
+
+    public static SeenObject Read(ConfigMap map) => new(
+        map.Metadata.Name,
+        long.Parse(map.Metadata.ResourceVersion, CultureInfo.InvariantCulture),
+        map.Data?.GetValueOrDefault(Key) ?? "");
+
+    /// <summary>Returns the call with its answer.</summary>
+    public async Task<ObjectCall> CallAsync(MasterMachine master, ObjectCall call)
+    {
+        using var late = new CancellationTokenSource(AnswerMax);
+        call = call with { Master = master.Name, Began = clock.Now };
+        try
+        {
+            call = await SendAsync(master.Api, call with { Outcome = ObjectOutcome.Done }, late.Token);
+        }
+        catch (Exception exception) when (Patience.IsUsual(exception))
+        {
+            call = exception switch
+            {
+                ApiException { IsNotFound: true } => call with { Outcome = ObjectOutcome.NotFound },
+                ApiException { IsAlreadyExists: true } => call with { Outcome = ObjectOutcome.AlreadyExists },
+                ApiException { IsConflict: true } => call with { Outcome = ObjectOutcome.Conflict },
+                ApiException refusal => call with { Error = $"{refusal.Code} {refusal.Reason}" },
+                OperationCanceledException => call with { Error = $"silent for {AnswerMax.TotalSeconds} s" },
+                _ => call with { Error = "no connection" },
+            };
+        }
+
+        call = call with { Ended = clock.Now };
+        _calls.Enqueue(call);
+        return call;
+    }
+
+    /// <summary>Makes new calls until one is done, and returns that.</summary>
+    public async Task<ObjectCall> InsistAsync(MasterMachine master, Func<ObjectCall> next)
+    {
+        ObjectCall last = null!;
+        await Patience.UntilAsync(
+            $"{master.Name} answers",
+            async _ => (last = await CallAsync(master, next())).Outcome == ObjectOutcome.Done);
+        return last;
+    }
+
+    private async Task<ObjectCall> SendAsync(ApiClient api, ObjectCall call, CancellationToken late)
+    {
+        var map = new ConfigMap
+        {
+            Metadata = { Namespace = space, Name = call.Name, Labels = new() { [Label] = "" } },
+            Data = new() { [Key] = call.Value },
+        };
+        switch (call.Verb)
+        {
+            case ObjectVerb.Create:
+                return call with { Objects = [Read(await api.CreateAsync(map, late))] };
+            case ObjectVerb.Update:
+                map.Metadata.ResourceVersion = $"{call.Expected}";
+                return call with { Objects = [Read(await api.UpdateAsync(map, late))] };
+            case ObjectVerb.Delete:
+                await api.DeleteAsync(
+                    map, new DeleteOptions { Preconditions = new() { ResourceVersion = $"{call.Expected}" } }, late);
+                return call;
+            case ObjectVerb.Get:
+                return call with { Objects = [Read(await api.GetAsync<ConfigMap>(space, call.Name, late))] };
+            default:
+                // Servers have one way for lists with a selector, and another for those without.
+                var options = new ListOptions
+                {
+                    LabelSelector = call.Began.Microseconds % 2 == 0 ? Label : "",
+                    ResourceVersion = hasStaleLists ? "0" : "",
+                };
+                ObjectList<ConfigMap> list = await api.ListAsync<ConfigMap>(space, options, late);
+                return call with
+                {
+                    Objects = [.. list.Items.Select(Read).Where(static one => one.Value.Length > 0)],
+                    Version = long.Parse(list.Metadata.ResourceVersion, CultureInfo.InvariantCulture),
+                };
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters.History;
+using Keelson.Chaos.Masters.Machines;
+using Keelson.Client;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Chaos.Masters.Clients;
+
+/// <summary>
+/// Watches the objects, and resumes from the last version that it was told. With several masters it goes from one to
+/// another every few seconds, and sometimes back in time.
+/// </summary>
+internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, ObjectCaller caller, RunClock clock, int seed)
+{
+    private const double StaySecondsMax = 3;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly Random _random = new(seed);
+    private readonly List<WatchSession> _sessions = [];
+    private long _reached;
+
+    /// <summary>To be read when it has ended.</summary>
+    public IReadOnlyList<WatchSession> Sessions => _sessions;
+
+    public long Reached => Volatile.Read(ref _reached);
+
+    public override string ToString() => $"the watch at {string.Join(", ", masters.Select(static one => one.Name))}";
+
+    public async Task RunAsync(long from, CancellationToken stopping)
+    {
+        _reached = from;
+        do
+        {
+            using var stay = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+            if (masters.Count > 1)
+            {
+                stay.CancelAfter(TimeSpan.FromSeconds(_random.NextDouble() * StaySecondsMax));
+                _reached = _sessions.Count > 0 && _random.Next(4) == 0 ? _sessions[^1].From : _reached;
+            }
+
+            await WatchAsync(masters[_random.Next(masters.Count)], stay.Token);
+        }
+        while (await Patience.RestAsync(RetryPause, stopping));
+    }
+
+    private async Task WatchAsync(MasterMachine master, CancellationToken ending)
+    {
+        List<ObjectChange> events = [];
+        _sessions.Add(new WatchSession(master.Name, _reached, clock.Now, events));
+        ListOptions options =
+            new() { LabelSelector = ObjectCaller.Label, ResourceVersion = $"{_reached}", AllowWatchBookmarks = true };
+        try
+        {
+            await foreach (WatchEvent<ConfigMap> next in
+                master.Api.WatchAsync<ConfigMap>(caller.Space, options, ending))
+            {
+                events.Add(new ObjectChange(next.Type, ObjectCaller.Read(next.Object)));
+                Volatile.Write(ref _reached, events[^1].Version);
+            }
+        }
+        catch (ApiException exception) when (exception.IsExpired)
+        {
+            // A server may forget, if it says so. Like an informer the watcher begins again with a list.
+            clock.Say($"{master.Name} no longer has version {_reached} for a watch");
+            ObjectCall list = await caller.CallAsync(master, new ObjectCall(ObjectVerb.List, ""));
+            Volatile.Write(ref _reached, Math.Max(_reached, list.Version));
+        }
+        catch (Exception exception) when (Patience.IsUsual(exception))
+        {
+            // What came before counts.
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters.History;
+using Keelson.Chaos.Masters.Machines;
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.Chaos.Masters.Clients;
+
+/// <summary>Asks the runtimes what runs. It reaches them whatever happens to agents and network.</summary>
+internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunClock clock)
+{
+    /// <summary>Each container runs for two seconds at least.</summary>
+    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(250);
+
+    private readonly Dictionary<string, ContainerSpan> _spans = [];
+    private volatile IReadOnlyList<ContainerSpan> _running = [];
+
+    /// <summary>To be read when it has ended.</summary>
+    public IEnumerable<ContainerSpan> Spans => _spans.Values;
+
+    /// <summary>At the last look; null without runtimes.</summary>
+    public IReadOnlyList<ContainerSpan>? Running => runtimes.Count > 0 ? _running : null;
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        while (await Patience.RestAsync(LookPause, stopping))
+        {
+            List<ContainerSpan> running = [];
+            foreach (NodeRuntime runtime in runtimes)
+            {
+                running.AddRange(await Patience.TryAsync(late => LookAsync(runtime, late)) ?? []);
+            }
+
+            _running = running;
+        }
+    }
+
+    /// <summary>
+    /// A span begins when the runtime started the container. It ends with the last look that found it running, or, if
+    /// it is found before its removal, when it ended.
+    /// </summary>
+    private async Task<List<ContainerSpan>> LookAsync(NodeRuntime runtime, CancellationToken late)
+    {
+        TimeSpan asked = clock.Now;
+        List<ContainerSpan> running = [];
+        foreach (RuntimeContainer listed in await runtime.Cri.ListContainersAsync("", late))
+        {
+            ContainerSpan? span = _spans.GetValueOrDefault(listed.Id);
+            if ((span is null || !listed.IsRunning)
+                && await runtime.Cri.ContainerStatusAsync(listed, late) is { StartedAt: { } start } status
+                && await runtime.Cri.PodSandboxStatusAsync(listed.SandboxId, late) is { Pod: var pod })
+            {
+                TimeSpan from = span?.From ?? TimeOf(start);
+                TimeSpan to = status.FinishedAt is { } end ? TimeOf(end) : from;
+                _spans[listed.Id] = span = new ContainerSpan(runtime.Name, pod.Name, pod.Uid, from, to);
+            }
+
+            if (span is not null && listed.IsRunning)
+            {
+                running.Add(_spans[listed.Id] = span with { To = asked });
+            }
+        }
+
+        return running;
+    }
+
+    /// <summary>By the difference to now, since the machine's clock may have been set during a long run.</summary>
+    private TimeSpan TimeOf(DateTimeOffset moment) => clock.Now - (DateTimeOffset.UtcNow - moment);
+}

@@ -1,0 +1,124 @@
+using System.Text;
+using Keelson.Chaos.Masters.Judging;
+using Keelson.Chaos.Masters.Machines;
+using Keelson.Client;
+using Keelson.Objects;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Chaos.Masters.Clients;
+
+/// <summary>Keeps controllers, scheduler and nodes busy: scales workloads, rolls them out, deletes pods.</summary>
+internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOptions options)
+{
+    public const string Space = "default";
+    public const string SetName = "db";
+
+    private const int ReplicasMax = 3;
+    private const double PauseSecondsMax = 4;
+
+    private static readonly string[] DeploymentNames = ["web", "api"];
+
+    private readonly Random _random = new(options.Seed);
+    private int _releases;
+
+    /// <summary>
+    /// Its container takes two seconds to end, so that a successor that starts too early meets it. It leaves a node as
+    /// soon as that counts as lost.
+    /// </summary>
+    public static PodTemplateSpec TemplateOf(string app) => new()
+    {
+        Metadata = { Labels = new() { ["app"] = app, ["release"] = "0" } },
+        Spec =
+        {
+            TerminationGracePeriodSeconds = 5,
+            Tolerations = [new() { Operator = "Exists", Effect = "NoExecute", TolerationSeconds = 1 }],
+            Containers =
+            [
+                new()
+                {
+                    Name = "main",
+                    Image = NodeRuntime.Image,
+                    Command = ["sh", "-c", "trap 'sleep 2; exit 0' TERM; while :; do sleep 3600 & wait; done"],
+                },
+            ],
+        },
+    };
+
+    public static Deployment DeploymentOf(string name, int replicas) => new()
+    {
+        Metadata = { Namespace = Space, Name = name },
+        Spec = { Replicas = replicas, Selector = SelectorOf(name), Template = TemplateOf(name) },
+    };
+
+    /// <summary>The merge patch that begins a rollout.</summary>
+    public static byte[] PatchTo(int release) =>
+        Encoding.UTF8.GetBytes($$"""{"spec":{"template":{"metadata":{"labels":{"release":"{{release}}"} } } } }""");
+
+    /// <summary>Has the API's part of the state.</summary>
+    public static async Task<PlaneState> ReadAsync(ApiClient api, CancellationToken late) => new()
+    {
+        Nodes = (await api.ListAsync<Node>("", null, late)).Items,
+        Deployments = (await api.ListAsync<Deployment>(Space, null, late)).Items,
+        Sets = (await api.ListAsync<StatefulSet>(Space, null, late)).Items,
+        Pods = (await api.ListAsync<Pod>(Space, null, late)).Items,
+    };
+
+    /// <summary>Sets the object, however often that has to be tried.</summary>
+    public static Task ApplyAsync(ApiClient api, KubernetesObject value) => Patience.UntilAsync(
+        $"{value.Metadata.Name} is created",
+        async late => await api.ApplyAsync(value, "chaos", force: true, late) is not null);
+
+    /// <summary>Control groups belong to the machine: only pods that end in order leave none behind.</summary>
+    public static Task RemoveAllAsync(ApiClient api) => Patience.UntilAsync("all pods have ended", async late =>
+    {
+        await api.DeleteCollectionAsync(Deployment.Definition, Space, cancellation: late);
+        await api.DeleteCollectionAsync(StatefulSet.Definition, Space, cancellation: late);
+        await api.DeleteCollectionAsync(Pod.Definition, Space, cancellation: late);
+        return (await api.ListAsync<Pod>(Space, null, late)).Items.Count == 0;
+    });
+
+    public Task CreateAsync() => Task.WhenAll(All().Select(one => ApplyAsync(masters[0].Api, one)));
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        while (await Patience.RestAsync(TimeSpan.FromSeconds(_random.NextDouble() * PauseSecondsMax), stopping))
+        {
+            await Patience.TryAsync(late => ChangeAsync(masters[_random.Next(masters.Count)].Api, late));
+        }
+    }
+
+    private static LabelSelector SelectorOf(string app) => new() { MatchLabels = new() { ["app"] = app } };
+
+    private static KubernetesObject[] All() =>
+    [
+        .. DeploymentNames.Select(static name => DeploymentOf(name, 2)),
+        new StatefulSet
+        {
+            Metadata = { Namespace = Space, Name = SetName },
+            Spec =
+            {
+                Replicas = ReplicasMax,
+                Selector = SelectorOf(SetName),
+                Template = TemplateOf(SetName),
+                // Otherwise one pod on a node that is down would keep the others from being replaced.
+                PodManagementPolicy = "Parallel",
+            },
+        },
+    ];
+
+    private async Task<bool> ChangeAsync(ApiClient api, CancellationToken late)
+    {
+        KubernetesObject target = _random.GetItems(All(), 1)[0];
+        int count = _random.Next(ReplicasMax);
+        var deletion = new DeleteOptions { GracePeriodSeconds = options.HasForcedDeletions ? 0 : null };
+        await (_random.Next(3) switch
+        {
+            0 => api.ScaleAsync(target, count + 1, late),
+            1 => api.PatchAsync(target, PatchTo(++_releases), PatchType.Merge, late),
+            _ => api.DeleteAsync<Pod>(Space, $"{SetName}-{count}", deletion, late),
+        });
+        return true;
+    }
+}

@@ -1,0 +1,32 @@
+using Keelson.Chaos.Faults;
+
+namespace Keelson.Chaos.Masters.History;
+
+/// <summary>All that was done and seen in a run.</summary>
+internal sealed record RunHistory
+{
+    public IReadOnlyList<ObjectCall> Calls { get; init; } = [];
+
+    public IReadOnlyList<WatchSession> Watches { get; init; } = [];
+
+    /// <summary>Creations of objects that nobody changes or deletes.</summary>
+    public IReadOnlyList<ObjectCall> Deposits { get; init; } = [];
+
+    /// <summary>The lists of those objects in the end, one from each master.</summary>
+    public IReadOnlyList<ObjectCall> Inventories { get; init; } = [];
+
+    /// <summary>Of the StatefulSet's pods.</summary>
+    public IReadOnlyList<ContainerSpan> Containers { get; init; } = [];
+
+    public IReadOnlyList<FaultSpan> Faults { get; init; } = [];
+
+    public IReadOnlyList<LeaderSample> Leaders { get; init; } = [];
+
+    /// <summary>What was still wrong when the time to recover was over.</summary>
+    public IReadOnlyList<string> Unsettled { get; init; } = [];
+
+    /// <summary>When the last fault ended.</summary>
+    public TimeSpan Healed { get; init; }
+
+    public TimeSpan Ended { get; init; }
+}

@@ -1,0 +1,10 @@
+namespace Keelson.Chaos.Masters.History;
+
+/// <summary>An object in an answer.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Version">Its resourceVersion.</param>
+/// <param name="Value">Each write has its own.</param>
+internal sealed record SeenObject(string Name, long Version, string Value)
+{
+    public override string ToString() => $"{Name}={Value} at version {Version}";
+}

@@ -1,0 +1,86 @@
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters.History;
+using Keelson.Etcd;
+using Keelson.Objects.CoordinationV1;
+
+namespace Keelson.Chaos.Masters.Machines;
+
+/// <summary>Finds out which masters lead, and brings the roles together.</summary>
+internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
+{
+    public const string Store = "store";
+    public const string Controllers = "kube-controller-manager";
+    public const string Scheduler = "kube-scheduler";
+
+    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LookMax = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The member that leads in the latest term; null if none says so.</summary>
+    public async Task<MasterMachine?> FindStoreLeaderAsync()
+    {
+        StatusResponse?[] all = await Task.WhenAll(masters.Select(
+            static master => Patience.TryAsync(late => master.FindStatusAsync().WaitAsync(late), LookMax)));
+        ulong term = all.Max(static status => status?.RaftTerm ?? 0);
+        return masters.Zip(all).FirstOrDefault(
+            pair => pair.Second is { } one && one.RaftTerm == term && one.Leader == one.Header.MemberId).First;
+    }
+
+    /// <summary>Who is named in a lease; null if nobody is, or no master answers.</summary>
+    public async Task<MasterMachine?> FindHolderAsync(string lease)
+    {
+        await foreach (Task<Lease?> answer in Task.WhenEach(masters.Select(master =>
+            Patience.TryAsync(late => master.Api.GetAsync<Lease>("kube-system", lease, late), LookMax))))
+        {
+            if (await answer is { } found)
+            {
+                return masters.FirstOrDefault(master => master.Name == found.Spec.HolderIdentity?.Split('_')[0]);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Waits until another master than this one holds a lease, and returns it.</summary>
+    public async Task<MasterMachine> WaitForHolderAsync(string lease, MasterMachine? former = null)
+    {
+        MasterMachine? holder = null;
+        await Patience.UntilAsync(
+            $"{lease} is held", async _ => (holder = await FindHolderAsync(lease)) is not null && holder != former);
+        return holder!;
+    }
+
+    /// <summary>Lets the holder of a lease lead the store too, and returns it.</summary>
+    public async Task<MasterMachine> GatherAsync(string lease)
+    {
+        MasterMachine holder = null!;
+        await Patience.UntilAsync($"the holder of {lease} leads the store", async _ =>
+        {
+            holder = await WaitForHolderAsync(lease);
+            MasterMachine? leader = await FindStoreLeaderAsync();
+            if (leader is not null && leader != holder && await holder.FindStatusAsync() is { } status)
+            {
+                await leader.HandOverAsync(status.Header.MemberId);
+            }
+
+            return leader == holder;
+        });
+        return holder;
+    }
+
+    /// <summary>Looks until it is stopped, and returns the changes.</summary>
+    public async Task<List<LeaderSample>> FollowAsync(RunClock clock, CancellationToken stopping)
+    {
+        List<LeaderSample> changes = [];
+        string[] roles = [Store, Controllers, Scheduler];
+        do
+        {
+            TimeSpan now = clock.Now;
+            MasterMachine?[] found =
+                await Task.WhenAll(FindStoreLeaderAsync(), FindHolderAsync(Controllers), FindHolderAsync(Scheduler));
+            changes.AddRange(roles.Zip(found, (role, master) => new LeaderSample(role, master?.Name ?? "", now))
+                .Where(one => changes.FindLast(last => last.Role == one.Role)?.Master != one.Master).ToArray());
+        }
+        while (await Patience.RestAsync(LookPause, stopping));
+        return changes;
+    }
+}

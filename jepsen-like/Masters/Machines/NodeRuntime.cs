@@ -1,0 +1,90 @@
+using Keelson.Chaos.Servers;
+using Keelson.NodeAgent.Cri;
+using Keelson.NodeAgent.Tests.Containers;
+
+namespace Keelson.Chaos.Masters.Machines;
+
+/// <summary>A node's containerd, in the node's network and with mounts of its own, which the agent shares.</summary>
+internal sealed class NodeRuntime : IDisposable
+{
+    public const string Image = "localhost/busybox:1";
+
+    private const string Pause = "localhost/pause:1";
+
+    private static readonly string[] Needed =
+        ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/bin/ctr", "/usr/bin/busybox"];
+
+    private readonly ServerProcess _daemon;
+    private readonly string _folder;
+
+    /// <param name="name">The node's.</param>
+    /// <param name="network">The file of its network namespace.</param>
+    public NodeRuntime(string name, string network)
+    {
+        Name = name;
+        _folder = Directory.CreateDirectory(Path.Combine(Enclosure.Folder, $"{name}-containerd")).FullName;
+        string script = $"""
+            set -e; mount --make-rshared /; hostname {name}
+            for own in /var/log /var/lib/cni /run/containerd; do mkdir -p $own; mount -t tmpfs none $own; done
+            exec containerd -c {_folder}/config.toml
+            """;
+        _daemon = new ServerProcess(
+            $"containerd of {name}",
+            $"{_folder}.log",
+            () => ["nsenter", $"--net={network}", "unshare", "--mount", "--uts", "sh", "-c", script]);
+        Cri = new CriRuntime(Socket, TimeProvider.System);
+    }
+
+    /// <summary>Why this machine runs no containers; null if it does.</summary>
+    public static string? Obstacle =>
+        Needed.FirstOrDefault(static path => !File.Exists(path)) is { } missing ? $"{missing} is not installed" : null;
+
+    public string Name { get; }
+
+    public string Socket => Path.Combine(_folder, "c.sock");
+
+    public CriRuntime Cri { get; }
+
+    /// <summary>What stands before a command, so that it runs on this node.</summary>
+    public string[] Entry => ["nsenter", $"--target={_daemon.Id}", "--net", "--mount", "--uts"];
+
+    public async Task StartAsync()
+    {
+        await File.WriteAllTextAsync(Path.Combine(_folder, "config.toml"), $"""
+            version = 2
+            root = "{_folder}/root"
+            state = "/run/containerd"
+            [grpc]
+              address = "{Socket}"
+            [plugins."io.containerd.grpc.v1.cri"]
+              sandbox_image = "{Pause}"
+              restrict_oom_score_adj = true
+              [plugins."io.containerd.grpc.v1.cri".cni]
+                bin_dir = "{_folder}/plugins"
+                conf_dir = "{_folder}/cni"
+            [plugins."io.containerd.internal.v1.opt"]
+              path = "{_folder}/opt"
+            """);
+        _daemon.Start();
+        await Patience.UntilAsync($"{_daemon.Name} answers", async cancellation =>
+        {
+            _daemon.RequireRunning();
+            return await Cri.StatusAsync(cancellation) is not null;
+        });
+        Import(Pause, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
+        Import(Image, "/bin/sh");
+    }
+
+    public void Dispose()
+    {
+        Cri.Dispose();
+        _daemon.Dispose();
+    }
+
+    private void Import(string name, params string[] command)
+    {
+        string archive = Path.Combine(_folder, "image.tar");
+        TestImage.Write(archive, name, command);
+        Tool.Run("ctr", "-a", Socket, "-n", "k8s.io", "images", "import", archive);
+    }
+}

@@ -1,0 +1,129 @@
+using System.CommandLine;
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters.Machines;
+using Keelson.Chaos.Masters.Reporting;
+using Keelson.Chaos.Servers;
+
+namespace Keelson.Chaos.Masters;
+
+/// <summary>The commands that run a control plane.</summary>
+internal static class MastersCommands
+{
+    private const int NodesMax = 3;
+
+    private static readonly Option<string> Executable = new("--program")
+    {
+        Description = "keelson, with the words before its command",
+        DefaultValueFactory = static _ => "out/keelson/keelson",
+    };
+
+    private static readonly Option<int> Nodes = new Option<int>("--nodes")
+    {
+        Description = "how many run containers; with 0 the first master simulates three",
+        DefaultValueFactory = static _ => NodesMax,
+    }.AcceptOnlyFromAmong("0", "1", "2", "3");
+
+    private static readonly Option<string> Folder = new("--folder")
+    {
+        Description = "a new folder for the report, logs and data",
+        DefaultValueFactory = static _ => $".state/chaos/{DateTime.Now:yyyyMMdd-HHmmss}",
+    };
+
+    private delegate Task<bool> Work(ParseResult line, MachinePark park, RunClock clock, CancellationToken stopping);
+
+    /// <param name="shared">The options that runs against a store have too.</param>
+    /// <param name="read">Reads them.</param>
+    public static Command[] Create(Option[] shared, Func<ParseResult, ChaosOptions> read)
+    {
+        Option<int> rounds = new("--rounds") { Description = "of each fault", DefaultValueFactory = static _ => 5 };
+        return
+        [
+            Create("masters", "faults against three masters and their nodes", shared, (line, park, clock, stopping) =>
+            {
+                clock.Say($"seed {read(line).Seed}");
+                return new MastersRun(read(line), park, clock).RunAsync(stopping);
+            }),
+            Create("rollout", "shows a rollout while the leading master is killed", [], (_, park, clock, stopping) =>
+                new RolloutShow(park, clock).RunAsync().WaitAsync(stopping)),
+            Create("failover", "measures joins and the loss of a master", [rounds], (line, park, clock, stopping) =>
+                new FailoverBench(park, clock).RunAsync(line.GetValue(rounds), stopping)),
+        ];
+    }
+
+    /// <summary>Runs a command in an enclosure. Data stays only if something went wrong.</summary>
+    public static async Task<int> EncloseAsync(
+        IEnumerable<string> words, string folder, Action<string> print, CancellationToken stopping)
+    {
+        string? obstacle = Enclosure.Obstacle
+            ?? (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()
+                ? $"{folder} is not empty: name another --folder"
+                : null);
+        if (obstacle is not null)
+        {
+            print(obstacle);
+            return 1;
+        }
+
+        int code = await Enclosure.RunAsync(words, print, stopping);
+        string report = Path.Combine(folder, ReportPage.FileName);
+        if (code != 0)
+        {
+            print($"logs and data are in {folder}{(File.Exists(report) ? $"; the report: {report}" : "")}");
+        }
+        else if (File.Exists(report))
+        {
+            Array.ForEach(Directory.GetDirectories(folder), static data => Directory.Delete(data, recursive: true));
+            print($"all promises kept; the report: {report}");
+        }
+        else
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
+        return code;
+    }
+
+    private static Command Create(string name, string description, Option[] own, Work work)
+    {
+        Command command = new(name, description) { Executable, Nodes, Folder };
+        Array.ForEach(own, command.Options.Add);
+        command.SetAction((line, stopping) =>
+        {
+            string folder = Path.GetFullPath(line.GetRequiredValue(Folder));
+            string[] chosen = line.GetResult(Folder) is { Implicit: false } ? [] : [Folder.Name, folder];
+            string[] words = [.. line.Tokens.Select(static one => one.Value), .. chosen];
+            return Enclosure.IsInside ? RunAsync(line, folder, work)
+                : EncloseAsync(words, folder, Console.WriteLine, stopping);
+        });
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult line, string folder, Work work)
+    {
+        using var stopping = new CancellationTokenSource();
+        _ = Enclosure.FurnishAsync(folder).ContinueWith(_ => stopping.Cancel(), TaskScheduler.Default);
+        var clock = new RunClock(Console.WriteLine);
+        int nodes = line.GetValue(Nodes);
+        if (nodes > 0 && NodeRuntime.Obstacle is { } obstacle)
+        {
+            clock.Say($"{obstacle}: only masters run, and the first one simulates nodes");
+            nodes = 0;
+        }
+
+        // Nodes have mounts of their own, and with them another working directory.
+        IEnumerable<string> program = line.GetRequiredValue(Executable).Split(' ')
+            .Select(static word => File.Exists(word) ? Path.GetFullPath(word) : word);
+        try
+        {
+            using var park = new MachinePark([.. program], nodes, clock);
+            await park.StartAsync().WaitAsync(stopping.Token);
+            return await work(line, park, clock, stopping.Token) ? 0 : 1;
+        }
+        catch (Exception exception) when (exception is MemberEndedException or TimeoutException
+            or InvalidOperationException or OperationCanceledException)
+        {
+            clock.Say(stopping.IsCancellationRequested ? "stopped" : exception.Message);
+            return 1;
+        }
+    }
+}

@@ -1,0 +1,135 @@
+using System.Net;
+using Keelson.Chaos.Masters.History;
+using Keelson.Chaos.Masters.Judging;
+using Keelson.Chaos.Masters.Machines;
+
+namespace Keelson.Chaos.Masters.Reporting;
+
+/// <summary>The report of a run: one HTML file that needs nothing else, not even scripts.</summary>
+/// <param name="history">What happened.</param>
+/// <param name="broken">The verdict.</param>
+/// <param name="machines">The masters' names, then the nodes'.</param>
+/// <param name="seed">Repeats the run.</param>
+internal sealed class ReportPage(
+    RunHistory history, IReadOnlyList<BrokenPromise> broken, IReadOnlyList<string> machines, int seed)
+{
+    public const string FileName = "report.html";
+
+    private IEnumerable<string> Masters => machines.Take(MachinePark.MasterCount);
+
+    private int Nodes => machines.Count - MachinePark.MasterCount;
+
+    public string Render()
+    {
+        int count = broken.DistinctBy(static one => one.Promise).Count();
+        string verdict =
+            count == 0 ? "All promises kept" : count == 1 ? "1 promise broken" : $"{count} promises broken";
+        using var style = new StreamReader(typeof(ReportPage).Assembly.GetManifestResourceStream("report.css")!);
+        return FormattableString.Invariant($"""
+            <!doctype html>
+            <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+            <title>{verdict}: seed {seed}</title>
+            <style>{style.ReadToEnd()}</style>
+            <h1 class="{(count == 0 ? "kept" : "broken")}">{verdict}</h1>
+            <p>Seed {seed}. Three masters and {(Nodes == 0 ? "simulated nodes" : $"{Nodes} nodes with containers")};
+            faults hit a machine {history.Faults.Count} times. The run took {history.Ended.TotalSeconds:0} s.</p>
+            <table>{RowsOfPromises()}</table>
+            <h2>Faults, leaders and latency</h2>
+            <div class="chart">{Draw()}</div>
+            <p class="legend">Calls under way: <i class="median"></i> median <i class="slowest"></i> up to the
+            slowest <i class="failed"></i> share without an answer. A gap among the leaders: none was found.</p>
+            <h2>Calls by master</h2>
+            <table class="figures"><tr><th>master<th>calls<th>median<th>p99<th>slowest<th>without an answer<th>why
+            {string.Concat(Masters.Select(RowOfMaster))}</table>
+            {(count == 0 ? "" : $"<h2>Violations</h2><p>The first {PlaneJudge.PerPromiseMax} of each promise.</p>")}
+            {string.Concat(broken.Select(SectionOf))}
+            </html>
+            """);
+    }
+
+    private static string SectionOf(BrokenPromise one, int index) => FormattableString.Invariant($"""
+        <section id="v{index + 1}"><h3>{index + 1}. At {one.At.TotalSeconds:0.0} s: {Encode(one.Summary)}</h3>
+        <ul>{string.Concat(one.Evidence.Select(static line => $"<li>{Encode(line)}"))}</ul></section>
+        """);
+
+    private static string Encode(string text) => WebUtility.HtmlEncode(text);
+
+    private string RowsOfPromises()
+    {
+        int Acknowledged(IEnumerable<ObjectCall> calls) =>
+            calls.Count(static call => call is { MayHaveWritten: true, Outcome: ObjectOutcome.Done });
+
+        return RowOf(Promise.Linearizable, "Answers are linearizable",
+                $"{history.Calls.Count} calls, {Acknowledged(history.Calls)} acknowledged writes")
+            + RowOf(Promise.NothingLost, "No acknowledged object is lost",
+                $"{Acknowledged(history.Deposits)} objects, looked for at {history.Inventories.Count} masters",
+                history.Inventories.Count > 0)
+            + RowOf(Promise.WatchesExact, "Watches skip, repeat and reorder nothing",
+                $"{history.Watches.Sum(static one => one.Events.Count)} events in "
+                + $"{history.Watches.Count(static one => one.Events.Count > 0)} watches")
+            + RowOf(Promise.OnePerOrdinal, "One container for each ordinal of the StatefulSet",
+                $"{history.Containers.Count} containers", history.Containers.Count > 0)
+            + RowOf(Promise.Converges, "Everything recovers",
+                $"looked at for {Math.Ceiling((history.Ended - history.Healed).TotalSeconds)} s after the faults");
+    }
+
+    private string RowOf(Promise promise, string text, string basis, bool isChecked = true)
+    {
+        int first = broken.ToList().FindIndex(one => one.Promise == promise);
+        string verdict = first >= 0 ? $"<a class='broken' href='#v{first + 1}'>broken</a>"
+            : isChecked ? "<span class='kept'>kept</span>"
+            : "not checked";
+        return $"<tr><td>{verdict}<td>{text}<td class='basis'>{basis}";
+    }
+
+    private string RowOfMaster(string master)
+    {
+        ObjectCall[] calls = [.. history.Calls.Where(call => call.Master == master)];
+        double[] times = TimeChart.LatenciesOf(calls);
+        string Cell(double part) =>
+            times.Length == 0 ? "<td>" : FormattableString.Invariant($"<td>{TimeChart.Percentile(times, part):0.0} ms");
+
+        IEnumerable<string> errors = calls.Where(static call => call.Outcome == ObjectOutcome.Unknown)
+            .CountBy(static call => call.Error).OrderByDescending(static pair => pair.Value)
+            .Select(static pair => $"{Encode(pair.Key)} ({pair.Value})");
+        return $"<tr><td>{master}<td>{calls.Length}{Cell(0.5)}{Cell(0.99)}{Cell(1)}<td>{calls.Length - times.Length}"
+            + $"<td>{string.Join(", ", errors)}";
+    }
+
+    private string Draw()
+    {
+        var chart = new TimeChart(
+            history.Calls.Select(static call => call.Began).DefaultIfEmpty().Min(), history.Ended);
+        if (broken.Count > 0)
+        {
+            chart.AddMarks("violations", broken.Select(static one => one.At));
+        }
+
+        foreach (string machine in machines)
+        {
+            chart.AddLane($"faults of {machine}", history.Faults.Where(one => one.Server == machine)
+                .Select(static one => (one.Began, one.Ended, $"{one.Kind}", $"{one.Kind}")));
+        }
+
+        foreach (IGrouping<string, LeaderSample> role in history.Leaders.GroupBy(static one => one.Role))
+        {
+            chart.AddLane(
+                role.Key switch
+                {
+                    Leadership.Store => "leads the store",
+                    Leadership.Controllers => "leads controllers",
+                    _ => "leads scheduling",
+                },
+                role.Zip(role.Skip(1).Select(static one => one.At).Append(history.Ended))
+                    .Where(static pair => pair.First.Master.Length > 0)
+                    .Select(static pair => (pair.First.At, pair.Second, pair.First.Master, pair.First.Master)));
+        }
+
+        foreach (string master in Masters)
+        {
+            chart.AddCalls($"calls at {master}", history.Calls.Where(call => call.Master == master));
+        }
+
+        return chart.Render("Faults, leaders and latency over time");
+    }
+}

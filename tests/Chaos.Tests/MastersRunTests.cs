@@ -1,0 +1,54 @@
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters;
+using Keelson.Chaos.Masters.Machines;
+using Keelson.Chaos.Masters.Reporting;
+using NUnit.Framework;
+
+namespace Keelson.Chaos.Tests;
+
+/// <summary>Goal: three real masters keep all promises while they are killed, paused and cut off.</summary>
+[NonParallelizable]
+internal sealed class MastersRunTests
+{
+    /// <summary>With this seed the first master, which leads, is killed, and then another one is cut off.</summary>
+    private static readonly ChaosOptions Short =
+        new() { Server = [], Folder = "", Seed = 321, Duration = TimeSpan.FromSeconds(11) };
+
+    [Test]
+    public async Task Run_WithFaults_KeepsAllPromises_AndLeavesAReport()
+    {
+        if (Enclosure.Obstacle is { } obstacle)
+        {
+            Assert.Ignore(obstacle);
+        }
+
+        string folder = Directory.CreateTempSubdirectory("keelson-chaos-").FullName;
+        string[] words =
+        [
+            "masters", "--nodes=0", $"--seconds={Short.Duration.Seconds}", $"--seed={Short.Seed}", $"--folder={folder}",
+            $"--program={string.Join(' ', ChaosRunTests.Program.SkipLast(1))}",
+        ];
+        List<string> lines = [];
+
+        int code = await MastersCommands.EncloseAsync(words, folder, lines.Add, CancellationToken.None);
+
+        Assert.That(code, Is.Zero, string.Join('\n', lines));
+        Assert.That(
+            await File.ReadAllTextAsync(Path.Combine(folder, ReportPage.FileName)),
+            Does.Contain("All promises kept").And.Contain("class='Kill'").And.Contain("class='Isolate'"));
+        Directory.Delete(folder, recursive: true);
+    }
+
+    [Test]
+    public void Plan_HitsMastersAndNodesApart_AndSomeNodesUntilTheyCountAsLost()
+    {
+        (IReadOnlyList<Fault> ofMasters, IReadOnlyList<Fault> ofNodes) =
+            MastersRun.Plan(Short with { Duration = TimeSpan.FromHours(1) }, nodes: 2);
+        Assert.Multiple(() =>
+        {
+            Assert.That(ofMasters.SelectMany(static one => one.Members).Distinct(), Is.EquivalentTo([0, 1, 2]));
+            Assert.That(ofNodes.SelectMany(static one => one.Members).Distinct(), Is.EquivalentTo([3, 4]));
+            Assert.That(ofNodes.Max(static one => one.Length), Is.GreaterThan(TimeSpan.FromMinutes(1)));
+        });
+    }
+}
