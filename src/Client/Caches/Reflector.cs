@@ -1,3 +1,4 @@
+using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Microsoft.Extensions.Logging;
 
@@ -13,6 +14,12 @@ internal sealed class Reflector<T>(
 {
     /// <summary>Of a watch, and up to twice that by chance: otherwise all watches would end at the same time.</summary>
     private static readonly TimeSpan ShortestWatch = TimeSpan.FromMinutes(5);
+
+    /// <summary>
+    /// The first list may be old, as client-go's is, except one of pods. A master that is behind would give a node that
+    /// has just started a pod which has ended, and whose successor runs elsewhere.
+    /// </summary>
+    private readonly string _firstVersion = request.Kind == Pod.Definition ? "" : "0";
 
     private readonly Backoff _backoff = new(time, request.Kind.ToString());
 
@@ -60,7 +67,7 @@ internal sealed class Reflector<T>(
 
     private async Task ListAsync(CancellationToken cancellation)
     {
-        string version = _isVersionLost ? "" : _version.Length == 0 ? "0" : _version;
+        string version = _isVersionLost ? "" : _version.Length == 0 ? _firstVersion : _version;
         ObjectList<KubernetesObject> list;
         try
         {
@@ -90,7 +97,7 @@ internal sealed class Reflector<T>(
         int size = _isPaged || version is "" or "0" ? ListPages.DefaultSize : 0;
         (ObjectList<KubernetesObject> list, bool isPaged) =
             await ListPages.ReadAsync(connection, request with { Options = options }, size, cancellation);
-        _isPaged |= isPaged && version == "0";
+        _isPaged |= isPaged && version == _firstVersion;
         return list;
     }
 

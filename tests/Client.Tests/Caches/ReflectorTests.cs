@@ -1,4 +1,5 @@
 using Keelson.Client.Tests.World;
+using Keelson.Objects.CoreV1;
 
 namespace Keelson.Client.Tests.Caches;
 
@@ -12,6 +13,17 @@ public sealed class ReflectorTests
         await world.StartAsync();
         await world.PassAsync();
         Assert.That(world.Server.Requests, Is.EqualTo(new[] { "list 0 limit 500", "watch 11" }));
+    });
+
+    /// <summary>Here it differs: a node must not start pods that a master without news still has.</summary>
+    [Test]
+    public void Start_ListsTheLatestPods() => InformerWorld.Run(async world =>
+    {
+        world.Informers.For<Pod>();
+        await world.StartAsync();
+        Assert.That(
+            world.Server.Requests.Where(static one => one.StartsWith("list")),
+            Is.EquivalentTo(new[] { "list 0 limit 500", "list  limit 500" }));
     });
 
     [Test]
