@@ -193,7 +193,13 @@ public sealed class StoreNode : IAsyncDisposable
         var peers = new PeerTls(_tls.Peers, !_options.PeerSecurity.SkipsAddressCheck);
         var log = new LogPlacement(directory, _options.LogDirectory);
         MemberStart start = await FindMemberAsync(directory, peers);
-        start = start with { Origin = log.Carry(start.Origin, _logger) };
+        start = start with
+        {
+            Origin = log.Carry(start.Origin, _logger),
+            // The flags may have been corrected since.
+            Others = [.. start.HasData && !_options.ForceNewCluster ? PeersFile.Read(directory) : [], .. start.Others],
+            Memory = new PeersFile(directory, _logger),
+        };
         _cluster = new ClusterMember(_options, start, peers, _meter, _logger);
         string id = _cluster.Identity.Member.ToString();
         ReplicaOptions replication = _cluster.Replication;

@@ -128,7 +128,7 @@ internal sealed class ClusterMember : IAsyncDisposable
             _network.TryListen();
         }
 
-        _network.Begin(_start.Others);
+        _network.Begin(_start.Others, _start.Memory);
         Follow(member.Engine.State);
         _keeping = _reconciler.RunAsync(_stopping.Token);
     }

@@ -27,6 +27,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     private readonly PeerCaller _caller;
     private readonly ILogger _logger;
     private PeerListener? _listener;
+    private PeersFile? _memory;
     private MemberRoster _roster = MemberRoster.Empty;
     private MemberEngine? _member;
     private MemberService? _service;
@@ -82,11 +83,12 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     /// <summary>Connects to these peers until the replicated state names the members.</summary>
     /// <exception cref="IOException">The peer port cannot be listened on.</exception>
-    public void Begin(IEnumerable<Peer> others)
+    public void Begin(IEnumerable<Peer> others, PeersFile? memory)
     {
         lock (_lock)
         {
-            foreach (Peer other in others)
+            _memory = memory;
+            foreach (Peer other in others.Where(other => !_roster.IsGone(other.Id)))
             {
                 _strangers[other.Id] = other;
             }
@@ -235,6 +237,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     private void Connect()
     {
         Peer[] others = [.. Others()];
+        _memory?.Keep(others);
         if (others.Length > 0)
         {
             Listen();

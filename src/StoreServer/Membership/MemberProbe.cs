@@ -1,0 +1,50 @@
+using Keelson.Etcd;
+using Keelson.Store.Host;
+using Keelson.StoreServer.Certificates;
+using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Peers;
+
+namespace Keelson.StoreServer.Membership;
+
+/// <summary>
+/// Asks members who belongs to their cluster, at their peer URLs. There they answer also while they wait for a
+/// majority, and serve no client.
+/// </summary>
+/// <param name="security">The files of a member.</param>
+/// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
+public sealed class MemberProbe(TransportSecurity security)
+{
+    private readonly PeerCaller _caller = new(new PeerOptions
+    {
+        Cluster = default,
+        Self = default,
+        Random = new SystemRandom(),
+        SecureOutgoing = new PeerTls(
+            new TransportTls(security, TlsLimits.Of(new StoreServerOptions())), checksAddresses: false).ConnectAsync,
+    });
+
+    /// <summary>The others that a member knew last, by its directory: ids and peer URLs. It need not run.</summary>
+    public static IReadOnlyList<Member> ReadKnown(string directory) =>
+    [
+        .. from peer in PeersFile.Read(directory)
+           select new Member { ID = peer.Id.Value, PeerURLs = { peer.Urls.Select(static url => $"{url}") } },
+    ];
+
+    /// <exception cref="IOException">The member does not answer, or refuses.</exception>
+    public async Task<MemberListResponse> AskAsync(string address, CancellationToken cancellation)
+    {
+        EndpointUrl at = PeerUrls.Parse([address])?[0] ?? throw new IOException($"\"{address}\" is no URL");
+        try
+        {
+            PeerResponse answer =
+                await _caller.AskAsync(default, at, new PeerRequest(PeerRequestKind.MemberList, default), cancellation);
+            return answer.Status.IsOK
+                ? MemberListResponse.Parser.ParseFrom(answer.Message.Span)
+                : throw new IOException(answer.Status.Message);
+        }
+        catch (PeerUnreachableException exception)
+        {
+            throw new IOException(exception.Message, exception);
+        }
+    }
+}
