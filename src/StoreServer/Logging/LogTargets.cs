@@ -3,7 +3,7 @@ namespace Keelson.StoreServer.Logging;
 /// <summary>--log-outputs: where lines go, all of them to each.</summary>
 public sealed class LogTargets : Stream
 {
-    private readonly List<Stream> _streams = [];
+    private readonly List<(Stream Stream, JournalLines? Journal)> _streams = [];
     private readonly List<LogFile> _files = [];
 
     private LogTargets()
@@ -45,8 +45,9 @@ public sealed class LogTargets : Stream
                 }
                 else
                 {
-                    targets._streams.Add(
-                        output == "stdout" ? Console.OpenStandardOutput() : Console.OpenStandardError());
+                    targets._streams.Add(output == "stdout"
+                        ? (Console.OpenStandardOutput(), JournalLines.For(descriptor: 1))
+                        : (Console.OpenStandardError(), JournalLines.For(descriptor: 2)));
                 }
             }
 
@@ -62,11 +63,11 @@ public sealed class LogTargets : Stream
     /// <summary>An output that cannot be written stops neither the server nor the others.</summary>
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        foreach (Stream stream in _streams)
+        foreach ((Stream stream, JournalLines? journal) in _streams)
         {
             try
             {
-                stream.Write(buffer);
+                stream.Write(journal is null ? buffer : journal.Mark(buffer));
             }
             catch (IOException)
             {
@@ -89,7 +90,7 @@ public sealed class LogTargets : Stream
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
-    public override void Flush() => _streams.ForEach(static stream => stream.Flush());
+    public override void Flush() => _streams.ForEach(static one => one.Stream.Flush());
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
@@ -101,7 +102,7 @@ public sealed class LogTargets : Stream
     {
         if (disposing)
         {
-            _streams.ForEach(static stream => stream.Dispose());
+            _streams.ForEach(static one => one.Stream.Dispose());
             _files.ForEach(static file => file.Dispose());
         }
 
