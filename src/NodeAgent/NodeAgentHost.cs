@@ -25,7 +25,8 @@ namespace Keelson.NodeAgent;
 public sealed class NodeAgentHost : IAsyncDisposable
 {
     /// <summary>The version of Kubernetes whose node agent this stands in for.</summary>
-    public const string Version = "v1.34.0+keelson";
+    public static readonly string Version =
+        $"v1.34.0+keelson.{typeof(NodeAgentHost).Assembly.GetName().Version?.ToString(3)}";
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 

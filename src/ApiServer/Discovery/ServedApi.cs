@@ -7,7 +7,9 @@ namespace Keelson.ApiServer.Discovery;
 /// <summary>The version of the Kubernetes API that this server implements.</summary>
 internal static class ServedApi
 {
-    public const string Version = "v1.34.0+keelson";
+    /// <summary>Kubernetes' version, and Keelson's own as its build.</summary>
+    public static readonly string Version =
+        $"v1.34.0+keelson.{typeof(ServedApi).Assembly.GetName().Version?.ToString(3)}";
 
     /// <summary>/version, readable for everyone.</summary>
     public static Answer Describe()
