@@ -18,10 +18,12 @@ internal sealed class StoreMembers(string directory) : IDisposable
     private static readonly EtcdCallOptions Once =
         new() { Retry = RetryRule.Never, Timeout = TimeSpan.FromSeconds(10) };
 
-    private readonly EtcdChannel _channel =
-        new(new EtcdChannelOptions { Endpoints = [new Uri($"unix://{SocketIn(directory)}")] });
+    private readonly EtcdChannel _channel = new(new EtcdChannelOptions { Endpoints = [UrlIn(directory)] });
 
     public static string SocketIn(string directory) => Path.Combine(directory, "store.sock");
+
+    public static Uri UrlIn(string directory) =>
+        new($"unix://{string.Join('/', SocketIn(directory).Split('/').Select(Uri.EscapeDataString))}");
 
     /// <summary>As this member knows them, with or without a majority.</summary>
     /// <exception cref="IOException">The master does not run.</exception>

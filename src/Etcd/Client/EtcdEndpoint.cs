@@ -77,7 +77,7 @@ internal sealed class EtcdEndpoint : IDisposable
         Stream stream = await (address.Scheme is "unix" or "unixs"
             ? ConnectAsync(
                 new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified),
-                new UnixDomainSocketEndPoint(address.AbsolutePath),
+                new UnixDomainSocketEndPoint(Uri.UnescapeDataString(address.AbsolutePath)),
                 cancellationToken)
             : ConnectAsync(
                 new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true },
