@@ -43,8 +43,10 @@ internal static class NodeRunner
             if (!node.Removed.IsCompleted)
             {
                 beside = begin is null ? null : await begin(node, logger);
-                logger.LogWarnings(Systemd.SayReady());
             }
+
+            // Also a removed member says it: systemd takes an end before that for a failure, and starts it again.
+            logger.LogWarnings(Systemd.SayReady());
 
             Task first = await Task.WhenAny(signals.Received, node.Failed, node.Removed);
             if (beside is not null)

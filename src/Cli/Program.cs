@@ -42,14 +42,17 @@ internal static class Program
         return await RunAsync(args);
     }
 
-    private static async Task<int> RunAsync(string[] args)
-    {
-        var root = new RootCommand("Keelson: a key-value store with etcd's API, and a Kubernetes cluster over it.")
+    public static RootCommand CreateCommands() =>
+        new("Keelson: a key-value store with etcd's API, and a Kubernetes cluster over it.")
         {
             UpCommand.Create(),
             TokenCommand.Create(),
             JoinCommand.Create(RunAsync),
             LeaveCommand.Create(),
+            StatusCommand.Create(),
+            BackupCommand.Create(),
+            RestoreCommand.Create(),
+            InstallCommand.Create(RunAsync),
             StoreCommand.Create(),
             GatewayCommand.Create(),
             GrpcProxyCommand.Create(),
@@ -61,7 +64,10 @@ internal static class Program
             NodeCommand.Create(),
             ProxyCommand.Create(),
         };
-        ParseResult result = root.Parse(args);
+
+    private static async Task<int> RunAsync(string[] args)
+    {
+        ParseResult result = CreateCommands().Parse(args);
         // System.CommandLine returns 1 for every error; here invalid arguments return 2.
         return await (result.Errors.Count > 0 ? ReportUsageAsync(result) : RunAsync(result));
     }

@@ -188,6 +188,7 @@ internal sealed class UpRun(UpSettings settings)
     /// <summary>Commands beside a master learn from its file where it listens, and with which flags.</summary>
     private void Remember(Uri server)
     {
+        ClusterFlagsFile.Write(Directory, SharedFlags.Read(Flags));
         if (settings.ControlPlane.Address is { } address)
         {
             new MachineFile

@@ -6,7 +6,16 @@ namespace Keelson.Cli.Machines;
 /// <summary>The data directory of a machine as a whole.</summary>
 internal static class MachineDirectory
 {
-    private const string LockFile = "machine.lock";
+    public const string LockFile = "machine.lock";
+
+    /// <summary>Null for a cluster that is alone.</summary>
+    /// <exception cref="IOException">The directory is not that of a machine.</exception>
+    public static MachineFile? Read(string directory) => MachineFile.Find(directory)
+        ?? (Path.Exists(Path.Combine(directory, "store")) || Path.Exists(Path.Combine(directory, "admin.kubeconfig"))
+            ? null
+            : throw new IOException(
+                $"this user finds no cluster in {directory}: name the directory of `keelson up` or `keelson join` with "
+                + "--data-dir (`systemctl cat keelson` shows that of an installed one)"));
 
     /// <summary>Keeps other processes out of the directory until it is disposed; null if one is in it.</summary>
     public static FileStream? TryHold(string directory)

@@ -13,7 +13,7 @@ internal static class MasterFlags
 {
     public const string Joined = "--joined";
 
-    private const int UsualPeerPort = 2380;
+    public const int UsualPeerPort = 2380;
 
     private static readonly Option<string> Name = NodeCommand.NodeName();
 

@@ -1,0 +1,112 @@
+using Keelson.Cli.Machines;
+
+namespace Keelson.Cli.Checkup;
+
+/// <summary>All that <c>keelson status</c> has found out on a machine, before it is judged.</summary>
+internal sealed record MachineFacts
+{
+    public required string Directory { get; init; }
+
+    /// <summary>Null for a cluster that is alone.</summary>
+    public required MachineFile? Machine { get; init; }
+
+    public required DateTimeOffset Now { get; init; }
+
+    /// <summary>Null if none was found.</summary>
+    public ProcessFacts? Process { get; init; }
+
+    public long DiskFreeBytes { get; init; } = long.MaxValue;
+
+    public IReadOnlyList<ServerFacts> Servers { get; init; } = [];
+
+    /// <summary>Null on a node.</summary>
+    public StoreFacts? Store { get; init; }
+
+    /// <summary>Those that should have a holder.</summary>
+    public IReadOnlyList<LeaseFacts> Leases { get; init; } = [];
+
+    /// <summary>A node sees only itself.</summary>
+    public IReadOnlyList<NodeFacts> Nodes { get; init; } = [];
+
+    /// <summary>Why leases and nodes are not known; null if they are.</summary>
+    public string? Unknown { get; init; }
+
+    public IReadOnlyList<CertificateFacts> Certificates { get; init; } = [];
+
+    public bool IsNode => Machine is { IsMaster: false };
+
+    /// <summary>From inside a container the process may not be visible.</summary>
+    public bool Runs => Process is not null || Servers.Any(static one => one is { IsOwn: true, Silence: null });
+}
+
+/// <param name="Id">The kernel's.</param>
+/// <param name="IsPaused">By a signal or a debugger.</param>
+/// <param name="IsReplaced">Another program is now in the place of its file.</param>
+internal sealed record ProcessFacts(int Id, bool IsPaused = false, bool IsReplaced = false);
+
+/// <summary>An API server.</summary>
+/// <param name="Address">HOST:PORT.</param>
+internal sealed record ServerFacts(string Address)
+{
+    public bool IsOwn { get; init; }
+
+    /// <summary>Why there was no answer; null if there was one.</summary>
+    public string? Silence { get; init; }
+
+    public bool IsReady { get; init; }
+
+    public string Version { get; init; } = "";
+}
+
+/// <param name="Members">Empty if nobody says who they are. Of a store elsewhere, its endpoints.</param>
+internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
+{
+    /// <summary>Then endpoints need not be members, and nothing can be said about a majority.</summary>
+    public bool IsElsewhere { get; init; }
+
+    /// <summary>A name; empty if there is none, and null if no member that would know was reached.</summary>
+    public string? Leader { get; init; }
+
+    /// <summary>In etcd's words.</summary>
+    public IReadOnlyList<string> Alarms { get; init; } = [];
+
+    public long UsedBytes { get; init; }
+
+    /// <summary>0 if it is not known.</summary>
+    public long QuotaBytes { get; init; }
+}
+
+/// <param name="Name">Its address, if no name is known.</param>
+/// <param name="Silence">Why there was no answer; null if there was one.</param>
+/// <param name="IsLearner">It does not vote yet.</param>
+internal sealed record MemberFacts(string Name, string? Silence = null, bool IsLearner = false);
+
+/// <param name="Work">"controllers" or "scheduler".</param>
+/// <param name="Holder">A machine's name; empty for none.</param>
+/// <param name="End">By the holder's clock.</param>
+internal sealed record LeaseFacts(string Work, string Holder, DateTimeOffset End);
+
+/// <param name="Name">The node's.</param>
+/// <param name="Version">Of its agent.</param>
+internal sealed record NodeFacts(string Name, string Version)
+{
+    /// <summary>Why it is not ready; null if it is.</summary>
+    public string? Fault { get; init; }
+
+    /// <summary>Conditions such as DiskPressure.</summary>
+    public IReadOnlyList<string> Pressures { get; init; } = [];
+
+    public bool IsCordoned { get; init; }
+}
+
+/// <param name="Name">A file, or who shows it.</param>
+/// <param name="Renewal">What to do for a new one.</param>
+internal sealed record CertificateFacts(string Name, string Renewal)
+{
+    public DateTimeOffset Begin { get; init; }
+
+    public DateTimeOffset End { get; init; }
+
+    /// <summary>Why it cannot be read; null if it can.</summary>
+    public string? Fault { get; init; }
+}

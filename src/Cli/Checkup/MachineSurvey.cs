@@ -1,0 +1,145 @@
+using System.Text.RegularExpressions;
+using Keelson.Cli.ControlPlane;
+using Keelson.Cli.Machines;
+using Keelson.Client;
+using Keelson.Objects.CoordinationV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Cli.Checkup;
+
+/// <summary>Collects the facts about a machine and its cluster. It changes nothing, and no fault stops it.</summary>
+/// <param name="directory">The machine's.</param>
+/// <param name="patience">For each question; those that do not depend on each other are asked at once.</param>
+internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
+{
+    private const int PageItems = 500;
+
+    private readonly ServerSurvey _servers = new(directory, patience);
+
+    /// <exception cref="IOException">The directory is not that of a machine.</exception>
+    public async Task<MachineFacts> RunAsync()
+    {
+        MachineFile? machine = MachineDirectory.Read(directory);
+        IReadOnlyList<string> flags = ClusterFlagsFile.Read(directory);
+        var facts = new MachineFacts
+        {
+            Directory = directory,
+            Machine = machine,
+            Now = TimeProvider.System.GetUtcNow(),
+            Process = ProcessSurvey.Find(directory),
+            DiskFreeBytes = new DriveInfo(directory).AvailableFreeSpace,
+            Certificates = CertificateSurvey.Read(directory, machine, flags),
+        };
+        facts = facts.IsNode
+            ? facts with { Servers = await Task.WhenAll(MastersOf(machine!).Select(_servers.AskAsync)) }
+            : await AskAsMasterAsync(facts, flags);
+        if (facts.Servers.FirstOrDefault(static one => one.IsReady) is not { } ready)
+        {
+            return facts with { Unknown = "no API server is ready" };
+        }
+
+        (MachineFacts? whole, string? silence) = await _servers.ReadAsync(
+            ready.Address,
+            facts.IsNode ? (CertificateSurvey.OfNode, CertificateSurvey.OfNode) : ("pki/admin.crt", "pki/admin.key"),
+            async (client, late) => facts with
+            {
+                Nodes = await ReadNodesAsync(client, facts.IsNode ? $"metadata.name={machine!.Name}" : "", late),
+                Leases = await Task.WhenAll(ElectionsOf(facts, flags).Select(one => ReadLeaseAsync(client, one, late))),
+            });
+        return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({silence})" };
+    }
+
+    private static IEnumerable<(string Work, string Lease)> ElectionsOf(
+        MachineFacts facts, IReadOnlyList<string> flags) =>
+        from election in
+            ((string Work, string Lease)[])
+            [
+                ("controllers", Elections.OfControllers), ("scheduler", Elections.OfScheduler),
+            ]
+        where facts.Machine is { IsMaster: true } || StoreContact.FindEndpoints(flags) is not null
+        where !"true".Equals(SharedFlags.Find(flags, $"--disable-{election.Work}"), StringComparison.OrdinalIgnoreCase)
+        select election;
+
+    private static async Task<LeaseFacts> ReadLeaseAsync(
+        ApiClient client, (string Work, string Lease) election, CancellationToken late)
+    {
+        LeaseSpec? spec = (await client.FindAsync<Lease>("kube-system", election.Lease, late))?.Spec;
+        return new LeaseFacts(
+            election.Work,
+            (spec?.HolderIdentity ?? "").Split('_')[0],
+            (spec?.RenewTime ?? DateTimeOffset.UnixEpoch).AddSeconds(spec?.LeaseDurationSeconds ?? 0));
+    }
+
+    private static async Task<List<NodeFacts>> ReadNodesAsync(ApiClient client, string selector, CancellationToken late)
+    {
+        List<NodeFacts> nodes = [];
+        string next = "";
+        do
+        {
+            var page = new ListOptions { FieldSelector = selector, Limit = PageItems, Continue = next };
+            ObjectList<Node> list = await client.ListAsync<Node>("", page, late);
+            nodes.AddRange(list.Items.Select(FactsOf));
+            next = list.Metadata.Continue;
+        }
+        while (next.Length > 0);
+
+        return nodes;
+    }
+
+    private static NodeFacts FactsOf(Node node)
+    {
+        List<NodeCondition> conditions = node.Status.Conditions ?? [];
+        return new NodeFacts(node.Metadata.Name, node.Status.NodeInfo.KubeletVersion)
+        {
+            Fault = conditions.Find(static one => one.Type == "Ready") switch
+            {
+                null => "it has never reported",
+                { Status: "True" } => null,
+                { Status: "Unknown" } => "no longer reporting",
+                var ready => ready.Message.Length > 0 ? ready.Message : ready.Reason,
+            },
+            Pressures =
+            [
+                .. from one in conditions
+                   where one is { Status: "True", Type: "MemoryPressure" or "DiskPressure" or "PIDPressure" }
+                       or { Status: "True", Type: "NetworkUnavailable" }
+                   select one.Type,
+            ],
+            IsCordoned = node.Spec.Unschedulable,
+        };
+    }
+
+    /// <summary>
+    /// What a node has learned takes the place of what it was told: that master may have left long ago.
+    /// </summary>
+    private IReadOnlyList<string> MastersOf(MachineFile node)
+    {
+        string learned = Path.Combine(directory, "node", "masters");
+        return File.Exists(learned) && File.ReadAllLines(learned) is { Length: > 0 } masters ? masters : node.Servers;
+    }
+
+    private async Task<MachineFacts> AskAsMasterAsync(MachineFacts facts, IReadOnlyList<string> flags)
+    {
+        string kubeconfig = Path.Combine(directory, "admin.kubeconfig");
+        // A master that has joined writes that file only once it has run.
+        string own = File.Exists(kubeconfig)
+            && Server().Match(await File.ReadAllTextAsync(kubeconfig)) is { Success: true } match
+            ? match.Groups[1].Value
+            : $"{facts.Machine?.Address ?? "127.0.0.1"}:{SharedFlags.Find(flags, "--api-port") ?? "6443"}";
+        Task<ServerFacts> asking = _servers.AskAsync(own);
+        var survey = new StoreSurvey(directory, facts.Machine, flags, patience);
+        StoreFacts store = await survey.RunAsync();
+        // The key of a dead server ends within seconds, and its member stays.
+        string HostOf(string server) => server[..server.LastIndexOf(':')];
+        string[] living = facts.Machine is null ? [] : [.. survey.Servers];
+        IEnumerable<string> others = living
+            .Concat(survey.Hosts.Except(living.Select(HostOf)).Select(host => host + own[own.LastIndexOf(':')..]))
+            .Except([own]).Order(StringComparer.Ordinal);
+        ServerFacts[] rest = await Task.WhenAll(others.Select(_servers.AskAsync));
+        return facts with { Store = store, Servers = [await asking with { IsOwn = true }, .. rest] };
+    }
+
+    [GeneratedRegex(@"server: *https://(\S+:\d+)")]
+    private static partial Regex Server();
+}

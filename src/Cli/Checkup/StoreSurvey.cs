@@ -1,0 +1,163 @@
+using Keelson.Cli.Machines;
+using Keelson.Etcd;
+using Keelson.Rpc;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Cli.Checkup;
+
+/// <summary>Asks the store about itself, and each member whether it runs.</summary>
+/// <param name="directory">A master's.</param>
+/// <param name="machine">Null for a cluster that is alone.</param>
+/// <param name="flags">The cluster's.</param>
+/// <param name="patience">For each question.</param>
+internal sealed class StoreSurvey(
+    string directory, MachineFile? machine, IReadOnlyList<string> flags, TimeSpan patience)
+{
+    private readonly Dictionary<string, Task<(MemberListResponse? Answer, string? Silence)>> _asked = [];
+
+    /// <summary>The API servers that the store knows of, as ADDRESS:PORT.</summary>
+    public IReadOnlyList<string> Servers { get; private set; } = [];
+
+    /// <summary>The addresses of the masters that have a member.</summary>
+    public IReadOnlyList<string> Hosts { get; private set; } = [];
+
+    public async Task<StoreFacts> RunAsync()
+    {
+        (StoreContact[]? contacts, string? fault) = await Question.AskAsync(
+            patience, _ => Task.FromResult(StoreContact.Open(directory, flags, patience)));
+        string? endpoints = StoreContact.FindEndpoints(flags);
+        try
+        {
+            return contacts is null ? new StoreFacts([new(endpoints ?? directory, fault)]) { IsElsewhere = true }
+                : endpoints is null ? await AskOwnAsync(contacts[0])
+                : await AskElsewhereAsync(contacts);
+        }
+        finally
+        {
+            Array.ForEach(contacts ?? [], static contact => contact.Dispose());
+        }
+    }
+
+    private static StoreFacts FactsOf(IReadOnlyList<MemberFacts> members, StatusResponse? status, string? leader) =>
+        new(members)
+        {
+            Leader = status is null ? null : status.Leader == 0 ? "" : leader ?? $"member {status.Leader:x}",
+            Alarms = [.. status?.Errors ?? []],
+            UsedBytes = status?.DbSizeInUse ?? 0,
+            QuotaBytes = status?.DbSizeQuota ?? 0,
+        };
+
+    private static string HostOf(Member member) =>
+        Uri.TryCreate(member.PeerURLs.FirstOrDefault(), UriKind.Absolute, out Uri? url) ? url.Host : "";
+
+    private static string NameOf(Member member) => member.Name.Length > 0 ? member.Name : HostOf(member).Trim('[', ']');
+
+    private async Task<StoreFacts> AskElsewhereAsync(StoreContact[] contacts)
+    {
+        RpcResult<StatusResponse>[] answers =
+            await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));
+        (StoreContact Contact, StatusResponse Status)[] up =
+        [
+            .. contacts.Zip(answers).Where(static one => one.Second.IsOK)
+                .Select(static one => (one.First, Status: one.Second.Value!))
+                .OrderByDescending(static one => (one.Status.Leader != 0, one.Status.RaftTerm)),
+        ];
+        StatusResponse? status = up.FirstOrDefault().Status;
+        await (status is null ? Task.CompletedTask : ReadServersAsync(up[0].Contact));
+        return FactsOf(
+            [
+                .. contacts.Zip(answers, static (contact, answer) =>
+                    new MemberFacts(contact.Address, answer.IsOK ? null : $"{answer.Status.Message}")),
+            ],
+            status,
+            up.FirstOrDefault(one => one.Status.Header.MemberId == status!.Leader).Contact?.Address) with
+        {
+            IsElsewhere = true,
+        };
+    }
+
+    private async Task<StoreFacts> AskOwnAsync(StoreContact own)
+    {
+        Task<RpcResult<StatusResponse>> asking = own.ReadStatusAsync();
+        Task<RpcResult<MemberListResponse>> listing = own.ListMembersAsync();
+        await Task.WhenAll(asking, listing, ReadServersAsync(own));
+        StatusResponse? status = (await asking).Value;
+        MemberListResponse? list = (await listing).Value ?? await AskAroundAsync();
+        if (list is null)
+        {
+            return new StoreFacts([]);
+        }
+
+        Hosts = machine is null ? [] : [.. list.Members.Where(one => one.ID != status?.Header.MemberId).Select(HostOf)];
+        MemberFacts[] members = await Task.WhenAll(list.Members.Select(async member => new MemberFacts(
+            NameOf(member),
+            member.ID == status?.Header.MemberId ? null : await FindSilenceAsync(member, list.Header.ClusterId),
+            member.IsLearner)));
+        return FactsOf(
+            [.. members.OrderBy(static one => one.Name, StringComparer.Ordinal)],
+            status,
+            list.Members.Where(one => one.ID == status?.Leader).Select(NameOf).FirstOrDefault());
+    }
+
+    private async Task ReadServersAsync(StoreContact contact) => Servers =
+    [
+        .. from key in (await contact.ListKeysAsync(StoreContact.ServersPrefix, needsMajority: false)).Value?.Kvs ?? []
+           select key.Key.ToStringUtf8()[StoreContact.ServersPrefix.Length..],
+    ];
+
+    /// <summary>
+    /// A member that is down or waits for a majority has no socket. Its directory says where the others are, and they
+    /// may know more: who has not been in a majority since a crash may know no names, or not all members.
+    /// </summary>
+    private async Task<MemberListResponse?> AskAroundAsync()
+    {
+        if (machine is null)
+        {
+            return null;
+        }
+
+        string host = machine.Address.Contains(':') ? $"[{machine.Address}]" : machine.Address;
+        string port = SharedFlags.Find(flags, "--peer-port") ?? $"{MasterFlags.UsualPeerPort}";
+        Member[] known =
+        [
+            new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{port}" } },
+            .. MemberProbe.ReadKnown(Path.Combine(directory, "store")),
+        ];
+        (MemberListResponse? Answer, string? Silence)[] answers =
+            await Task.WhenAll(known.Select(one => AskAsync(one.PeerURLs[0])));
+        return answers.Select(static one => one.Answer).FirstOrDefault(
+                list => list?.Members.Count >= known.Length && list.Members.Any(one => one.Name == machine.Name))
+            ?? new MemberListResponse
+            {
+                Header = answers[0].Answer?.Header ?? new ResponseHeader(),
+                Members = { known },
+            };
+    }
+
+    /// <param name="member">Is asked.</param>
+    /// <param name="cluster">Its id; 0 if that is not known.</param>
+    private async Task<string?> FindSilenceAsync(Member member, ulong cluster)
+    {
+        (MemberListResponse? answer, string? silence) = await AskAsync(member.PeerURLs.FirstOrDefault(""));
+        return answer is null ? silence
+            : cluster != 0 && answer.Header.ClusterId != cluster ? "a member of another cluster has its address"
+            : null;
+    }
+
+    /// <summary>Nobody is waited for twice.</summary>
+    private Task<(MemberListResponse? Answer, string? Silence)> AskAsync(string url)
+    {
+        string PathOf(string file) => Path.Combine(directory, "pki", file);
+
+        var files = new TransportSecurity
+        {
+            CertificateFile = PathOf("store-peer.crt"),
+            KeyFile = PathOf("store-peer.key"),
+            TrustedAuthorityFile = PathOf("store-ca.crt"),
+        };
+        return _asked.TryGetValue(url, out Task<(MemberListResponse?, string?)>? asked)
+            ? asked
+            : _asked[url] = Question.AskAsync(patience, late => new MemberProbe(files).AskAsync(url, late));
+    }
+}

@@ -1,0 +1,160 @@
+using System.CommandLine;
+using Keelson.Cli.Machines;
+using Keelson.Cli.Tools;
+using Keelson.Cli.Units;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary>
+/// <c>keelson install</c>: writes the unit by which systemd runs another command. Starting it is left to the user.
+/// </summary>
+internal static class InstallCommand
+{
+    private static readonly Argument<string> Role =
+        new Argument<string>("command") { Description = "What the service runs." }
+            .AcceptOnlyFromAmong([.. RoleLine.Roles]);
+
+    private static readonly Argument<string[]> Words = new("flags")
+    {
+        Description = "The rest of its command line.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    private static readonly Option<bool> OnlyPrints = new("--print")
+    {
+        Description = "Prints the unit, and changes nothing.",
+        Arity = ArgumentArity.Zero,
+    };
+
+    private static readonly Option<bool> Removes = new("--remove")
+    {
+        Description = "Removes the command's unit; its data stays.",
+        Arity = ArgumentArity.Zero,
+    };
+
+    private static readonly Option<string> Folder =
+        RoleOptions.Text("--unit-dir", UnitFolder.Usual, "Where the unit is written.");
+
+    /// <param name="run">Runs another command line of this program, and returns its exit code.</param>
+    public static Command Create(Func<string[], Task<int>> run)
+    {
+        var command = new Command("install", "Writes a systemd unit that runs a command: keelson install up ...")
+        {
+            Role, Words, OnlyPrints, Removes, Folder,
+        };
+        command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
+        {
+            try
+            {
+                return await (flags.GetValue(Removes) ? RemoveAsync(flags) : InstallAsync(flags, run));
+            }
+            catch (FormatException exception)
+            {
+                await Console.Error.WriteLineAsync(exception.Message);
+                return ExitCode.Usage;
+            }
+        }));
+        return command;
+    }
+
+    private static UnitFolder FolderOf(ParseResult flags) => new(Path.GetFullPath(flags.GetRequiredValue(Folder)));
+
+    private static async Task<int> RemoveAsync(ParseResult flags)
+    {
+        if (flags.GetValue(OnlyPrints))
+        {
+            throw new FormatException("--print changes nothing, and --remove does: give one of them");
+        }
+
+        string role = flags.GetRequiredValue(Role);
+        FolderOf(flags).Remove(role);
+        await Console.Out.WriteLineAsync($"""
+            removed {FolderOf(flags).PathOf(role)}; data and pods stay
+
+            To stop it:
+              systemctl stop {UnitPlan.NameOf(role)}; systemctl daemon-reload
+            """);
+        return ExitCode.Success;
+    }
+
+    private static async Task<int> InstallAsync(ParseResult flags, Func<string[], Task<int>> run)
+    {
+        string role = flags.GetRequiredValue(Role);
+        string[] words = flags.GetValue(Words) ?? [];
+        var line = new RoleLine(flags.RootCommandResult.Command);
+        UnitPlan plan = line.Read(role, words);
+        string text = UnitFile.Of(plan);
+        if (flags.GetValue(OnlyPrints))
+        {
+            await Console.Out.WriteAsync(text);
+            await NoteAsync(plan, line.Unusable);
+            return ExitCode.Success;
+        }
+
+        UnitFolder folder = FolderOf(flags);
+        folder.RequireWritable(role);
+        RequireFit(plan, line.Unusable);
+        if (role == "join" && NeedsJoining(plan, words)
+            && await run(["join", .. words, "--prepare-only"]) is not ExitCode.Success and var code)
+        {
+            return code;
+        }
+
+        if (role == "up")
+        {
+            Array.ForEach([plan.Directory!, plan.Condition!], PrivateFiles.CreateDirectory);
+        }
+
+        bool wasThere = File.Exists(folder.PathOf(role));
+        folder.Write(role, text);
+        string name = UnitPlan.NameOf(role);
+        await Console.Out.WriteLineAsync($"""
+            {(wasThere ? "replaced" : "wrote")} {folder.PathOf(role)}, which
+            {string.Join('\n', UnitFile.Explain(plan).Select(static one => $"  - {one}"))}
+
+            To start it, now and at every boot:
+              systemctl daemon-reload && systemctl enable {name} && systemctl {(wasThere ? "restart" : "start")} {name}
+            """);
+        await NoteAsync(plan, unusable: null);
+        return ExitCode.Success;
+    }
+
+    /// <summary>A machine that runs holds its directory, and gets a new unit all the same.</summary>
+    private static bool NeedsJoining(UnitPlan plan, string[] words) =>
+        MachineFile.Find(plan.Directory!) is not { HasJoined: true }
+        || words.Select(SharedFlags.NameOf).Contains("--token")
+        || (words is [var first, ..] && !first.StartsWith('-'));
+
+    private static void RequireFit(UnitPlan plan, string? unusable)
+    {
+        if (unusable is not null)
+        {
+            throw new IOException($"the service would not start: {unusable}");
+        }
+
+        if (plan.Role == "up" && MachineFile.Find(plan.Directory!) is { HasJoined: true })
+        {
+            throw new IOException($"{plan.Directory} has joined a cluster: `keelson install join` installs it");
+        }
+    }
+
+    private static async Task NoteAsync(UnitPlan plan, string? unusable)
+    {
+        string?[] notes =
+        [
+            unusable is null ? null : $"On this machine it would not start: {unusable}",
+            plan.Condition is null || Path.Exists(plan.Condition) ? null
+                : $"The unit starts only once {plan.Condition} exists: "
+                    + (plan.Role == "up" ? "create that directory" : "join with --prepare-only first"),
+            plan.Role == "store" && Environment.GetEnvironmentVariables().Keys.Cast<string>().Any(
+                static name => name.StartsWith("ETCD_", StringComparison.Ordinal))
+                ? "The variables ETCD_* of this shell are not in the unit: give them as flags"
+                : null,
+        ];
+        foreach (string note in notes.OfType<string>())
+        {
+            await Console.Error.WriteLineAsync(note);
+        }
+    }
+}

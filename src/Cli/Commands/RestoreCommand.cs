@@ -1,0 +1,61 @@
+using System.CommandLine;
+using Keelson.Cli.Backups;
+using Keelson.Cli.ControlPlane;
+using Keelson.Cli.Machines;
+using Keelson.Cli.Tools;
+using Keelson.Store;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary><c>keelson restore</c>: makes a data directory of what <c>keelson backup</c> has saved.</summary>
+internal static class RestoreCommand
+{
+    private const string OtherMachines = """
+
+        Stop the old masters that still run. Then, once this one does:
+          masters  `keelson leave --force` on an old one, and the line of `keelson token create --master`
+          nodes    start them once as `keelson join ADDRESS:PORT`, if this master has a new address
+          others   `keelson status` shows the machines that stay away, and `keelson leave NAME` removes one
+        """;
+
+    public static Command Create()
+    {
+        var file = new Argument<string>("file") { Description = "What `keelson backup` wrote." };
+        Option<string> directory = MachineTool.DataDirectory();
+        var command = new Command("restore", "Makes a new data directory of a backup, for `keelson up`.")
+        {
+            file, directory,
+        };
+        command.SetAction((flags, _) => ToolRunner.RunAsync(stop => RunAsync(
+            Path.GetFullPath(flags.GetRequiredValue(file)),
+            Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory))),
+            stop)));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(string file, string directory, CancellationToken stop)
+    {
+        (BackupManifest manifest, RestoreResult store) = await ClusterRestore.RunAsync(file, directory, stop);
+        string? runtime = ContainerRuntimes.UsualSockets.FirstOrDefault(Path.Exists);
+        await Console.Out.WriteLineAsync($"""
+            restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
+
+            This starts it with the cluster's flags:
+              {ShellLine.Of(RestorePlan.LineOf(manifest, directory, runtime))}
+            """);
+        await (manifest.AcceptsMachines ? Console.Out.WriteLineAsync(OtherMachines) : Task.CompletedTask);
+        if (StoreContact.FindEndpoints(manifest.Flags) is { } endpoints)
+        {
+            await Console.Error.WriteLineAsync(
+                $"The objects were in the store at {endpoints}; now the master has them.");
+        }
+
+        if (store.AuthWasEnabled)
+        {
+            await Console.Error.WriteLineAsync(
+                "That store had users, and this one asks for them too: `etcdctl auth disable` as its root ends that.");
+        }
+
+        return ExitCode.Success;
+    }
+}

@@ -1,0 +1,91 @@
+using System.Net.Security;
+using System.Text;
+using Google.Protobuf;
+using Grpc.Core;
+using Keelson.Cli.Tools;
+using Keelson.Etcd;
+using Keelson.Etcd.Client;
+using Keelson.Rpc;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>A connection to one member of the store, as a master's data directory says how to make it.</summary>
+internal sealed class StoreContact : IDisposable
+{
+    /// <summary>Each API server that lives has a key here: its address and port.</summary>
+    public const string ServersPrefix = "/registry/apiservers/";
+
+    private readonly EtcdCallOptions _once;
+
+    private StoreContact(EtcdChannelOptions channel, TimeSpan patience)
+    {
+        Address = channel.Endpoints[0].OriginalString;
+        Channel = new EtcdChannel(channel);
+        _once = new EtcdCallOptions { Retry = RetryRule.Never, Timeout = patience };
+    }
+
+    public string Address { get; }
+
+    public EtcdChannel Channel { get; }
+
+    /// <summary>Null if the master has a member of its own.</summary>
+    public static string? FindEndpoints(IReadOnlyList<string> flags) =>
+        SharedFlags.Find(flags, RemoteStoreFlags.EndpointsOfUp);
+
+    /// <summary>The master's own member, or each of a store elsewhere.</summary>
+    /// <param name="directory">The master's.</param>
+    /// <param name="flags">The cluster's.</param>
+    /// <param name="patience">For each call.</param>
+    /// <exception cref="IOException">A certificate cannot be read.</exception>
+    public static StoreContact[] Open(string directory, IReadOnlyList<string> flags, TimeSpan patience)
+    {
+        if (FindEndpoints(flags) is not { } endpoints)
+        {
+            return [new(new() { Endpoints = [StoreMembers.UrlIn(directory)] }, patience)];
+        }
+
+        Func<SslClientAuthenticationOptions> tls = ClientTls.Follow(
+            SharedFlags.Find(flags, "--etcd-cafile"),
+            SharedFlags.Find(flags, "--etcd-certfile"),
+            SharedFlags.Find(flags, "--etcd-keyfile"));
+        return
+        [
+            .. from endpoint in StoreEndpoints.Read(endpoints).OfType<Uri>()
+               select new StoreContact(new() { Endpoints = [endpoint], TlsPerConnection = tls }, patience),
+        ];
+    }
+
+    public Task<RpcResult<StatusResponse>> ReadStatusAsync() =>
+        CallAsync("Maintenance/Status", new StatusRequest(), StatusResponse.Parser);
+
+    /// <summary>As this member knows them.</summary>
+    public Task<RpcResult<MemberListResponse>> ListMembersAsync() =>
+        CallAsync("Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser);
+
+    /// <param name="prefix">Of the keys.</param>
+    /// <param name="needsMajority">Otherwise the member answers what it knows.</param>
+    public Task<RpcResult<RangeResponse>> ListKeysAsync(string prefix, bool needsMajority)
+    {
+        var keys = KeyBounds.Prefix(Encoding.UTF8.GetBytes(prefix));
+        var request = new RangeRequest
+        {
+            Key = ByteString.CopyFrom(keys.Key.Span),
+            RangeEnd = ByteString.CopyFrom(keys.RangeEnd.Span),
+            KeysOnly = true,
+            Serializable = !needsMajority,
+        };
+        return CallAsync("KV/Range", request, RangeResponse.Parser);
+    }
+
+    public void Dispose() => Channel.Dispose();
+
+    private async Task<RpcResult<TResponse>> CallAsync<TRequest, TResponse>(
+        string name, TRequest request, MessageParser<TResponse> parser)
+        where TRequest : class, IMessage<TRequest>
+        where TResponse : class, IMessage<TResponse> =>
+        await Channel.CallAsync(
+            MessageMethod.Create<TRequest, TResponse>(MethodType.Unary, $"/etcdserverpb.{name}", parser),
+            request,
+            _once);
+}

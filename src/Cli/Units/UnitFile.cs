@@ -1,0 +1,126 @@
+using Keelson.Cli.ControlPlane;
+using Keelson.Cli.Machines;
+using Keelson.Cli.Tools;
+
+namespace Keelson.Cli.Units;
+
+/// <summary>The text of a unit (systemd.unit(5), systemd.service(5), systemd.exec(5)).</summary>
+internal static class UnitFile
+{
+    /// <summary>The first line. Files without it are somebody else's.</summary>
+    public const string Mark =
+        "# Written by `keelson install`, which replaces it. `systemctl edit` keeps your changes.";
+
+    /// <summary>In the order of <see cref="ContainerRuntimes.UsualSockets"/>.</summary>
+    private static readonly string[] Runtimes = ["containerd.service", "crio.service", "cri-docker.service"];
+
+    /// <exception cref="FormatException">A word cannot be written into a unit.</exception>
+    public static string Of(UnitPlan plan)
+    {
+        RequireWritable(plan);
+        IEnumerable<string> words = plan.Program.Append(plan.Role).Concat(plan.Flags)
+            .Select(static word => Quote(word.Replace("$", "$$", StringComparison.Ordinal)));
+        string?[] lines =
+        [
+            Mark,
+            "[Unit]",
+            $"Description=Keelson ({plan.Role})",
+            .. Order(plan),
+            plan.Directory is null ? null : $"RequiresMountsFor={Quote(plan.Directory)}",
+            plan.Condition is null ? null : "# A machine that has left its cluster stays down.",
+            plan.Condition is null ? null : $"ConditionPathExists={Literal(plan.Condition)}",
+            "StartLimitIntervalSec=0",
+            "",
+            "[Service]",
+            "Type=notify",
+            $"ExecStart={string.Join(' ', words)}",
+            .. plan.Variables.Select(static variable => $"Environment={Quote(variable)}"),
+            plan.WorkingDirectory is null ? null : $"WorkingDirectory={Literal(plan.WorkingDirectory)}",
+            $"SyslogIdentifier={UnitPlan.NameOf(plan.Role)}",
+            "# It may have to wait for other machines.",
+            "TimeoutStartSec=infinity",
+            "TimeoutStopSec=60",
+            plan.CanLeave ? "Restart=on-failure" : "Restart=always",
+            "RestartSec=2",
+            "# A wrong command line does not get better.",
+            $"RestartPreventExitStatus={ExitCode.Usage}",
+            "LimitNOFILE=1048576",
+            "TasksMax=infinity",
+            .. Isolation(plan),
+            "",
+            "[Install]",
+            "WantedBy=multi-user.target",
+        ];
+        return string.Concat(lines.OfType<string>().Select(static line => $"{line}\n"));
+    }
+
+    /// <summary>What the unit does, for people.</summary>
+    public static IEnumerable<string> Explain(UnitPlan plan) =>
+        ((string?[])
+        [
+            $"runs {ShellLine.Of([.. plan.Program, plan.Role, .. plan.Flags])}",
+            $"starts at boot, after the network{(plan.Runtime is null ? "" : " and the container runtime")}, and waits "
+                + "for other machines as long as it takes",
+            plan.CanLeave
+                ? "starts again two seconds after a failure, but stays down once it has left its cluster"
+                : "starts again two seconds after it ends",
+            plan.Runtime is null || EndsPods(plan) ? null : "leaves the pods running when it stops or restarts",
+            $"logs to the journal: journalctl -u {UnitPlan.NameOf(plan.Role)}",
+        ]).OfType<string>();
+
+    private static bool EndsPods(UnitPlan plan) =>
+        "false".Equals(SharedFlags.Find(plan.Flags, "--keep-pods"), StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Wants, not Requires: a restart of the runtime must not stop a master.</summary>
+    private static string[] Order(UnitPlan plan)
+    {
+        // /var/run leads to /run.
+        string? known = ContainerRuntimes.UsualSockets.Zip(Runtimes)
+            .FirstOrDefault(one => plan.Runtime == one.First || plan.Runtime == $"/var{one.First}").Second;
+        string[] wanted = known is null ? ["network-online.target"] : ["network-online.target", known];
+        // Order alone has no effect for units that are not there.
+        string[] before = plan.Role switch
+        {
+            "apiserver" => ["keelson-store.service"],
+            "controllers" or "scheduler" or "proxy" => ["keelson-apiserver.service"],
+            _ => known is null && plan.Runtime is not null ? Runtimes : [],
+        };
+        return [$"Wants={string.Join(' ', wanted)}", $"After={string.Join(' ', wanted.Concat(before))}"];
+    }
+
+    /// <summary>No setting may give a node mounts of its own: the runtime has to see the volumes.</summary>
+    private static string[] Isolation(UnitPlan plan) => plan.Role is "up" or "join" or "node"
+        ?
+        [
+            "# Pods and the helpers of their volumes outlive it, and their control groups keep all controllers.",
+            "KillMode=process",
+            "Delegate=yes",
+            "# When memory runs out, pods are killed first.",
+            "OOMScoreAdjust=-999",
+        ]
+        : ["NoNewPrivileges=yes"];
+
+    private static void RequireWritable(UnitPlan plan)
+    {
+        if (plan.Program[0].AsSpan().ContainsAny("\"'\\$"))
+        {
+            throw new FormatException(
+                $"systemd runs no program with a quote, \\ or $ in its path, as {plan.Program[0]}: copy it to "
+                + "/usr/local/bin, and install it from there");
+        }
+
+        string[] words = [.. plan.Program, .. plan.Flags, plan.Directory ?? "", plan.WorkingDirectory ?? ""];
+        if (words.FirstOrDefault(static word => word.Any(char.IsControl)) is { } word)
+        {
+            throw new FormatException(
+                $"a unit cannot have control characters, as in \"{word.ReplaceLineEndings(" ")}\"");
+        }
+    }
+
+    /// <summary>A word of a list (systemd.syntax(7)).</summary>
+    private static string Quote(string word) => ShellLine.IsPlain(word)
+        ? word
+        : $"\"{string.Concat(Literal(word).Select(static one => one is '\\' or '"' ? $"\\{one}" : $"{one}"))}\"";
+
+    private static string Literal(string text) => text.Replace("%", "%%", StringComparison.Ordinal);
+}

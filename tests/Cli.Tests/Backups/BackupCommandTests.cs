@@ -1,0 +1,101 @@
+using Keelson.Cli.Machines;
+using Keelson.Cli.Tests.Machines;
+using Keelson.Client;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Cli.Tests.Backups;
+
+/// <summary>Goal: a cluster that is lost comes back on another machine, and nothing of the old one gets in.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class BackupCommandTests
+{
+    [Test]
+    public async Task RestoredCluster_HasObjectsKeysAndFlags_TellsWatchersToList_AndTakesOnlyNewMasters()
+    {
+        using var machines = new LoopbackMachines();
+        string file = $"{machines.DirectoryOf(1)}.tar";
+        await machines.UpAsync(1, "--simulated-nodes", "0", "--cluster-cidr", "10.77.0.0/16");
+        await machines.JoinAsync(2, await machines.CreateLineAsync(1, "--master"));
+        await WriteAsync(machines, 1, "saved");
+        await SucceedAsync(machines, 2, "backup", file);
+        Assert.That(new FileInfo(file).UnixFileMode, Is.EqualTo(UnixFileMode.UserRead | UnixFileMode.UserWrite));
+        Assert.That($"{file}.partial", Does.Not.Exist);
+        string seen = await WriteAsync(machines, 1, "lost");
+        await machines[1].KillAsync();
+        await machines[2].KillAsync();
+        Assert.That((await machines.RunAsync(2, "backup", file)).Text, Does.Contain("A backup needs it running"));
+
+        // At the first master's address, where the second one looks for it.
+        await StartRestoredAsync(machines, 3, file, machines.AddressOf(1));
+        ApiClient client = machines.ClientOf(3);
+        Assert.That(await ReadAsync(client), Is.EqualTo(["saved"]));
+        Assert.That(KeyOf(machines, 3), Is.EqualTo(KeyOf(machines, 1)));
+        string newer = await WriteAsync(machines, 3, "new");
+        Assert.That(long.Parse(newer, null), Is.GreaterThan(long.Parse(seen, null)));
+        ApiException gone = (await Assert.ThrowsAsync<ApiException>(async () =>
+            await client.WatchAsync<Secret>("default", new() { ResourceVersion = seen }).FirstAsync()))!;
+        Assert.That(gone.IsExpired, gone.Message);
+        Assert.That(
+            (await client.GetAsync<Endpoints>("default", "kubernetes")).Subsets![0].Addresses!.Select(one => one.Ip),
+            Is.EqualTo([machines.AddressOf(1)]));
+
+        await machines.Start(2, ["join", .. machines.FlagsOf(2)]).WaitForLineAsync("cluster ID mismatch");
+        await machines[2].KillAsync();
+        await machines.ExpectStatusAsync(3, 0, "1 member;", "controllers   m3 leads");
+        await SucceedAsync(machines, 2, "leave", "--force");
+        await machines.JoinAsync(2, await machines.CreateLineAsync(3, "--master"));
+        Assert.That(await ReadAsync(machines.ClientOf(2)), Is.EqualTo(["new", "saved"]));
+        Assert.That(MachineFile.Find(machines.DirectoryOf(2))!.Flags, Does.Contain("--cluster-cidr=10.77.0.0/16"));
+    }
+
+    [Test]
+    public async Task ClusterOverAStoreElsewhere_IsRestoredWithOneOfItsOwn()
+    {
+        using var machines = new LoopbackMachines();
+        string file = $"{machines.DirectoryOf(1)}.tar";
+        string store = $"http://{machines.AddressOf(9)}:22379";
+        string stopped = $"http://{machines.AddressOf(8)}:22379";
+        machines.Start(9, "store", "--listen-client-urls", store, "--advertise-client-urls", store);
+        await machines.UpAsync(1, "--store-endpoints", $"{stopped},{store}", "--simulated-nodes", "1");
+        await WriteAsync(machines, 1, "saved");
+        await machines.ExpectStatusAsync(1, 1, "1 of 2 endpoints answering", $"{stopped} does not answer", "1 fault");
+        await File.WriteAllTextAsync(file, "my notes");
+        Assert.That((await machines.RunAsync(1, "backup", file)).Text, Does.Contain("is no earlier backup"));
+        File.Delete(file);
+        await SucceedAsync(machines, 1, "backup", file);
+        await machines[1].KillAsync();
+        await machines[9].KillAsync();
+        await StartRestoredAsync(machines, 2, file, machines.AddressOf(2));
+        Assert.That(await ReadAsync(machines.ClientOf(2)), Is.EqualTo(["saved"]));
+        await machines.ExpectStatusAsync(2, 0, "nodes         1 of 1 ready");
+    }
+
+    /// <summary>Types the line that the restore prints, but stays on loopback and without containers.</summary>
+    private static async Task StartRestoredAsync(LoopbackMachines machines, int machine, string file, string address)
+    {
+        string[] line = (await SucceedAsync(machines, machine, "restore", file)).Split('\n')
+            .Single(static one => one.StartsWith("  keelson up", StringComparison.Ordinal)).Trim().Split(' ');
+        Assert.That(line, Does.Contain("--bind-address=0.0.0.0"));
+        string[] kept = [.. line[1..].Where(static word => SharedFlags.NameOf(word)
+            is not ("--data-dir" or "--bind-address" or "--container-runtime-endpoint"))];
+        await machines.Start(machine, [.. kept, "--bind-address", address, "--hostname-override", $"m{machine}"])
+            .WaitForLineAsync("Ctrl+C");
+    }
+
+    private static async Task<string> SucceedAsync(LoopbackMachines machines, int machine, params string[] words)
+    {
+        (int code, string text) = await machines.RunAsync(machine, words);
+        Assert.That(code, Is.Zero, text);
+        return text;
+    }
+
+    private static string KeyOf(LoopbackMachines machines, int machine) =>
+        File.ReadAllText(Path.Combine(machines.DirectoryOf(machine), "pki", "service-accounts.key"));
+
+    private static async Task<string> WriteAsync(LoopbackMachines machines, int machine, string name) =>
+        (await machines.ClientOf(machine).CreateAsync(
+            new Secret { Metadata = new() { Namespace = "default", Name = name } })).Metadata.ResourceVersion;
+
+    private static async Task<string[]> ReadAsync(ApiClient client) =>
+        [.. (await client.ListAsync<Secret>("default")).Items.Select(static one => one.Metadata.Name)];
+}
