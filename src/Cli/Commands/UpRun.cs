@@ -176,7 +176,8 @@ internal sealed class UpRun(UpSettings settings)
             DataDirectory = Directory,
             Certificates = api.Certificates,
             NodeServer = address => NodePort.At(
-                new IPEndPoint(address, 0), NodeCertificates.Of(api.Certificates, address, TimeProvider.System)),
+                new IPEndPoint(address, PortOfNode(address)),
+                NodeCertificates.Of(api.Certificates, address, TimeProvider.System)),
         };
         Remember(new Uri(server.Address));
         var whole = new RunningServer(server, await LocalControlPlane.StartAsync(server, plane, logger));
@@ -184,6 +185,10 @@ internal sealed class UpRun(UpSettings settings)
         await Console.Out.WriteLineAsync(UpWelcome.Of(server, settings, storeAddresses));
         return whole;
     }
+
+    /// <summary>Other masters ask there for logs, perhaps through a firewall. A machine alone takes any port.</summary>
+    private int PortOfNode(IPAddress own) =>
+        own.Equals(settings.ControlPlane.Address) && !IPAddress.IsLoopback(own) ? NodeServerFlags.UsualPort : 0;
 
     /// <summary>Commands beside a master learn from its file where it listens, and with which flags.</summary>
     private void Remember(Uri server)

@@ -10,7 +10,7 @@ namespace Keelson.Cli.Tools;
 internal sealed class NodeServerFlags
 {
     /// <summary>The kubelet's (kubernetes, pkg/cluster/ports/ports.go).</summary>
-    private const int UsualPort = 10250;
+    public const int UsualPort = 10250;
 
     private readonly Option<int> _port = RoleOptions.Port<int>(
         "--port", "Where the API server asks for logs and runs programs in containers, with TLS.");
