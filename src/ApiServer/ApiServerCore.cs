@@ -5,6 +5,7 @@ using Keelson.ApiServer.Access.Reviews;
 using Keelson.ApiServer.Addresses;
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Aggregation;
+using Keelson.ApiServer.Audit;
 using Keelson.ApiServer.Definitions;
 using Keelson.ApiServer.Edge;
 using Keelson.ApiServer.Hub;
@@ -49,6 +50,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly AccessControl _access;
     private readonly AuthenticationTrust _trust;
     private readonly ServerMetrics _metrics;
+    private readonly AuditTrail? _audit;
     private readonly InFlightLimits _limits;
     private readonly ObjectCounts _counts;
     private readonly HistoryCompactor _compactor;
@@ -100,17 +102,12 @@ internal sealed class ApiServerCore : IAsyncDisposable
             Unsent = options.UnsentAnswers,
         };
         _metrics = new ServerMetrics(Kinds, _limits);
-        var services = new VerbServices(storage, _hub, Writer, time)
-        {
-            Tokens = new TokenIssuer(storage, _signer, time),
-            Review = _added,
-            Nodes = _nodes,
-            Proxy = _proxy,
-        };
+        _audit = options.Audit is { } audit ? new AuditTrail(audit, _metrics.Meter, time, logger) : null;
         var reviews = new ReviewDispatcher(policy, _authorizer, authentication, time);
-        Application = new ApiApplication(CreateDispatcher(services, reviews), _access, _limits, server, logger)
+        Application = new ApiApplication(CreateDispatcher(storage, reviews), _access, _limits, server, logger)
         {
             Metrics = _metrics,
+            Audit = _audit,
             Time = time,
             RequestTimeout = options.RequestTimeout,
         };
@@ -137,7 +134,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     /// <param name="time">The clock.</param>
     /// <param name="logger">Receives errors.</param>
     /// <exception cref="IOException">The store does not answer.</exception>
-    /// <exception cref="FormatException">The token file is invalid.</exception>
+    /// <exception cref="FormatException">The token file or the audit policy is invalid.</exception>
     public static async Task<ApiServerCore> StartAsync(
         ApiServerOptions options, IKeyValueStore store, HttpServer server, TimeProvider time, ILogger logger)
     {
@@ -173,6 +170,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _proxy.Dispose();
         _caller.Dispose();
         _nodes.Dispose();
+        _audit?.Dispose();
         _metrics.Dispose();
         _stop.Dispose();
     }
@@ -219,13 +217,22 @@ internal sealed class ApiServerCore : IAsyncDisposable
         new DefinitionServices(storage, Kinds, () => Writer, _time, logger) { Webhooks = _caller, Random = names },
         _aggregator.Registered);
 
-    private Dispatcher CreateDispatcher(VerbServices services, ReviewDispatcher reviews) =>
-        new(Kinds, services, new ResourceVerbs(_served, services), reviews)
+    private Dispatcher CreateDispatcher(ObjectStorage storage, ReviewDispatcher reviews)
+    {
+        var services = new VerbServices(storage, _hub, Writer, _time)
+        {
+            Tokens = new TokenIssuer(storage, _signer, _time),
+            Review = _added,
+            Nodes = _nodes,
+            Proxy = _proxy,
+        };
+        return new Dispatcher(Kinds, services, new ResourceVerbs(_served, services), reviews)
         {
             Aggregator = _aggregator,
             Definitions = _custom.Catalog,
             Usage = new UsageApi(services, _served, _readings),
         };
+    }
 
     private Authentication CreateAuthentication(
         ApiServerOptions options, ObjectStorage storage, TokenSigner signer, TimeProvider time) => new(
@@ -250,6 +257,6 @@ internal sealed class ApiServerCore : IAsyncDisposable
             _running,
             _limits.RunAsync(_time, _stop.Token), _counts.RunAsync(_time, _stop.Token),
             _compactor.RunAsync(_stop.Token), _trust.RunAsync(_time, _stop.Token),
-            _added.RunAsync(Writer, _stop.Token));
+            _added.RunAsync(Writer, _stop.Token), _audit?.RunAsync(_stop.Token) ?? Task.CompletedTask);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.ApiServer.Addresses;
+using Keelson.ApiServer.Audit;
 using Keelson.ApiServer.Certificates;
 using Keelson.Base.Seams;
 using Keelson.Rpc.Server;
@@ -61,6 +62,9 @@ public sealed record ApiServerOptions
 
     /// <summary>File with static tokens (docs/operations/access.md); null for none.</summary>
     public string? TokenFile { get; init; }
+
+    /// <summary>Null if no request is recorded.</summary>
+    public AuditOptions? Audit { get; init; }
 
     /// <summary>Limit of concurrent get and list requests. The default is kube-apiserver's.</summary>
     public int ReadsInFlightMax { get; init; } = 400;

@@ -59,12 +59,17 @@ internal sealed class AccessControl : IAsyncDisposable
         _running = _bootstrap.RunAsync(_stop.Token);
     }
 
-    /// <summary>Returns the user of a request: the client, or the user that it impersonates.</summary>
-    public async ValueTask<ApiResult<UserInfo>> IdentifyAsync(HttpContext http, CancellationToken cancellation)
-    {
-        ApiResult<UserInfo> user = await _authentication.IdentifyAsync(http, cancellation);
-        return user.IsOK ? _impersonation.Apply(user.Value, http.Request.Headers) : user;
-    }
+    /// <summary>Returns the user whose credentials a request has.</summary>
+    public ValueTask<ApiResult<UserInfo>> AuthenticateAsync(HttpContext http, CancellationToken cancellation) =>
+        _authentication.IdentifyAsync(http, cancellation);
+
+    /// <inheritdoc cref="Impersonation.Apply"/>
+    public ApiResult<UserInfo> Impersonate(UserInfo user, IHeaderDictionary headers) =>
+        _impersonation.Apply(user, headers);
+
+    /// <summary>Which binding allows a request, or what stood in the way.</summary>
+    public string Explain(UserInfo user, RequestInfo info) =>
+        _authorizer.Decide(AccessRequest.Of(user, info)).Explain(user);
 
     /// <summary>Null if the request is allowed.</summary>
     public ValueTask<StatusError?> CheckAsync(UserInfo user, RequestInfo info, CancellationToken cancellation)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Keelson.ApiServer.Access;
 using Keelson.ApiServer.Access.Reviews;
+using Keelson.ApiServer.Audit;
 using Keelson.ApiServer.Logging;
 using Keelson.ApiServer.Metrics;
 using Keelson.ApiServer.Representations;
@@ -30,6 +31,9 @@ internal sealed class ApiApplication(
 
     public required ServerMetrics Metrics { get; init; }
 
+    /// <summary>Null if no request is recorded.</summary>
+    public AuditTrail? Audit { get; init; }
+
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
     public void DisposeContext(HttpContext context, Exception? exception)
@@ -42,6 +46,7 @@ internal sealed class ApiApplication(
         response.Headers[AuditId.Header] = AuditId.Of(context.Request);
         response.Headers.CacheControl = "no-cache, private";
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, server.Stopping);
+        bool hasFailed = false;
         try
         {
             await ServeAsync(context, ending);
@@ -62,7 +67,12 @@ internal sealed class ApiApplication(
         catch (Exception exception)
         {
             logger.RequestFailed(exception, context.Request.Method, context.Request.Path);
+            hasFailed = true;
             await FailAsync(context, StatusErrors.Internal);
+        }
+        finally
+        {
+            Audit?.End(context, hasFailed);
         }
     }
 
@@ -114,21 +124,27 @@ internal sealed class ApiApplication(
             limit.Change(timeout, Timeout.InfiniteTimeSpan);
         }
 
-        ApiResult<UserInfo> user = await access.IdentifyAsync(context, cancellation);
+        ApiResult<UserInfo> client = await access.AuthenticateAsync(context, cancellation);
+        AuditedRequest? audited = Audit?.Begin(context, info, client.Value);
+        ApiResult<UserInfo> user = client.IsOK ? access.Impersonate(client.Value, request.Headers) : client;
         if (!user.IsOK)
         {
             await Answer.OfError(user.Error).SendAsync(context, cancellation);
             return;
         }
 
+        audited?.Impersonated = ReferenceEquals(user.Value, client.Value) ? null : user.Value;
         using InFlightSlot place = limits.Enter(info, user.Value);
-        if (!place.IsRefused && await access.CheckAsync(user.Value, info, cancellation) is { } refusal)
+        StatusError? refusal = place.IsRefused ? null : await access.CheckAsync(user.Value, info, cancellation);
+        if (audited is not null && !place.IsRefused)
         {
-            await Answer.OfError(refusal).SendAsync(context, cancellation);
-            return;
+            audited.Notes.Annotate("authorization.k8s.io/decision", refusal is null ? "allow" : "forbid");
+            audited.Notes.Annotate("authorization.k8s.io/reason", access.Explain(user.Value, info));
         }
 
-        await AnswerAsync(context, info, user.Value, place.IsRefused, cancellation);
+        await (refusal is null
+            ? AnswerAsync(context, info, user.Value, place.IsRefused, cancellation)
+            : Answer.OfError(refusal).SendAsync(context, cancellation));
     }
 
     /// <summary>Answers a request and records its metrics.</summary>
@@ -143,6 +159,12 @@ internal sealed class ApiApplication(
         {
             Answer answer =
                 isRefused ? DocumentAnswer.TooManyRequests : await FindAnswerAsync(context, info, user, cancellation);
+            if (Audit is not null && answer is not (NegotiatedAnswer or DocumentAnswer)
+                && InFlightLimits.IsLongRunning(info))
+            {
+                Audit.Start(context);
+            }
+
             await answer.SendAsync(context, cancellation);
             code = context.Response.StatusCode;
         }
@@ -199,6 +221,11 @@ internal sealed class ApiApplication(
             info.Verb != "watch" && request.IsTrue("pretty") && representation.Value.ContentType == MediaRange.Json
                 ? new IndentedRepresentation(representation.Value)
                 : representation.Value;
+        if (Audit is not null && AuditNotes.Of(context) is { WantsResponse: true } notes)
+        {
+            form = new AuditedRepresentation(form, notes);
+        }
+
         var call = new ApiCall(context, info, user, form)
         {
             Cancellation = cancellation,

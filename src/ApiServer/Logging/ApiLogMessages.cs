@@ -58,4 +58,7 @@ internal static partial class ApiLogMessages
 
     [LoggerMessage(1081, LogLevel.Error, "certificates could not be renewed; trying again")]
     public static partial void CertificatesNotRenewed(this ILogger logger, string reason);
+
+    [LoggerMessage(1090, LogLevel.Error, "audit events are lost; apiserver_audit_error_total counts them")]
+    public static partial void AuditEventsLost(this ILogger logger, string output, string reason);
 }

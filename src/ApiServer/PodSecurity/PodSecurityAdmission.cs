@@ -79,6 +79,19 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
 
         (SecurityLevel enforce, SecurityLevel warn) = SecurityLevel.Of(space.Value.Value?.Metadata.Labels, null);
         bool isPod = request.Value is Pod;
+        if (request.Write.Audit is { } notes)
+        {
+            if (isPod)
+            {
+                notes.Annotate("pod-security.kubernetes.io/enforce-policy", $"{enforce}");
+            }
+
+            if (Describe(metadata, spec, SecurityLevel.OfAudit(space.Value.Value?.Metadata.Labels)) is { } violations)
+            {
+                notes.Annotate("pod-security.kubernetes.io/audit-violations", $"would violate {violations}");
+            }
+        }
+
         if (isPod && Describe(metadata, spec, enforce) is { } fault)
         {
             return request.Forbid($"violates {fault}");

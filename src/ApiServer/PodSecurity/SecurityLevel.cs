@@ -29,6 +29,13 @@ internal readonly record struct SecurityLevel(int Strictness, int Minor)
             new(Math.Max(warn ?? enforce ?? 0, 0), warnMinor ?? (warn is null ? enforceMinor : null) ?? Latest));
     }
 
+    /// <summary>The level whose violations the audit log shows.</summary>
+    public static SecurityLevel OfAudit(Dictionary<string, string>? labels)
+    {
+        (int? level, int? minor) = Read(labels, Prefix + "audit", Prefix + "audit-version", faults: null);
+        return new SecurityLevel(Math.Max(level ?? Privileged, Privileged), minor ?? Latest);
+    }
+
     public override string ToString() => $"{Names[Strictness]}:{(Minor == Latest ? "latest" : $"v1.{Minor}")}";
 
     /// <summary>Null for a missing label; a negative level is unknown.</summary>

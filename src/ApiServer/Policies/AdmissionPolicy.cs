@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Matching;
+using Keelson.ApiServer.Requests;
 using Keelson.Cel;
 using Keelson.Cel.Values;
 using Keelson.Objects.AdmissionregistrationV1;
@@ -53,7 +54,9 @@ internal sealed class AdmissionPolicy
     public bool NeedsSpace { get; }
 
     /// <summary>Empty if the request passes.</summary>
-    public IReadOnlyList<PolicyFinding> Evaluate(ExpressionInput input)
+    /// <param name="input">What expressions see.</param>
+    /// <param name="audit">Gets the policy's annotations; null if the request is not recorded.</param>
+    public IReadOnlyList<PolicyFinding> Evaluate(ExpressionInput input, AuditNotes? audit)
     {
         input = input with { Variables = _variables };
         // Upstream's match conditions see no namespace.
@@ -72,17 +75,31 @@ internal sealed class AdmissionPolicy
             return [PolicyFinding.OfError(ExpressionInput.OverBudget)];
         }
 
+        Annotate(audit, notes);
         // Only the messages that are needed are composed.
         CelValue[]? messages =
             input.Evaluate([.. _messages.Select((one, index) => results[index] == CelBool.False ? one : null)], budget);
         return
         [
             .. results.Index().Where(static one => one.Item != CelBool.True).Select(one =>
-                one.Item is CelError error ? PolicyFinding.OfError(error.Message)
-                : Refuse(one.Index, messages?[one.Index])),
+                (one.Item is CelError error ? PolicyFinding.OfError(error.Message)
+                    : Refuse(one.Index, messages?[one.Index])) with { Index = one.Index }),
             .. notes.OfType<CelError>().Select(static error =>
                 PolicyFinding.OfError(error.Message) with { IsDenial = true }),
         ];
+    }
+
+    private void Annotate(AuditNotes? audit, CelValue[] values)
+    {
+        const int LengthMax = 10 << 10;
+        for (int index = 0; audit is not null && index < values.Length; index++)
+        {
+            if ((values[index] as CelString)?.Value.Trim() is { Length: > 0 } text)
+            {
+                string key = $"{_policy.Metadata.Name}/{_policy.Spec.AuditAnnotations![index].Key}";
+                audit.Annotate(key, text[..Math.Min(text.Length, LengthMax)]);
+            }
+        }
     }
 
     private PolicyFinding Refuse(int index, CelValue? composed)

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Logging;
@@ -127,13 +128,13 @@ internal sealed class PolicyAdmission
         {
             // Each has a budget of its own, and there may be many.
             submission.Write.Cancellation.ThrowIfCancellationRequested();
-            findings.AddRange(policy.Evaluate(input with { Params = one }));
+            findings.AddRange(policy.Evaluate(input with { Params = one }, submission.Write.Audit));
         }
 
         return findings;
     }
 
-    /// <summary>Does what the binding says about a finding. Audit only counts it, as there is no audit log.</summary>
+    /// <summary>Does what the binding says about a finding.</summary>
     private StatusError? Act(
         ValidatingAdmissionPolicy policy,
         ValidatingAdmissionPolicyBinding binding,
@@ -156,6 +157,18 @@ internal sealed class PolicyAdmission
         if (actions.Contains("Warn"))
         {
             submission.Write.Warnings?.Add($"Validation failed for ValidatingAdmissionPolicy {who}: {finding.Message}");
+        }
+
+        if (actions.Contains("Audit"))
+        {
+            submission.Write.Audit?.AddPolicyFailure(new JsonObject
+            {
+                ["message"] = finding.Message,
+                ["policy"] = policy.Metadata.Name,
+                ["binding"] = binding.Metadata.Name,
+                ["expressionIndex"] = finding.Index,
+                ["validationActions"] = new JsonArray([.. actions.Select(static one => JsonValue.Create(one))]),
+            }.ToJsonString());
         }
 
         return actions.Contains("Deny") ? Deny(submission, finding, who) : null;

@@ -13,6 +13,9 @@ internal sealed record PolicyFinding(string Message, string Reason)
     /// <summary>If it counts it refuses the request, whatever the binding's actions.</summary>
     public bool IsDenial { get; init; }
 
+    /// <summary>Of the validation among the policy's.</summary>
+    public int Index { get; init; }
+
     public int Code => Reason switch
     {
         "Unauthorized" => 401,

@@ -47,6 +47,9 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     /// <summary>Takes warnings for the client; null if there is none.</summary>
     public AnswerWarnings? Warnings { get; init; }
 
+    /// <summary>Takes annotations for the audit log; null if the request is not recorded.</summary>
+    public AuditNotes? Audit { get; init; }
+
     /// <summary>The term of the leader who decided on the write; empty if no leader did.</summary>
     public string LeaseTerm { get; init; } = "";
 

@@ -65,6 +65,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
             IsDryRun = dryRun.Length > 0,
             Options = RequestOptions.Read(this, dryRun),
             Warnings = new AnswerWarnings(Http),
+            Audit = AuditNotes.Of(Http),
             // An eviction changes its pod on behalf of nobody.
             Manager = Info.Verb is "update" or "patch" || (Info.Verb == "create" && Info.Subresource.Length == 0)
                 ? ManagerNames.Of(Query("fieldManager"), Http.Request.Headers.UserAgent.ToString())

@@ -22,6 +22,7 @@ internal static class ApplyBody
                 json = converted.Written;
             }
 
+            AuditNotes.Of(call.Http)?.NotePatch(json);
             string validation = call.Query("fieldValidation");
             List<FieldProblem> problems = [];
             DocumentNode value = DocumentNode.Parse(json, validation == "Ignore" ? null : problems);

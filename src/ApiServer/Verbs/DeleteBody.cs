@@ -19,6 +19,11 @@ internal static class DeleteBody
         try
         {
             DeleteOptions options = body.Value.Length > 0 ? Decode(body.Value.Written) : Read(call);
+            if (body.Value.Length > 0)
+            {
+                AuditNotes.Of(call.Http)?.NoteRequest(options);
+            }
+
             return RequestOptions.Check(options) is { } error ? error : options;
         }
         catch (Exception exception) when (exception is ObjectFormatException or FormatException)

@@ -23,7 +23,13 @@ internal static class ObjectBody
         try
         {
             ApiResult<KubernetesObject> value = Decode(call, kind, body.Value.Written);
-            return value.IsOK && FaultOfPlace(value.Value, call.Info) is { } fault ? fault : value;
+            if (!value.IsOK)
+            {
+                return value;
+            }
+
+            AuditNotes.Of(call.Http)?.NoteRequest(value.Value);
+            return FaultOfPlace(value.Value, call.Info) is { } fault ? fault : value;
         }
         finally
         {

@@ -43,6 +43,7 @@ internal sealed class PatchVerb(ObjectWriter writer) : IResourceVerb
                     : applied.Error;
             }
 
+            AuditNotes.Of(call.Http)?.NotePatch(body.Value.Written);
             var patch =
                 new ObjectPatch(format, body.Value.WrittenMemory) { Validation = call.Query("fieldValidation") };
             ApiResult<WriteResult> written = await writer.UpdateAsync(patch.Apply, request.Value);

@@ -20,6 +20,7 @@ internal sealed class ReviewedConnection(IResourceVerb verb, ISubmissionReview r
         {
             User = call.User,
             Warnings = new AnswerWarnings(call.Http),
+            Audit = AuditNotes.Of(call.Http),
             Cancellation = call.Cancellation,
         };
         ApiDocument options = Read(request, call.Info);

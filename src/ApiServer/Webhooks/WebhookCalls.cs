@@ -62,6 +62,11 @@ internal sealed class WebhookCalls(
             submission.Write.Warnings?.Add(warning);
         }
 
+        foreach ((string key, string value) in verdict.Annotations ?? [])
+        {
+            submission.Write.Audit?.Annotate($"{hook.Name}/{key}", value);
+        }
+
         if (verdict.Failure is { } failure)
         {
             verdict = verdict with { Denial = await FailAsync(hook, submission, failure) };

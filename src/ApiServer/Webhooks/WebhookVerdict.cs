@@ -30,6 +30,9 @@ internal sealed record WebhookVerdict
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>For the audit log; the webhook's name comes before each key.</summary>
+    public Dictionary<string, string>? Annotations { get; init; }
+
     /// <summary>For metrics.</summary>
     public int Code { get; init; } = 200;
 
@@ -50,7 +53,11 @@ internal sealed record WebhookVerdict
             var review = (AdmissionReview)ObjectJson.Read(AdmissionReview.Definition, body);
             return FaultOf(review.Response, TypeMeta.Read(body), hook, uid) is { } fault
                 ? Failed($"received invalid webhook response: {fault}")
-                : Of(review.Response!, hook) with { Warnings = review.Response!.Warnings ?? [] };
+                : Of(review.Response!, hook) with
+                {
+                    Warnings = review.Response!.Warnings ?? [],
+                    Annotations = review.Response.AuditAnnotations,
+                };
         }
         catch (ObjectFormatException exception)
         {

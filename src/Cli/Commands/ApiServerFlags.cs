@@ -39,6 +39,7 @@ internal static class ApiServerFlags
     public static void AddTo(Command command)
     {
         Store.AddTo(command);
+        AuditFlags.AddTo(command);
         Port.DefaultValueFactory = static _ => ApiPort;
         Option[] all =
         [
@@ -60,6 +61,7 @@ internal static class ApiServerFlags
         Certificates = certificates,
         DataDirectory = ReadDirectory(flags),
         TokenFile = flags.GetValue(Tokens),
+        Audit = AuditFlags.Read(flags),
         EventLife = flags.ReadDuration(EventLife),
         CompactionInterval = flags.ReadDuration(CompactionInterval),
         // The store is remote and has its own quota.

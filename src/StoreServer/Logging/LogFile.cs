@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.Logging;
 /// A log file that is replaced when it is full, as etcd's are (gopkg.in/natefinch/lumberjack.v2): the former one gets
 /// the time into its name. Written by one thread at a time.
 /// </summary>
-internal sealed class LogFile : IDisposable
+public sealed class LogFile : IDisposable
 {
     private const string TimeFormat = "yyyy-MM-dd'T'HH-mm-ss.fff";
     private const string Compressed = ".gz";
@@ -14,6 +14,7 @@ internal sealed class LogFile : IDisposable
     private readonly string _path;
     private readonly LogRotation? _rotation;
     private readonly TimeProvider _time;
+    private readonly UnixFileMode? _mode;
 
     /// <summary>Null after it could not be replaced, until the next line.</summary>
     private FileStream? _file;
@@ -21,9 +22,11 @@ internal sealed class LogFile : IDisposable
     /// <param name="path">Is continued if it exists.</param>
     /// <param name="rotation">Null to let it grow.</param>
     /// <param name="time">For the names of former files.</param>
+    /// <param name="isPrivate">Only the owner may read the files that are made.</param>
     /// <exception cref="IOException">It cannot be written.</exception>
-    public LogFile(string path, LogRotation? rotation, TimeProvider time)
+    public LogFile(string path, LogRotation? rotation, TimeProvider time, bool isPrivate = false)
     {
+        _mode = isPrivate ? UnixFileMode.UserRead | UnixFileMode.UserWrite : null;
         _path = Path.GetFullPath(path);
         _rotation = rotation;
         _time = time;
@@ -50,7 +53,15 @@ internal sealed class LogFile : IDisposable
 
     // Without a buffer: a line that a crash swallows would be the one that explains it.
     private FileStream Open() => new(
-        _path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        _path,
+        new FileStreamOptions
+        {
+            Mode = FileMode.Append,
+            Access = FileAccess.Write,
+            Share = FileShare.ReadWrite | FileShare.Delete,
+            BufferSize = 0,
+            UnixCreateMode = _mode,
+        });
 
     private void Rotate(FileStream full, LogRotation rotation)
     {
@@ -74,6 +85,7 @@ internal sealed class LogFile : IDisposable
         using (FileStream target = File.Create(file + Compressed))
         using (var packed = new GZipStream(target, CompressionLevel.Fastest))
         {
+            File.SetUnixFileMode(target.SafeFileHandle, File.GetUnixFileMode(plain.SafeFileHandle));
             plain.CopyTo(packed);
         }
 

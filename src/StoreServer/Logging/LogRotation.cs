@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Logging;
 /// <param name="Backups">How many former files stay; 0 for all.</param>
 /// <param name="HasLocalTime">Whether their names have the local time.</param>
 /// <param name="IsCompressed">Whether they are compressed.</param>
-internal sealed record LogRotation(int Megabytes, int Days, int Backups, bool HasLocalTime, bool IsCompressed)
+public sealed record LogRotation(int Megabytes, int Days, int Backups, bool HasLocalTime, bool IsCompressed)
 {
     /// <summary>etcd's default (3.5, embed/config.go: DefaultLogRotationConfig).</summary>
     public const string Default =

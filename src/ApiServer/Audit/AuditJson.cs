@@ -1,0 +1,11 @@
+using System.Text.Json.Serialization;
+
+namespace Keelson.ApiServer.Audit;
+
+/// <summary>Reads policies; generated, as the native program has no reflection.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    UseStringEnumConverter = true)]
+[JsonSerializable(typeof(AuditPolicy))]
+internal sealed partial class AuditJson : JsonSerializerContext;

@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using Keelson.Objects.Json;
+using Keelson.Objects.MetaV1;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Requests;
+
+/// <summary>What the parts that work on a request tell its audit events. Only audited requests have them.</summary>
+/// <param name="wantsRequest">The events have the request's body.</param>
+/// <param name="wantsResponse">The events have the response's body.</param>
+internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
+{
+    /// <summary>Webhooks are called in parallel.</summary>
+    private readonly ConcurrentDictionary<string, string> _annotations = new(StringComparer.Ordinal);
+
+    private readonly ConcurrentQueue<string> _policyFailures = new();
+
+    public bool WantsResponse => wantsResponse;
+
+    /// <summary>Of the object in the request's body, as it was sent.</summary>
+    public (string Name, string Uid, string Version) Sent { get; private set; } = ("", "", "");
+
+    /// <summary>JSON; null if there is none, or none is wanted.</summary>
+    public byte[]? Request { get; private set; }
+
+    /// <inheritdoc cref="Request"/>
+    public byte[]? Response { get; set; }
+
+    /// <summary>Null unless the response is one.</summary>
+    public Status? Status { get; private set; }
+
+    public IEnumerable<KeyValuePair<string, string>> Annotations => _policyFailures.IsEmpty ? _annotations
+        : _annotations.Append(new(
+            "validation.policy.admission.k8s.io/validation_failure",
+            $"[{string.Join(',', _policyFailures.Distinct())}]"));
+
+    public static AuditNotes? Of(HttpContext http) => http.Features.Get<AuditNotes>();
+
+    public static byte[] JsonOf(ApiDocument document)
+    {
+        var buffer = new PooledBuffer();
+        ObjectJson.Write(new JsonWriter(buffer), document);
+        byte[] json = buffer.Written.ToArray();
+        buffer.Release();
+        return json;
+    }
+
+    /// <summary>The first value of a key stays, also when a write is tried again.</summary>
+    public void Annotate(string key, string value) => _annotations.TryAdd(key, value);
+
+    /// <param name="json">An object that describes it.</param>
+    public void AddPolicyFailure(string json)
+    {
+        const int FailuresMax = 50;
+        if (_policyFailures.Count < FailuresMax)
+        {
+            _policyFailures.Enqueue(json);
+        }
+    }
+
+    public void NoteRequest(ApiDocument body)
+    {
+        Sent = body is KubernetesObject { Metadata: var one } ? (one.Name, one.Uid, one.ResourceVersion) : Sent;
+        Request = wantsRequest ? JsonOf(body) : null;
+    }
+
+    public void NotePatch(ReadOnlySpan<byte> json) => Request = wantsRequest ? json.ToArray() : null;
+
+    public void NoteResponse(ApiDocument body)
+    {
+        Status = body as Status;
+        Response = wantsResponse ? JsonOf(body) : null;
+    }
+}
