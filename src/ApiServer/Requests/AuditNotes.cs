@@ -61,7 +61,13 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
     public void NoteRequest(ApiDocument body)
     {
         Sent = body is KubernetesObject { Metadata: var one } ? (one.Name, one.Uid, one.ResourceVersion) : Sent;
-        Request = wantsRequest ? JsonOf(body) : null;
+        if (wantsRequest)
+        {
+            // Kubernetes records it with its defaults, and rules that watch the log rely on them.
+            ApiDocument whole = body.Clone();
+            ObjectDefaults.Apply(whole);
+            Request = JsonOf(whole);
+        }
     }
 
     public void NotePatch(ReadOnlySpan<byte> json) => Request = wantsRequest ? json.ToArray() : null;
