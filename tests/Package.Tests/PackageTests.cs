@@ -59,7 +59,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Client", 1)]
     [TestCase("Keelson.Cluster", 5)]
     [TestCase("Keelson.Extensions", 1)]
-    [TestCase("Keelson.Objects", 2)]
+    [TestCase("Keelson.Objects", 3)]
     [TestCase("Keelson.Store", 1)]
     public void Libraries_OfAPackage_HaveTheirSymbols(string name, int count)
     {

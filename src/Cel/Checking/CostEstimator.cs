@@ -100,8 +100,11 @@ internal sealed class CostEstimator(Func<string[], Estimate?> sizeAt)
         foreach (Overload overload in call.Overloads)
         {
             (Estimate cost, Estimate? size) = overload.Price.Estimate(operands);
-            result = result with { Cost = result.Cost.Union(cost),
-                Size = size?.Union(result.Size ?? size.Value) ?? result.Size };
+            result = result with
+            {
+                Cost = result.Cost.Union(cost),
+                Size = size?.Union(result.Size ?? size.Value) ?? result.Size,
+            };
             if (call.Function == "_[_]" && overload.Signature[0].Kind is CelKind.List or CelKind.Map)
             {
                 string step = overload.Signature[0].Kind == CelKind.List ? "@items" : "@values";

@@ -24,8 +24,10 @@ internal static class LiteralRules
             case Expr.MapLiteral map when !mayMix:
                 CheckSameTypes(map, map.Optional, 2, faults);
                 break;
-            case Expr.Call { Function: "format",
-                Parts: [Expr.Literal { Value: CelString text }, Expr.ListLiteral list] }:
+            case Expr.Call
+            {
+                Function: "format", Parts: [Expr.Literal { Value: CelString text }, Expr.ListLiteral list],
+            }:
                 CheckFormat(node, text.Value, list.Parts, faults);
                 break;
             case Expr.Call call when call.Parts.ElementAtOrDefault(call.IsMember ? 1 : 0) is Expr.Literal literal
