@@ -47,6 +47,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly ServiceAddresses _addresses;
     private readonly NamespaceLimits _quotas;
     private readonly EventHub _hub;
+    private readonly AccessSources _sources;
     private readonly AccessControl _access;
     private readonly AuthenticationTrust _trust;
     private readonly ServerMetrics _metrics;
@@ -82,7 +83,8 @@ internal sealed class ApiServerCore : IAsyncDisposable
         };
         _nodes = new NodeLink(options.Certificates.ReachNodes()) { TrustsUnknown = options.TrustsUnknownNodes };
         _proxy = new ProxyVerb(new ObjectReader(storage), names, _nodes, options.ProxyConnect);
-        _signer = new TokenSigner(options.Certificates.LoadTokenKey(), time);
+        _signer = new(options.Certificates.LoadTokenKey(), time) { Options = options.Access.ServiceAccounts };
+        _sources = new AccessSources(options.Access, options.Certificates.Clients, time, logger);
         Authentication authentication = CreateAuthentication(options, storage, _signer, time);
         var graph = new NodeGraph(storage, kinds, logger);
         _readings = new NodeReadings(_nodes.ReadSummaryAsync, time, logger);
@@ -92,10 +94,10 @@ internal sealed class ApiServerCore : IAsyncDisposable
             Follower = new ObjectFollowers(
                 _quotas.Follower, _added.Follower, policy, graph, _aggregator, _custom.Catalog),
         };
-        _authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub));
+        _authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub), _sources.Authorizers);
         _access = new AccessControl(
             policy, _authorizer, authentication, new BootstrapRoles(Writer, kinds, time, logger), time);
-        _trust = new AuthenticationTrust(Writer, kinds, options.Certificates);
+        _trust = new AuthenticationTrust(Writer, kinds, options.Certificates) { OtherProxies = _sources.Proxies };
         Kinds.Withdrawn += _hub.Keep;
         _limits = new InFlightLimits(options.ReadsInFlightMax, options.WritesInFlightMax)
         {
@@ -134,7 +136,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     /// <param name="time">The clock.</param>
     /// <param name="logger">Receives errors.</param>
     /// <exception cref="IOException">The store does not answer.</exception>
-    /// <exception cref="FormatException">The token file or the audit policy is invalid.</exception>
+    /// <exception cref="FormatException">A file that the options name is invalid.</exception>
     public static async Task<ApiServerCore> StartAsync(
         ApiServerOptions options, IKeyValueStore store, HttpServer server, TimeProvider time, ILogger logger)
     {
@@ -185,8 +187,9 @@ internal sealed class ApiServerCore : IAsyncDisposable
             new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, time),
             new PodSecurityAdmission(storage), new PodTolerations(), new PodRuntimeClass(storage),
             new DefaultStorageClass(storage), new StorageInUse(), new ClaimResize(storage),
-            new CreateOnUpdate(policy), new RoleAdmission(policy), new DeviceAdminAccess(storage),
-            new CertificateAdmission(policy), new DefaultIngressClass(storage),
+            new CreateOnUpdate(() => _authorizer), new RoleAdmission(policy, () => _authorizer),
+            new DeviceAdminAccess(storage), new CertificateAdmission(() => _authorizer),
+            new DefaultIngressClass(storage),
         ]),
         _aggregator, .. _addresses.Plugins,
     ]);
@@ -195,7 +198,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         ApiServerOptions options, ObjectStorage storage, RandomNames names, ILogger logger) => new(
         new MatchServices(storage, Kinds, _time, logger)
         {
-            Authorize = question => _authorizer.Decide(question),
+            Authorizer = () => _authorizer,
             Series = new AdmissionSeries(() => _metrics.Meter),
         },
         _caller,
@@ -237,12 +240,18 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private Authentication CreateAuthentication(
         ApiServerOptions options, ObjectStorage storage, TokenSigner signer, TimeProvider time) => new(
         new ClientCertificates(options.Certificates.Clients, time),
+        _sources,
         [
             .. options.TokenFile is { } file ? new[] { new TokenFile(File.ReadLines(file)) } : [],
-            new BootstrapAuthenticator(new(storage), time),
+            .. _sources.Issuers is { } issuers ? new[] { issuers } : [],
+            new BootstrapAuthenticator(new(storage), signer.Options.Audiences, time),
             new TokenSecretAuthenticator(new(storage), signer, Writer, _served.Find(Secret.Definition), time),
             new ServiceAccountAuthenticator(storage, signer, time),
-        ]);
+            .. _sources.Tokens is { } webhook ? new[] { webhook } : [],
+        ])
+        {
+            Audiences = signer.Options.Audiences,
+        };
 
     private async Task StartAsync()
     {
@@ -254,7 +263,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         await _access.StartAsync();
         await _trust.WriteAsync(_stop.Token);
         _running = Task.WhenAll(
-            _running,
+            _running, _sources.RunAsync(_stop.Token),
             _limits.RunAsync(_time, _stop.Token), _counts.RunAsync(_time, _stop.Token),
             _compactor.RunAsync(_stop.Token), _trust.RunAsync(_time, _stop.Token),
             _added.RunAsync(Writer, _stop.Token), _audit?.RunAsync(_stop.Token) ?? Task.CompletedTask);

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Addresses;
 using Keelson.ApiServer.Audit;
 using Keelson.ApiServer.Certificates;
@@ -62,6 +63,9 @@ public sealed record ApiServerOptions
 
     /// <summary>File with static tokens (docs/operations/access.md); null for none.</summary>
     public string? TokenFile { get; init; }
+
+    /// <summary>Issuers of tokens, webhooks and proxies; by default there are none.</summary>
+    public AccessOptions Access { get; init; } = new();
 
     /// <summary>Null if no request is recorded.</summary>
     public AuditOptions? Audit { get; init; }

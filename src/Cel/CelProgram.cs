@@ -18,6 +18,30 @@ internal sealed class CelProgram(Expr root, int slotCount, string[] variables)
 
     public bool Uses(string variable) => variables.Contains(variable);
 
+    /// <summary>Whether it has variable.field or variable.?field anywhere.</summary>
+    public bool Selects(string variable, string field)
+    {
+        // Macros use a node twice.
+        HashSet<Expr> seen = [root];
+        for (Stack<Expr> left = new([root]); left.TryPop(out Expr? node);)
+        {
+            CelString? name = node switch
+            {
+                Expr.Selection selection => selection.Field,
+                Expr.Call { Function: "_?._", Parts: [_, Expr.Literal literal] } => literal.Value as CelString,
+                _ => null,
+            };
+            if (name?.Value == field && node.Parts[0].QualifiedName == variable)
+            {
+                return true;
+            }
+
+            Array.ForEach(Array.FindAll(node.Parts, seen.Add), left.Push);
+        }
+
+        return false;
+    }
+
     /// <param name="sizeAt">Bounds the sizes of variables and their parts; see <see cref="CostEstimator"/>.</param>
     public Estimate EstimateCost(Func<string[], Estimate?>? sizeAt = null) =>
         new CostEstimator(sizeAt ?? (static _ => null)).CostOf(root);

@@ -93,11 +93,11 @@ public sealed class ServiceAccountTokenTests
             Namespace = "default",
             Account = new NamedUid("patient", (string)account["metadata"]!["uid"]!),
         };
-        string token = signer.Sign(claims, Authentication.Audiences, TimeSpan.FromMinutes(1));
+        string token = signer.Sign(claims, [TokenSigner.Issuer], TimeSpan.FromMinutes(1));
         var storage = new ObjectStorage(BusyStore.Over(_server.Store), TimeProvider.System);
         var authenticator = new ServiceAccountAuthenticator(storage, signer, TimeProvider.System);
-        TokenAnswer? first = await authenticator.FindAsync(token, Authentication.Audiences, CancellationToken.None);
-        TokenAnswer? second = await authenticator.FindAsync(token, Authentication.Audiences, CancellationToken.None);
+        TokenAnswer? first = await authenticator.FindAsync(token, [TokenSigner.Issuer], CancellationToken.None);
+        TokenAnswer? second = await authenticator.FindAsync(token, [TokenSigner.Issuer], CancellationToken.None);
         Assert.That(first!.User, Is.Null);
         Assert.That(second!.User?.Name, Is.EqualTo("system:serviceaccount:default:patient"));
     }

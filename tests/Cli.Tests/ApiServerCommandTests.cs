@@ -26,6 +26,9 @@ internal sealed class ApiServerCommandTests
     [TestCase("--service-cluster-ip-range takes a network", "--service-cluster-ip-range", "10.0.0.0/30")]
     [TestCase("--service-cluster-ip-range takes a network", "--service-cluster-ip-range", "10.0.0.0/16,10.1.0.0/16")]
     [TestCase("--service-node-port-range takes ports from 1", "--service-node-port-range", "32767-30000")]
+    [TestCase("--authentication-config and --oidc-client-id", "--authentication-config=a", "--oidc-client-id=b")]
+    [TestCase("both --oidc-issuer-url and --oidc-client-id are needed", "--oidc-groups-claim", "groups")]
+    [TestCase("needs --requestheader-allowed-names too", "--requestheader-client-ca-file", "ca.crt")]
     [TestCase("--log-level takes debug, info, warn", "--log-level", "loud")]
     public async Task Flag_ThatCannotBe_IsExplained_AndNothingStarts(string explanation, params string[] flags)
     {

@@ -63,29 +63,45 @@ internal sealed class AccessControl : IAsyncDisposable
     public ValueTask<ApiResult<UserInfo>> AuthenticateAsync(HttpContext http, CancellationToken cancellation) =>
         _authentication.IdentifyAsync(http, cancellation);
 
-    /// <inheritdoc cref="Impersonation.Apply"/>
-    public ApiResult<UserInfo> Impersonate(UserInfo user, IHeaderDictionary headers) =>
-        _impersonation.Apply(user, headers);
+    /// <inheritdoc cref="Impersonation.ApplyAsync"/>
+    public ValueTask<ApiResult<UserInfo>> ImpersonateAsync(
+        UserInfo user, IHeaderDictionary headers, CancellationToken cancellation) =>
+        _impersonation.ApplyAsync(user, headers, cancellation);
 
-    /// <summary>Which binding allows a request, or what stood in the way.</summary>
-    public string Explain(UserInfo user, RequestInfo info) =>
-        _authorizer.Decide(AccessRequest.Of(user, info)).Explain(user);
+    /// <summary>Null if a further step of a request is allowed.</summary>
+    public ValueTask<StatusError?> CheckAsync(UserInfo user, RequestInfo info, CancellationToken cancellation) =>
+        CheckAsync(AccessRequest.Of(user, info), audit: null, cancellation);
 
     /// <summary>Null if the request is allowed.</summary>
-    public ValueTask<StatusError?> CheckAsync(UserInfo user, RequestInfo info, CancellationToken cancellation)
-    {
-        var request = AccessRequest.Of(user, info);
-        AccessDecision decision = _authorizer.Decide(request);
-        return decision.IsAllowed ? default
-            : decision.DependsOnPods ? CheckAgainAsync(request, cancellation)
-            : new ValueTask<StatusError?>(request.Refuse(decision.Fault));
-    }
+    /// <param name="user">Whom it acts as.</param>
+    /// <param name="info">What it asks for.</param>
+    /// <param name="http">Has its label selector.</param>
+    /// <param name="audit">Gets the decision and its reason; null if the request is not recorded.</param>
+    /// <param name="cancellation">Gives the request up.</param>
+    public ValueTask<StatusError?> CheckAsync(
+        UserInfo user, RequestInfo info, HttpRequest http, AuditNotes? audit, CancellationToken cancellation) =>
+        CheckAsync(AccessRequest.Of(user, info, http.Parameter("labelSelector")), audit, cancellation);
 
-    private async ValueTask<StatusError?> CheckAgainAsync(AccessRequest request, CancellationToken cancellation)
+    private ValueTask<StatusError?> CheckAsync(
+        AccessRequest request, AuditNotes? audit, CancellationToken cancellation) =>
+        audit is null && _authorizer.DecideAtOnce(request) is { IsAllowed: true }
+            ? default
+            : CheckAtLengthAsync(request, audit, cancellation);
+
+    private async ValueTask<StatusError?> CheckAtLengthAsync(
+        AccessRequest request, AuditNotes? audit, CancellationToken cancellation)
     {
-        await _authorizer.Nodes.CatchUpAsync(cancellation);
-        AccessDecision decision = _authorizer.Decide(request);
-        return decision.IsAllowed ? null : request.Refuse(decision.Fault);
+        AccessDecision decision = await _authorizer.DecideAsync(request, cancellation);
+        if (decision is { IsAllowed: false, DependsOnPods: true })
+        {
+            await _authorizer.Nodes.CatchUpAsync(cancellation);
+            decision = await _authorizer.DecideAsync(request, cancellation);
+        }
+
+        audit?.Annotate("authorization.k8s.io/decision", decision.IsAllowed ? "allow" : "forbid");
+        audit?.Annotate(
+            "authorization.k8s.io/reason", decision.Error is null ? decision.Explain(request.User) : "internal error");
+        return request.FindRefusal(decision);
     }
 
     public async ValueTask DisposeAsync()

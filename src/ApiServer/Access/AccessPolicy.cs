@@ -77,7 +77,7 @@ internal sealed record AccessPolicy(RoleSet Roles, GrantIndex Grants)
         $"{role.Kind.ToLowerInvariant()}.rbac.authorization.k8s.io \"{role.Name}\" not found";
 
     /// <summary>Joined as Go joins errors, without duplicates.</summary>
-    private static string Join(List<string> faults) => faults.Distinct().ToList() switch
+    public static string Join(List<string> faults) => faults.Distinct().ToList() switch
     {
         [] => "",
         [var one] => one,

@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Requests;
+using Keelson.Objects.AuthorizationV1;
 
 namespace Keelson.ApiServer.Access;
 
@@ -11,6 +12,9 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
     public bool IsResource { get; init; }
 
     public string Group { get; init; } = "";
+
+    /// <summary>Only webhooks look at it. "*" for all.</summary>
+    public string Version { get; init; } = "*";
 
     /// <summary>"pods", for example.</summary>
     public string Resource { get; init; } = "";
@@ -27,6 +31,12 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
     /// <summary>Of a list or watch, as the client sent it.</summary>
     public string FieldSelector { get; init; } = "";
 
+    /// <summary>The same. Only webhooks look at it.</summary>
+    public string LabelSelector { get; init; } = "";
+
+    /// <summary>What a review has asked, whose selectors may be parsed already; null for other questions.</summary>
+    public ResourceAttributes? Reviewed { get; init; }
+
     /// <summary>Set if the request is not for objects.</summary>
     public string Path { get; init; } = "";
 
@@ -35,15 +45,18 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
 
     /// <param name="user">The user.</param>
     /// <param name="info">The request.</param>
-    public static AccessRequest Of(UserInfo user, RequestInfo info) => new(user, info.Verb)
+    /// <param name="labels">Its label selector.</param>
+    public static AccessRequest Of(UserInfo user, RequestInfo info, string labels = "") => new(user, info.Verb)
     {
         IsResource = info.IsResource,
         Group = info.Group,
+        Version = info.Version,
         Resource = info.Resource,
         Subresource = info.Subresource.Split('/')[0],
         Namespace = info.Namespace,
         Name = info.Name,
-        FieldSelector = info.FieldSelector,
+        FieldSelector = Selects(info) ? info.FieldSelector : "",
+        LabelSelector = Selects(info) ? labels : "",
         Path = info.Path,
     };
 
@@ -56,6 +69,14 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
             ? StatusErrors.Forbidden(Group, Resource, Name, why)
             : new StatusError(403, "Forbidden", $"forbidden: {why}") { HasDetails = true };
     }
+
+    /// <summary>Null if the request is allowed (apiserver, pkg/endpoints/filters/authorization.go).</summary>
+    public StatusError? FindRefusal(AccessDecision decision) => decision.IsAllowed ? null
+        : decision.Error is { } error ? InternalErrors.Of(error)
+        : Refuse(decision.Fault);
+
+    /// <summary>Other verbs ignore selectors, so these must not narrow the question.</summary>
+    private static bool Selects(RequestInfo info) => info.Verb is "list" or "watch" or "deletecollection";
 
     private string Explain()
     {

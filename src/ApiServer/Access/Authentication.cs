@@ -2,25 +2,28 @@ using System.Buffers.Text;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Tokens;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Access;
 
 /// <summary>
-/// Identifies clients by certificate or bearer token. Clients without either are anonymous; an unknown token is
-/// refused. Headers of authenticating proxies are ignored.
+/// Identifies clients by a proxy's headers, a certificate or a bearer token. Clients without any are anonymous; an
+/// unknown token is refused.
 /// </summary>
-internal sealed class Authentication(ClientCertificates certificates, IReadOnlyList<IAuthenticator> authenticators)
+internal sealed class Authentication(
+    ClientCertificates certificates, AccessSources sources, IReadOnlyList<IAuthenticator> authenticators)
 {
-    /// <summary>The API server itself.</summary>
-    public static readonly IReadOnlyList<string> Audiences = [TokenSigner.Issuer];
+    /// <summary>Longer tokens are neither parsed nor shown to a webhook. It is the limit of the library too.</summary>
+    private const int TokenLengthMax = 256_000;
 
     private const string Scheme = "Bearer ";
 
     /// <summary>Browsers cannot set headers for a WebSocket: the token is among the protocols, behind this.</summary>
     private const string TokenProtocol = "base64url.bearer.authorization.k8s.io.";
+
+    /// <summary>The API server itself.</summary>
+    public required IReadOnlyList<string> Audiences { get; init; }
 
     public async ValueTask<ApiResult<UserInfo>> IdentifyAsync(HttpContext http, CancellationToken cancellation)
     {
@@ -31,6 +34,11 @@ internal sealed class Authentication(ClientCertificates certificates, IReadOnlyL
 
         string? offered = TakeWebSocketToken(http);
         var certificate = http.Connection.ClientCertificate as X509Certificate2;
+        if (sources.Proxies?.Take(http.Request.Headers, certificate) is { } named)
+        {
+            return named;
+        }
+
         if (certificate is not null && certificates.Identify(certificate) is { } holder)
         {
             return holder;
@@ -39,7 +47,8 @@ internal sealed class Authentication(ClientCertificates certificates, IReadOnlyL
         string token = offered ?? TokenOf(http.Request.Headers.Authorization.ToString());
         return token.Length > 0 && (await FindAsync(token, Audiences, cancellation)).User is { } user ? user
             : token.Length > 0 || offered is not null || certificate is not null ? StatusErrors.Unauthorized
-            : UserInfo.Anonymous;
+            : sources.AllowsAnonymous(http.Request.Path.Value ?? "") ? UserInfo.Anonymous
+            : StatusErrors.Unauthorized;
     }
 
     /// <param name="token">As the client sent it.</param>
@@ -48,15 +57,20 @@ internal sealed class Authentication(ClientCertificates certificates, IReadOnlyL
     public async ValueTask<TokenAnswer> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
-        foreach (IAuthenticator authenticator in authenticators)
+        // What one refuses, a webhook may still know (apiserver, pkg/authentication/token/union).
+        string faults = "";
+        foreach (IAuthenticator authenticator in token.Length <= TokenLengthMax ? authenticators : [])
         {
-            if (await authenticator.FindAsync(token, audiences, cancellation) is { } answer)
+            TokenAnswer? answer = await authenticator.FindAsync(token, audiences, cancellation);
+            if (answer?.User is not null)
             {
                 return answer;
             }
+
+            faults += answer is not { Fault.Length: > 0 } ? "" : faults.Length > 0 ? $", {answer.Fault}" : answer.Fault;
         }
 
-        return new TokenAnswer(User: null);
+        return new TokenAnswer(User: null) { Fault = faults };
     }
 
     /// <summary>

@@ -1,34 +1,67 @@
+using Keelson.ApiServer.Access.Delegation;
 using Keelson.ApiServer.Access.Nodes;
 using Keelson.ApiServer.Requests;
 
 namespace Keelson.ApiServer.Access;
 
 /// <summary>
-/// Decides what users may do: nodes what their pods need, everybody what a rule allows. Members of system:masters may
-/// do everything.
+/// Decides what users may do: nodes what their pods need, everybody what a rule allows, or as the authorizers of a
+/// chain say. Members of system:masters may do everything.
 /// </summary>
-internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes)
+internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes, AuthorizerChain? chain)
 {
+    private static readonly AuthorizerStep[] Usual = [new(AuthorizerStep.Node), new(AuthorizerStep.Rbac)];
+
     public NodeAuthorizer Nodes => nodes;
 
-    /// <summary>By the rules alone, which is all that counts for users that are no nodes.</summary>
-    public static AccessDecision Decide(AccessPolicy policy, AccessRequest request) =>
-        request.User.IsMember(UserInfo.Masters) ? new AccessDecision(true, "") : policy.Decide(request);
+    public IReadOnlyList<AuthorizerStep> Steps => chain?.Steps ?? Usual;
 
-    public AccessDecision Decide(AccessRequest request)
+    public ValueTask<AccessDecision> DecideAsync(AccessRequest request, CancellationToken cancellation) =>
+        DecideAtOnce(request) is { } decision ? new(decision) : AskInTurnAsync(request, cancellation);
+
+    /// <summary>Null if there is a chain, whose webhooks may have to be waited for.</summary>
+    public AccessDecision? DecideAtOnce(AccessRequest request)
     {
-        if (!NodeIdentity.TryRead(request.User, out string node))
+        if (request.User.IsMember(UserInfo.Masters))
         {
-            return Decide(view.Current, request);
+            return new AccessDecision(true, "");
         }
 
-        NodeVerdict verdict = nodes.Decide(node, request);
-        AccessDecision decision = verdict.IsAllowed
-            ? new AccessDecision(true, "") : Decide(view.Current, request);
-        return decision.IsAllowed ? decision : decision with
+        if (chain is not null)
         {
-            Fault = string.Join('\n', ((string[])[verdict.Reason, decision.Fault]).Where(static one => one.Length > 0)),
-            DependsOnPods = verdict.DependsOnPods,
-        };
+            return null;
+        }
+
+        AccessDecision ofNode = DecideForNode(request);
+        return ofNode.IsAllowed ? ofNode : view.Current.Decide(request).After(ofNode);
     }
+
+    /// <summary>The first that allows or denies decides (apiserver, pkg/authorization/union).</summary>
+    private async ValueTask<AccessDecision> AskInTurnAsync(AccessRequest request, CancellationToken cancellation)
+    {
+        var decision = new AccessDecision(false, "");
+        foreach (AuthorizerStep step in Steps)
+        {
+            AccessDecision next = step.Type switch
+            {
+                AuthorizerStep.Node => DecideForNode(request),
+                AuthorizerStep.Rbac => view.Current.Decide(request),
+                AuthorizerStep.AlwaysAllow => new AccessDecision(true, ""),
+                AuthorizerStep.AlwaysDeny => new AccessDecision(false, "Everything is forbidden."),
+                _ => await step.Hook!.DecideAsync(request, cancellation),
+            };
+            decision = next.After(decision);
+            if (decision.IsAllowed || decision.IsDenied)
+            {
+                break;
+            }
+        }
+
+        return decision;
+    }
+
+    private AccessDecision DecideForNode(AccessRequest request) =>
+        NodeIdentity.TryRead(request.User, out string node) && nodes.Decide(node, request) is var verdict
+            ? new(verdict.IsAllowed, verdict.IsAllowed ? "" : verdict.Reason) { DependsOnPods = verdict.DependsOnPods }
+            : new AccessDecision(false, "");
 }

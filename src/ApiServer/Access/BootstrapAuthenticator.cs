@@ -11,12 +11,13 @@ namespace Keelson.ApiServer.Access;
 /// Accepts the tokens with which nodes join, as long as their secrets exist and have not expired (kubernetes,
 /// plugin/pkg/auth/authenticator/token/bootstrap).
 /// </summary>
-internal sealed class BootstrapAuthenticator(ObjectReader objects, TimeProvider time) : IAuthenticator
+internal sealed class BootstrapAuthenticator(ObjectReader objects, IReadOnlyList<string> own, TimeProvider time)
+    : IAuthenticator
 {
     public async ValueTask<TokenAnswer?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
-        if (BootstrapToken.IdOf(token) is not { } id || !audiences.Contains(TokenSigner.Issuer))
+        if (BootstrapToken.IdOf(token) is not { } id || own.Intersect(audiences).ToArray() is not [_, ..] common)
         {
             return null;
         }
@@ -27,7 +28,7 @@ internal sealed class BootstrapAuthenticator(ObjectReader objects, TimeProvider 
         return known is { Groups: { } groups } && known.IsGoodFor("authentication", time.GetUtcNow())
             && CryptographicOperations.FixedTimeEquals(
                 Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes($"{id}.{known.Key}"))
-            ? new TokenAnswer(KnownUser.Of($"system:bootstrap:{id}", groups).User) { Audiences = [TokenSigner.Issuer] }
+            ? new TokenAnswer(KnownUser.Of($"system:bootstrap:{id}", groups).User) { Audiences = common }
             : null;
     }
 }

@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
 using Keelson.Objects.CertificatesV1;
 using Keelson.Objects.Credentials;
 
@@ -10,26 +11,26 @@ namespace Keelson.ApiServer.Access;
 /// the group that no rule restricts (kubernetes, plugin/pkg/admission/certificates: approval, signing and
 /// subjectrestriction).
 /// </summary>
-internal sealed class CertificateAdmission(PolicyView policy) : IAdmissionPlugin
+internal sealed class CertificateAdmission(Func<Authorizer> authorizer) : IAdmissionPlugin
 {
     private const string ClientSigner = "kubernetes.io/kube-apiserver-client";
 
-    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
+    public async ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
     {
         if (request.IsDelete || request.Value is not CertificateSigningRequest value)
         {
-            return default;
+            return null;
         }
 
         string? fault = (request.Before, request.Write.Subresource) switch
         {
             (null, _) when value.Spec.SignerName == ClientSigner => FindFault(SigningRequest.Read(value.Spec.Request)),
-            (CertificateSigningRequest before, "approval") => Demand(request.Write.User, "approve", before),
+            (CertificateSigningRequest before, "approval") => await DemandAsync(request.Write, "approve", before),
             (CertificateSigningRequest before, "status") when !value.Status.DeepEquals(before.Status) =>
-                Demand(request.Write.User, "sign", before),
+                await DemandAsync(request.Write, "sign", before),
             _ => null,
         };
-        return new(fault is null ? null : request.Forbid(fault));
+        return fault is null ? null : request.Forbid(fault);
     }
 
     private static string? FindFault(SigningRequest? request) =>
@@ -39,18 +40,19 @@ internal sealed class CertificateAdmission(PolicyView policy) : IAdmissionPlugin
         : null;
 
     /// <summary>A right for "example.com/*" is one for all signers of that domain.</summary>
-    private string? Demand(UserInfo user, string verb, CertificateSigningRequest request)
+    private async ValueTask<string?> DemandAsync(WriteRequest write, string verb, CertificateSigningRequest request)
     {
         string signer = request.Spec.SignerName;
-        var question = new AccessRequest(user, verb)
+        var question = new AccessRequest(write.User, verb)
         {
             IsResource = true,
             Group = request.Kind.Group,
             Resource = "signers",
             Name = signer,
         };
-        return Authorizer.Decide(policy.Current, question).IsAllowed
-            || Authorizer.Decide(policy.Current, question with { Name = $"{signer.Split('/')[0]}/*" }).IsAllowed
+        AccessRequest forDomain = question with { Name = $"{signer.Split('/')[0]}/*" };
+        return (await authorizer().DecideAsync(question, write.Cancellation)).IsAllowed
+            || (await authorizer().DecideAsync(forDomain, write.Cancellation)).IsAllowed
             ? null
             : $"user not permitted to {verb} requests with signerName \"{signer}\"";
     }

@@ -16,7 +16,7 @@ internal sealed class ClientCertificates(Authority authority, TimeProvider time)
     /// <summary>
     /// An attribute that names the credential, because users can have several (apiserver, pkg/authentication/user).
     /// </summary>
-    private const string CredentialId = "authentication.kubernetes.io/credential-id";
+    public const string CredentialId = "authentication.kubernetes.io/credential-id";
 
     private readonly ConditionalWeakTable<X509Certificate2, Verdict> _known = [];
 

@@ -8,26 +8,26 @@ namespace Keelson.ApiServer.Access;
 /// An update can create a missing object, but only if the user may create it (apiserver,
 /// pkg/endpoints/handlers/update.go: withAuthorization).
 /// </summary>
-internal sealed class CreateOnUpdate(PolicyView policy) : IAdmissionPlugin
+internal sealed class CreateOnUpdate(Func<Authorizer> authorizer) : IAdmissionPlugin
 {
-    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
+    public async ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
     {
         WriteRequest write = request.Write;
         // An update has a name in its path, a creation does not.
         if (!request.IsCreate || write.Name.Length == 0)
         {
-            return default;
+            return null;
         }
 
         var question = new AccessRequest(write.User, "create")
         {
             IsResource = true,
             Group = write.Asked.Group,
+            Version = write.Asked.Version,
             Resource = write.Asked.Plural,
             Namespace = write.Namespace,
             Name = write.Name,
         };
-        AccessDecision decision = Authorizer.Decide(policy.Current, question);
-        return new(decision.IsAllowed ? null : question.Refuse(decision.Fault));
+        return question.FindRefusal(await authorizer().DecideAsync(question, write.Cancellation));
     }
 }

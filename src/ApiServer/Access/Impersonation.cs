@@ -19,12 +19,15 @@ internal sealed class Impersonation(Authorizer authorizer)
     /// <summary>Returns the impersonated user, or the client's own if the headers name none.</summary>
     /// <param name="user">The client's own user.</param>
     /// <param name="headers">The request's headers.</param>
-    public ApiResult<UserInfo> Apply(UserInfo user, IHeaderDictionary headers) =>
+    /// <param name="cancellation">Gives the request up.</param>
+    public ValueTask<ApiResult<UserInfo>> ApplyAsync(
+        UserInfo user, IHeaderDictionary headers, CancellationToken cancellation) =>
         headers.Any(static header => header.Key.StartsWith(AnyHeader, StringComparison.OrdinalIgnoreCase))
-            ? ApplySome(user, headers)
-            : user;
+            ? ApplySomeAsync(user, headers, cancellation)
+            : new(user);
 
-    private ApiResult<UserInfo> ApplySome(UserInfo user, IHeaderDictionary headers)
+    private async ValueTask<ApiResult<UserInfo>> ApplySomeAsync(
+        UserInfo user, IHeaderDictionary headers, CancellationToken cancellation)
     {
         string name = headers[UserHeader].ToString();
         List<string> groups = [.. headers[GroupHeader].OfType<string>()];
@@ -41,13 +44,13 @@ internal sealed class Impersonation(Authorizer authorizer)
         [
             AskForUser(user, name),
             .. groups.Select(group => Ask(user, "", "groups", group)),
-            .. uid.Length == 0 ? Array.Empty<AccessRequest>() : [Ask(user, IdentityGroup, "uids", uid)],
             .. from pair in extra from value in pair.Value
                select Ask(user, IdentityGroup, "userextras", value) with { Subresource = pair.Key },
+            .. uid.Length == 0 ? Array.Empty<AccessRequest>() : [Ask(user, IdentityGroup, "uids", uid)],
         ];
         foreach (AccessRequest question in questions)
         {
-            if (authorizer.Decide(question) is { IsAllowed: false } decision)
+            if (await authorizer.DecideAsync(question, cancellation) is { IsAllowed: false } decision)
             {
                 return question.Refuse(decision.Fault);
             }
@@ -57,7 +60,14 @@ internal sealed class Impersonation(Authorizer authorizer)
     }
 
     private static AccessRequest Ask(UserInfo user, string group, string resource, string name) =>
-        new(user, "impersonate") { IsResource = true, Group = group, Resource = resource, Name = name };
+        new(user, "impersonate")
+        {
+            IsResource = true,
+            Group = group,
+            Version = group == IdentityGroup ? "v1" : "",
+            Resource = resource,
+            Name = name,
+        };
 
     private static AccessRequest AskForUser(UserInfo user, string name) =>
         ServiceAccountName.TrySplit(name, out string space, out string account)

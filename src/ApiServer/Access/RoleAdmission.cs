@@ -9,14 +9,14 @@ namespace Keelson.ApiServer.Access;
 /// No user grants rights that they do not have: to write a role, a user must hold all its rules or be allowed to
 /// "escalate" it; to bind one, hold its rules or be allowed to "bind" it (kubernetes, pkg/registry/rbac: policybased).
 /// </summary>
-internal sealed class RoleAdmission(PolicyView policy) : IAdmissionPlugin
+internal sealed class RoleAdmission(PolicyView policy, Func<Authorizer> authorizer) : IAdmissionPlugin
 {
     private const string Group = "rbac.authorization.k8s.io";
 
     /// <summary>Limit of the rules in the error message.</summary>
     private const int MissingMax = 1000;
 
-    private static readonly PolicyRule[] Everything =
+    public static readonly PolicyRule[] Everything =
     [
         new() { Verbs = ["*"], ApiGroups = ["*"], Resources = ["*"] },
         new() { Verbs = ["*"], NonResourceURLs = ["*"] },
@@ -26,27 +26,29 @@ internal sealed class RoleAdmission(PolicyView policy) : IAdmissionPlugin
     {
         bool grantsNothing = request.IsDelete || request.Value.Kind.Group != Group
             || (request.Before is { } before && GrantsSame(request.Value, before));
-        return new(grantsNothing ? null : CheckGrant(request.Value, request.Before, request.Write));
+        return grantsNothing ? default : CheckGrantAsync(request.Value, request.Before, request.Write);
     }
 
     public ValueTask SettleAsync(WriteRequest write, Revision revision) =>
         policy.SettleAsync(write.Kind.Description, revision);
 
-    private StatusError? CheckGrant(KubernetesObject value, KubernetesObject? before, WriteRequest request)
+    private async ValueTask<StatusError?> CheckGrantAsync(
+        KubernetesObject value, KubernetesObject? before, WriteRequest request)
     {
         switch (value)
         {
             case ClusterRole role:
                 bool collects = RoleSet.IsAggregated(role) || (before is ClusterRole old && RoleSet.IsAggregated(old));
-                return CheckRole(role, collects ? Everything : role.Rules ?? [], request) is not { } error ? null
-                    : collects ? Refuse(role, "must have cluster-admin privileges to use an aggregationRule")
+                StatusError? error = await CheckRoleAsync(role, collects ? Everything : role.Rules ?? [], request);
+                return collects && error is not null
+                    ? Refuse(role, "must have cluster-admin privileges to use an aggregationRule")
                     : error;
             case Role role:
-                return CheckRole(role, role.Rules ?? [], request);
+                return await CheckRoleAsync(role, role.Rules ?? [], request);
             case ClusterRoleBinding binding:
-                return CheckBinding(binding, binding.RoleRef, request);
+                return await CheckBindingAsync(binding, binding.RoleRef, request);
             case RoleBinding binding:
-                return CheckBinding(binding, binding.RoleRef, request);
+                return await CheckBindingAsync(binding, binding.RoleRef, request);
             default:
                 return null;
         }
@@ -69,27 +71,31 @@ internal sealed class RoleAdmission(PolicyView policy) : IAdmissionPlugin
     private static StatusError Refuse(KubernetesObject value, string why) =>
         StatusErrors.Forbidden(value.Kind.Group, value.Kind.Plural, value.Metadata.Name, why);
 
-    private StatusError? CheckRole(KubernetesObject role, IReadOnlyList<PolicyRule> rules, WriteRequest request) =>
-        May(request, "escalate", role.Kind.Plural, request.Name) ? null : CheckHeld(role, rules, request);
+    private async ValueTask<StatusError?> CheckRoleAsync(
+        KubernetesObject role, IReadOnlyList<PolicyRule> rules, WriteRequest request) =>
+        await MayAsync(request, "escalate", role.Kind.Plural, request.Name) ? null : CheckHeld(role, rules, request);
 
-    private StatusError? CheckBinding(KubernetesObject binding, RoleRef role, WriteRequest request)
+    private async ValueTask<StatusError?> CheckBindingAsync(
+        KubernetesObject binding, RoleRef role, WriteRequest request)
     {
         string plural = role.Kind == "ClusterRole" ? ClusterRole.Definition.Plural : Role.Definition.Plural;
-        return May(request, "bind", plural, role.Name) ? null
+        return await MayAsync(request, "bind", plural, role.Name) ? null
             : policy.Current.Roles.Find(role, request.Namespace) is { } rules ? CheckHeld(binding, rules, request)
             : StatusErrors.NotFound(binding.Kind, role.Name);
     }
 
-    private bool May(WriteRequest request, string verb, string resource, string name) => Authorizer.Decide(
-        policy.Current,
-        new AccessRequest(request.User, verb)
+    private async ValueTask<bool> MayAsync(WriteRequest request, string verb, string resource, string name)
+    {
+        var question = new AccessRequest(request.User, verb)
         {
             IsResource = true,
             Group = Group,
             Resource = resource,
             Namespace = request.Namespace,
             Name = name,
-        }).IsAllowed;
+        };
+        return (await authorizer().DecideAsync(question, request.Cancellation)).IsAllowed;
+    }
 
     private StatusError? CheckHeld(KubernetesObject value, IReadOnlyList<PolicyRule> rules, WriteRequest request)
     {

@@ -25,7 +25,7 @@ internal sealed class TokenSecretAuthenticator(
     public async ValueTask<TokenAnswer?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
-        if (!audiences.Contains(TokenSigner.Issuer)
+        if (!audiences.Any(signer.Options.Audiences.Contains)
             || await signer.VerifyOfSecretAsync(token) is not { Bound: { } bound, Namespace: var space } claims)
         {
             return null;
@@ -53,7 +53,7 @@ internal sealed class TokenSecretAuthenticator(
         return secret.Metadata.Labels?.GetValueOrDefault(TokenSecrets.InvalidSinceLabel) is { Length: > 0 }
             ? Refuse($"the token in secret {space}/{bound.Name} for service account {space}/{name} has been marked "
                 + $"invalid. Use another token, or remove the '{TokenSecrets.InvalidSinceLabel}' label from the secret")
-            : new TokenAnswer(user) { Audiences = [TokenSigner.Issuer] };
+            : new TokenAnswer(user) { Audiences = [.. signer.Options.Audiences.Intersect(audiences)] };
     }
 
     private static TokenAnswer Refuse(string why) => new(User: null) { Fault = why };

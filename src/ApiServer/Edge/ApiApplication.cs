@@ -126,7 +126,8 @@ internal sealed class ApiApplication(
 
         ApiResult<UserInfo> client = await access.AuthenticateAsync(context, cancellation);
         AuditedRequest? audited = Audit?.Begin(context, info, client.Value);
-        ApiResult<UserInfo> user = client.IsOK ? access.Impersonate(client.Value, request.Headers) : client;
+        ApiResult<UserInfo> user =
+            client.IsOK ? await access.ImpersonateAsync(client.Value, request.Headers, cancellation) : client;
         if (!user.IsOK)
         {
             await Answer.OfError(user.Error).SendAsync(context, cancellation);
@@ -135,13 +136,8 @@ internal sealed class ApiApplication(
 
         audited?.Impersonated = ReferenceEquals(user.Value, client.Value) ? null : user.Value;
         using InFlightSlot place = limits.Enter(info, user.Value);
-        StatusError? refusal = place.IsRefused ? null : await access.CheckAsync(user.Value, info, cancellation);
-        if (audited is not null && !place.IsRefused)
-        {
-            audited.Notes.Annotate("authorization.k8s.io/decision", refusal is null ? "allow" : "forbid");
-            audited.Notes.Annotate("authorization.k8s.io/reason", access.Explain(user.Value, info));
-        }
-
+        StatusError? refusal =
+            place.IsRefused ? null : await access.CheckAsync(user.Value, info, request, audited?.Notes, cancellation);
         await (refusal is null
             ? AnswerAsync(context, info, user.Value, place.IsRefused, cancellation)
             : Answer.OfError(refusal).SendAsync(context, cancellation));

@@ -156,7 +156,7 @@ internal sealed class Dispatcher
             "" => discovery.DescribePaths(),
             "version" => ServedApi.Describe(),
             TokenDocuments.ConfigurationPath =>
-                DocumentAnswer.OfJson(TokenDocuments.DescribeIssuer(call.Http.Request.Host)),
+                DocumentAnswer.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),
             TokenDocuments.KeysPath => DocumentAnswer.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),
             _ => discovery.Find(call.Http) ?? await openApi.FindAsync(call.Http, Aggregator.Versions, call.Cancellation)
                 ?? (discovery.IsBelowVersion(call.Info.Path) ? StatusErrors.NoSuchPath : UnservedPaths.NoPage),

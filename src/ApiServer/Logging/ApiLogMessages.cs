@@ -56,6 +56,18 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1012, LogLevel.Warning, "roles of the system are missing; trying again")]
     public static partial void BootstrapIncomplete(this ILogger logger, int count, string reason);
 
+    [LoggerMessage(1013, LogLevel.Information, "a changed file about access is in effect")]
+    public static partial void AccessFileTaken(this ILogger logger, string path);
+
+    [LoggerMessage(1014, LogLevel.Error, "a changed file about access cannot be used; its former content stays")]
+    public static partial void AccessFileRefused(this ILogger logger, string path, string reason);
+
+    [LoggerMessage(1015, LogLevel.Warning, "the keys of an issuer of tokens were not fetched; trying again")]
+    public static partial void IssuerUnreachable(this ILogger logger, string issuer, string reason);
+
+    [LoggerMessage(1016, LogLevel.Error, "a webhook does not answer reviews")]
+    public static partial void ReviewFailed(this ILogger logger, string kind, string url, string reason);
+
     [LoggerMessage(1081, LogLevel.Error, "certificates could not be renewed; trying again")]
     public static partial void CertificatesNotRenewed(this ILogger logger, string reason);
 

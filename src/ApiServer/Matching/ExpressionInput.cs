@@ -1,6 +1,4 @@
-using Keelson.ApiServer.Access;
 using Keelson.ApiServer.Admission;
-using Keelson.ApiServer.Requests;
 using Keelson.Cel;
 using Keelson.Cel.Evaluation;
 using Keelson.Cel.Values;
@@ -25,15 +23,26 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
     /// <summary>Null if the budget did not suffice. An error has upstream's whole message.</summary>
     /// <param name="expressions">A missing one gives null.</param>
     /// <param name="budget">Pays for the variables too.</param>
-    public CelValue[]? Evaluate(IReadOnlyList<AdmissionExpression?> expressions, CelBudget budget)
+    public async ValueTask<CelValue[]?> EvaluateAsync(
+        IReadOnlyList<AdmissionExpression?> expressions, CelBudget budget)
     {
         var results = new CelValue[expressions.Count];
         CelBindings? bindings = null;
+        AuthorizerAnswers? answers = null;
         for (int index = 0; index < results.Length; index++)
         {
             AdmissionExpression? expression = expressions[index];
+            CelResult? found = expression?.Program?.Evaluate(
+                bindings ??= Bind(answers = new(Services.Authorizer(), Shown.Submission.Write), budget), budget);
+            // Each question costs so much that an expression has few.
+            while (found?.Question is { } question)
+            {
+                await answers!.AskAsync(question);
+                found = expression!.Program!.Evaluate(bindings!, budget);
+            }
+
             results[index] = expression is null ? CelNull.Instance
-                : expression.Program?.Evaluate(bindings ??= Bind(budget), budget) switch
+                : found switch
                 {
                     null => new CelError($"compilation error: {expression.Fault}"),
                     { Error: { } error } =>
@@ -55,9 +64,10 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
     /// </summary>
     /// <param name="conditions">Compiled.</param>
     /// <param name="labels">Name, kind and type of their owner, for metrics.</param>
-    public (bool Holds, string? Fault) Test(AdmissionExpression[] conditions, params string[] labels)
+    public async ValueTask<(bool Holds, string? Fault)> TestAsync(
+        AdmissionExpression[] conditions, params string[] labels)
     {
-        if (Evaluate(conditions, new CelBudget(CelBudget.ForMatchConditions)) is not { } results)
+        if (await EvaluateAsync(conditions, new CelBudget(CelBudget.ForMatchConditions)) is not { } results)
         {
             return (false, OverBudget);
         }
@@ -75,10 +85,10 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
             : (false, errors.Length == 1 ? errors[0] : $"[{string.Join(", ", errors)}]");
     }
 
-    private CelBindings Bind(CelBudget budget)
+    private CelBindings Bind(AuthorizerAnswers answers, CelBudget budget)
     {
         Submission submission = Shown.Submission;
-        var authorizer = CelAuthorizer.Of(Answer);
+        var authorizer = CelAuthorizer.Of(answers.Find);
         CelBindings bindings = new CelBindings()
             .Set("object", () => Shown.CelObject)
             .Set("oldObject", () => Shown.CelOldObject)
@@ -95,24 +105,5 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
                 Name = submission.Name,
             }));
         return Variables is null ? bindings : bindings.Set("variables", new CelVariables(Variables, bindings, budget));
-    }
-
-    private CelDecision Answer(AccessQuestion question)
-    {
-        UserInfo user = question.ServiceAccount is var (space, name)
-            ? new(ServiceAccountName.Of(space, name), [ServiceAccountName.Group, ServiceAccountName.GroupOf(space)])
-            : Shown.Submission.Write.User;
-        AccessDecision decision = Services.Authorize(new AccessRequest(user, question.Verb)
-        {
-            IsResource = question.Path is null,
-            Path = question.Path ?? "",
-            Group = question.Group,
-            Resource = question.Resource,
-            Subresource = question.Subresource,
-            Namespace = question.Namespace,
-            Name = question.Name,
-            FieldSelector = question.FieldSelector,
-        });
-        return new CelDecision(decision.IsAllowed, decision.Explain(user));
     }
 }

@@ -56,29 +56,29 @@ internal sealed class AdmissionPolicy
     /// <summary>Empty if the request passes.</summary>
     /// <param name="input">What expressions see.</param>
     /// <param name="audit">Gets the policy's annotations; null if the request is not recorded.</param>
-    public IReadOnlyList<PolicyFinding> Evaluate(ExpressionInput input, AuditNotes? audit)
+    public async ValueTask<IReadOnlyList<PolicyFinding>> EvaluateAsync(ExpressionInput input, AuditNotes? audit)
     {
         input = input with { Variables = _variables };
         // Upstream's match conditions see no namespace.
         (bool holds, string? fault) = _conditions.Length == 0 ? (true, null)
-            : (input with { Space = static () => CelNull.Instance })
-                .Test(_conditions, _policy.Metadata.Name, "policy", "validate");
+            : await (input with { Space = static () => CelNull.Instance })
+                .TestAsync(_conditions, _policy.Metadata.Name, "policy", "validate");
         if (!holds)
         {
             return fault is null ? [] : [PolicyFinding.OfError(fault)];
         }
 
         var budget = new CelBudget(CelBudget.ForRules);
-        if (input.Evaluate(_rules, budget) is not { } results
-            || input.Evaluate(_annotations, new CelBudget(CelBudget.ForRules)) is not { } notes)
+        if (await input.EvaluateAsync(_rules, budget) is not { } results
+            || await input.EvaluateAsync(_annotations, new CelBudget(CelBudget.ForRules)) is not { } notes)
         {
             return [PolicyFinding.OfError(ExpressionInput.OverBudget)];
         }
 
         Annotate(audit, notes);
         // Only the messages that are needed are composed.
-        CelValue[]? messages =
-            input.Evaluate([.. _messages.Select((one, index) => results[index] == CelBool.False ? one : null)], budget);
+        CelValue[]? messages = await input.EvaluateAsync(
+            [.. _messages.Select((one, index) => results[index] == CelBool.False ? one : null)], budget);
         return
         [
             .. results.Index().Where(static one => one.Item != CelBool.True).Select(one =>

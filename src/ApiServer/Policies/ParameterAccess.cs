@@ -15,31 +15,31 @@ namespace Keelson.ApiServer.Policies;
 internal sealed class ParameterAccess(MatchServices services, ObjectCache<ValidatingAdmissionPolicy> policies)
     : IAdmissionPlugin
 {
-    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => new(request.Value switch
+    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => request.Value switch
     {
         ValidatingAdmissionPolicy { Spec.ParamKind: { } kind }
             when !kind.DeepEquals((request.Before as ValidatingAdmissionPolicy)?.Spec.ParamKind) =>
-                Check(kind, request),
+                CheckAsync(kind, request),
         ValidatingAdmissionPolicyBinding { Spec: { ParamRef: { } reference } spec }
             when (request.Before as ValidatingAdmissionPolicyBinding)?.Spec is var old
                 && (old?.PolicyName != spec.PolicyName || !reference.DeepEquals(old.ParamRef)) =>
-            Check(spec.PolicyName, reference, request),
-        _ => null,
-    });
+            CheckAsync(spec.PolicyName, reference, request),
+        _ => default,
+    };
 
     private static StatusError Refuse(AdmissionRequest request, string field, string why) => StatusErrors.Invalid(
         request.Value.Kind,
         request.Value.Metadata.Name,
         [new StatusCause { Reason = "FieldValueForbidden", Field = field, Message = $"Forbidden: {why}" }]);
 
-    private StatusError? Check(ParamKind kind, AdmissionRequest request) =>
-        services.Authorize(Ask(request, "get", kind) with { Name = "*", Namespace = "*" }).IsAllowed ? null : Refuse(
+    private async ValueTask<StatusError?> CheckAsync(ParamKind kind, AdmissionRequest request) =>
+        await MayAsync(Ask(request, "get", kind) with { Name = "*", Namespace = "*" }, request) ? null : Refuse(
             request,
             "spec.paramKind",
             $"user {request.Write.User.Name} must have \"get\" permission on all objects of the referenced paramKind "
             + $"(kind={kind.Kind}, apiVersion={kind.ApiVersion})");
 
-    private StatusError? Check(string name, ParamRef reference, AdmissionRequest request)
+    private async ValueTask<StatusError?> CheckAsync(string name, ParamRef reference, AdmissionRequest request)
     {
         ValidatingAdmissionPolicy? policy = policies.In("").FirstOrDefault(one => one.Metadata.Name == name);
         AccessRequest question = Ask(request, reference.Name.Length > 0 ? "get" : "list", policy?.Spec.ParamKind) with
@@ -48,7 +48,7 @@ internal sealed class ParameterAccess(MatchServices services, ObjectCache<Valida
             Namespace = reference.Namespace,
         };
         string lacks = $"user {request.Write.User.Name} does not have \"{question.Verb}\" permission";
-        return services.Authorize(question).IsAllowed ? null : Refuse(
+        return await MayAsync(question, request) ? null : Refuse(
             request,
             "spec.paramRef",
             question.Resource != "*" ? $"{lacks} on the object referenced by paramRef"
@@ -56,11 +56,15 @@ internal sealed class ParameterAccess(MatchServices services, ObjectCache<Valida
                 + $"required permissions and {lacks} for all groups, versions and resources");
     }
 
+    private async ValueTask<bool> MayAsync(AccessRequest question, AdmissionRequest request) =>
+        (await services.Authorizer().DecideAsync(question, request.Write.Cancellation)).IsAllowed;
+
     /// <summary>What is not known yet may become anything.</summary>
     private AccessRequest Ask(AdmissionRequest request, string verb, ParamKind? kind) => new(request.Write.User, verb)
     {
         IsResource = true,
         Group = kind is null ? "*" : kind.ApiVersion.Split('/') is [var group, _] ? group : "",
+        Version = kind?.ApiVersion.Split('/')[^1] ?? "*",
         Resource = (kind is null ? null : services.Index.Find(kind.ApiVersion, kind.Kind))?.Description.Plural ?? "*",
     };
 }

@@ -128,7 +128,7 @@ internal sealed class PolicyAdmission
         {
             // Each has a budget of its own, and there may be many.
             submission.Write.Cancellation.ThrowIfCancellationRequested();
-            findings.AddRange(policy.Evaluate(input with { Params = one }, submission.Write.Audit));
+            findings.AddRange(await policy.EvaluateAsync(input with { Params = one }, submission.Write.Audit));
         }
 
         return findings;

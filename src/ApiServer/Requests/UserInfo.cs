@@ -29,6 +29,16 @@ internal sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
 
     public bool IsMember(string group) => Groups.Contains(group);
 
+    /// <summary>
+    /// A user whom somebody else vouches for, with the group of all such users (apiserver, pkg/authentication/group).
+    /// </summary>
+    public UserInfo AsAuthenticated() => this with
+    {
+        Groups = Name == AnonymousName || IsMember(Unauthenticated)
+            ? [.. Groups.Distinct()]
+            : [.. Groups.Append(Authenticated).Distinct()],
+    };
+
     /// <summary>As in the API's documents.</summary>
     public Objects.AuthenticationV1.UserInfo ToDocument() => new()
     {

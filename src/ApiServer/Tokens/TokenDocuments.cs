@@ -16,10 +16,10 @@ internal sealed class TokenDocuments(TokenSigner signer)
     private const string Algorithm = "RS256";
 
     /// <param name="host">By which the client has reached this server.</param>
-    public static JsonObject DescribeIssuer(HostString host) => new()
+    public JsonObject DescribeIssuer(HostString host) => new()
     {
-        ["issuer"] = TokenSigner.Issuer,
-        ["jwks_uri"] = $"https://{host}/{KeysPath}",
+        ["issuer"] = signer.Options.Issuers[0],
+        ["jwks_uri"] = signer.Options.KeysUrl?.OriginalString ?? $"https://{host}/{KeysPath}",
         ["response_types_supported"] = new JsonArray("id_token"),
         ["subject_types_supported"] = new JsonArray("public"),
         ["id_token_signing_alg_values_supported"] = new JsonArray(Algorithm),

@@ -136,15 +136,19 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
 
     private TokenRequest Complete(TokenRequest request, TokenClaims claims)
     {
+        ServiceAccountOptions options = signer.Options;
         if (request.Spec.Audiences is not { Count: > 0 })
         {
-            request.Spec.Audiences = [TokenSigner.Issuer];
+            request.Spec.Audiences = [.. options.Audiences];
         }
 
         DateTimeOffset now = time.GetUtcNow();
-        long seconds = request.Spec.ExpirationSeconds!.Value;
-        bool isLong =
-            seconds == PodTokens.Seconds && request.Spec.Audiences is [TokenSigner.Issuer] && claims.Bound is not null;
+        long seconds = Math.Min(
+            request.Spec.ExpirationSeconds!.Value,
+            options.LifeMax > TimeSpan.Zero ? (long)options.LifeMax.TotalSeconds : long.MaxValue);
+        request.Spec.ExpirationSeconds = seconds;
+        bool isLong = options.ExtendsLife && seconds == PodTokens.Seconds && claims.Bound is not null
+            && request.Spec.Audiences.TrueForAll(options.Audiences.Contains);
         claims = isLong ? claims with { WarnAfter = now.ToUnixTimeSeconds() + seconds } : claims;
         request.Metadata.Name = claims.Account.Name;
         request.Metadata.Namespace = claims.Namespace;

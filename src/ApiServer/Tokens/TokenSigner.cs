@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Tokens;
 /// <summary>Signs and verifies the tokens of service accounts (RFC 7519).</summary>
 internal sealed class TokenSigner : IDisposable
 {
-    /// <summary>Also the audience of tokens for the API server itself. kubeadm's and the recorded server's.</summary>
+    /// <summary>Unless options name another. kubeadm's and the recorded server's.</summary>
     public const string Issuer = "https://kubernetes.default.svc";
 
     private const string Algorithm = SecurityAlgorithms.RsaSha256;
@@ -36,6 +36,8 @@ internal sealed class TokenSigner : IDisposable
         _verifying = new RsaSecurityKey(key) { KeyId = KeyId, CryptoProviderFactory = new CryptoProviderFactory() };
     }
 
+    public ServiceAccountOptions Options { get; init; } = new();
+
     /// <summary>Derived from the key, as upstream's (pkg/serviceaccount/jwt.go: keyIDFromPublicKey).</summary>
     public string KeyId { get; }
 
@@ -50,7 +52,7 @@ internal sealed class TokenSigner : IDisposable
         DateTime now = _time.GetUtcNow().UtcDateTime;
         return _handler.CreateToken(new SecurityTokenDescriptor
         {
-            Issuer = Issuer,
+            Issuer = Options.Issuers[0],
             IssuedAt = now,
             NotBefore = now,
             Expires = now + life,
@@ -72,7 +74,7 @@ internal sealed class TokenSigner : IDisposable
     {
         TokenValidationResult result = await _handler.ValidateTokenAsync(token, new TokenValidationParameters
         {
-            ValidIssuer = Issuer,
+            ValidIssuers = Options.Issuers,
             ValidAlgorithms = [Algorithm],
             ValidAudiences = audiences,
             IssuerSigningKey = _verifying,

@@ -113,8 +113,8 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
             return (shown.Value, shown.Error);
         }
 
-        (bool holds, string? fault) = new ExpressionInput(shown.Value, services)
-            .Test(hook.Conditions, hook.Name, "webhook", hook.IsMutating ? "admit" : "validate");
+        (bool holds, string? fault) = await new ExpressionInput(shown.Value, services)
+            .TestAsync(hook.Conditions, hook.Name, "webhook", hook.IsMutating ? "admit" : "validate");
         error = fault is null || hook.FailsOpen ? null : inspection.Submission.Forbid(fault);
         return (holds ? shown.Value : null, error);
     }

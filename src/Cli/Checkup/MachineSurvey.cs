@@ -32,7 +32,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
             Certificates = CertificateSurvey.Read(directory, machine, flags),
         };
         facts = facts.IsNode
-            ? facts with { Servers = await Task.WhenAll(MastersOf(machine!).Select(_servers.AskAsync)) }
+            ? facts with { Servers = await AskAllAsync(MastersOf(machine!), facts) }
             : await AskAsMasterAsync(facts, flags);
         if (facts.Servers.FirstOrDefault(static one => one.IsReady) is not { } ready)
         {
@@ -41,7 +41,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
 
         (MachineFacts? whole, string? silence) = await _servers.ReadAsync(
             ready.Address,
-            facts.IsNode ? (CertificateSurvey.OfNode, CertificateSurvey.OfNode) : ("pki/admin.crt", "pki/admin.key"),
+            UserOf(facts),
             async (client, late) => facts with
             {
                 Nodes = await ReadNodesAsync(client, facts.IsNode ? $"metadata.name={machine!.Name}" : "", late),
@@ -49,6 +49,12 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
             });
         return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({silence})" };
     }
+
+    private static (string Certificate, string Key) UserOf(MachineFacts facts) =>
+        facts.IsNode ? (CertificateSurvey.OfNode, CertificateSurvey.OfNode) : ("pki/admin.crt", "pki/admin.key");
+
+    private Task<ServerFacts[]> AskAllAsync(IEnumerable<string> servers, MachineFacts facts) =>
+        Task.WhenAll(servers.Select(server => _servers.AskAsync(server, UserOf(facts))));
 
     private static IEnumerable<(string Work, string Lease)> ElectionsOf(
         MachineFacts facts, IReadOnlyList<string> flags) =>
@@ -127,7 +133,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
             && Server().Match(await File.ReadAllTextAsync(kubeconfig)) is { Success: true } match
             ? match.Groups[1].Value
             : $"{facts.Machine?.Address ?? "127.0.0.1"}:{SharedFlags.Find(flags, "--api-port") ?? "6443"}";
-        Task<ServerFacts> asking = _servers.AskAsync(own);
+        Task<ServerFacts> asking = _servers.AskAsync(own, UserOf(facts));
         var survey = new StoreSurvey(directory, facts.Machine, flags, patience);
         StoreFacts store = await survey.RunAsync();
         // The key of a dead server ends within seconds, and its member stays.
@@ -136,7 +142,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
         IEnumerable<string> others = living
             .Concat(survey.Hosts.Except(living.Select(HostOf)).Select(host => host + own[own.LastIndexOf(':')..]))
             .Except([own]).Order(StringComparer.Ordinal);
-        ServerFacts[] rest = await Task.WhenAll(others.Select(_servers.AskAsync));
+        ServerFacts[] rest = await AskAllAsync(others, facts);
         return facts with { Store = store, Servers = [await asking with { IsOwn = true }, .. rest] };
     }
 

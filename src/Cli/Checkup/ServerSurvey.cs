@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Text.Json;
 using Keelson.Cli.Machines;
@@ -7,25 +8,41 @@ using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Checkup;
 
-/// <summary>Asks an API server how it is. That needs no credentials, which may be what is broken.</summary>
+/// <summary>Asks an API server how it is. It tries without credentials, which may be what is broken.</summary>
 /// <param name="directory">Has the authority by which servers are recognised.</param>
 /// <param name="patience">For each server.</param>
 internal sealed class ServerSurvey(string directory, TimeSpan patience)
 {
-    public async Task<ServerFacts> AskAsync(string address)
+    /// <param name="address">Of the server.</param>
+    /// <param name="user">Its files in the directory, for a server that refuses clients without credentials.</param>
+    public async Task<ServerFacts> AskAsync(string address, (string Certificate, string Key) user)
     {
         var server = new ServerFacts(address);
+        async Task<HttpResponseMessage> GetAsync(HttpClient anonymous, string path, CancellationToken late)
+        {
+            HttpResponseMessage response = await anonymous.GetAsync(UrlOf(address, path), late);
+            if (response.StatusCode != HttpStatusCode.Unauthorized)
+            {
+                return response;
+            }
+
+            response.Dispose();
+            using var known = new HttpClient(Connect(user));
+            return await known.GetAsync(UrlOf(address, path), late);
+        }
+
         // Without a majority /readyz may wait for longer than this does: the version shows that the server is there.
         (_, string? silence) = await Question.AskAsync(patience, async late =>
         {
             using var http = new HttpClient(Connect(certificate: null, key: null));
-            using var version = JsonDocument.Parse(await http.GetStringAsync(UrlOf(address, "version"), late));
+            using HttpResponseMessage named = (await GetAsync(http, "version", late)).EnsureSuccessStatusCode();
+            using var version = JsonDocument.Parse(await named.Content.ReadAsStringAsync(late));
             server = server with
             {
                 Version =
                     version.RootElement.TryGetProperty("gitVersion", out JsonElement text) ? $"{text}" : "unknown",
             };
-            using HttpResponseMessage ready = await http.GetAsync(UrlOf(address, "readyz"), late);
+            using HttpResponseMessage ready = await GetAsync(http, "readyz", late);
             return server = server with { IsReady = ready.IsSuccessStatusCode };
         });
         return server with { Silence = server.Version.Length > 0 ? null : silence };
@@ -39,12 +56,14 @@ internal sealed class ServerSurvey(string directory, TimeSpan patience)
         string address, (string Certificate, string Key) user, Func<ApiClient, CancellationToken, Task<T>> read) =>
         Question.AskAsync(patience, async late =>
         {
-            using var http = new HttpMessageInvoker(
-                Connect(Path.Combine(directory, user.Certificate), Path.Combine(directory, user.Key)));
+            using var http = new HttpMessageInvoker(Connect(user));
             return await read(new ApiClient(new HttpConnection(http, UrlOf(address, ""), "keelson/status")), late);
         });
 
     private static Uri UrlOf(string address, string path) => new($"https://{address}/{path}");
+
+    private SocketsHttpHandler Connect((string Certificate, string Key) user) =>
+        Connect(Path.Combine(directory, user.Certificate), Path.Combine(directory, user.Key));
 
     private SocketsHttpHandler Connect(string? certificate, string? key)
     {

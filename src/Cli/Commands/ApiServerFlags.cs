@@ -39,6 +39,7 @@ internal static class ApiServerFlags
     public static void AddTo(Command command)
     {
         Store.AddTo(command);
+        AccessFlags.AddTo(command);
         AuditFlags.AddTo(command);
         Port.DefaultValueFactory = static _ => ApiPort;
         Option[] all =
@@ -61,6 +62,7 @@ internal static class ApiServerFlags
         Certificates = certificates,
         DataDirectory = ReadDirectory(flags),
         TokenFile = flags.GetValue(Tokens),
+        Access = AccessFlags.Read(flags),
         Audit = AuditFlags.Read(flags),
         EventLife = flags.ReadDuration(EventLife),
         CompactionInterval = flags.ReadDuration(CompactionInterval),

@@ -79,6 +79,7 @@ internal static class UpFlags
         Array.ForEach(all, command.Options.Add);
         Network.AddTo(command);
         AutoscalerFlags.AddTo(command);
+        AccessFlags.AddTo(command);
         AuditFlags.AddTo(command);
         MasterFlags.AddTo(command);
         RemoteStore.AddTo(command);

@@ -164,6 +164,7 @@ internal sealed class UpRun(UpSettings settings)
         Certificates = certificates,
         DataDirectory = Directory,
         TokenFile = settings.TokenFile,
+        Access = AccessFlags.Read(Flags),
         Audit = AuditFlags.Read(Flags),
         ChecksPolicyTypes = settings.ControlPlane.HasControllers,
     }.WithServiceRanges(Flags).WithTls(Flags);

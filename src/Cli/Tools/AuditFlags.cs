@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Keelson.ApiServer.Audit;
-using Keelson.Client.Connections;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli.Tools;
@@ -59,15 +58,9 @@ internal static class AuditFlags
     public static AuditOptions? Read(ParseResult flags) => flags.GetValue(Policy) is not { } policy ? null : new(policy)
     {
         Log = flags.GetValue(LogPath) is { } path ? Open(path, flags) : null,
-        Collector = flags.GetValue(Webhook) is { } kubeconfig ? Connect(kubeconfig) : null,
+        Collector = flags.GetValue(Webhook) is { } kubeconfig ? WebhookKubeconfig.Read(kubeconfig) : null,
         BatchWaitMax = flags.ReadDuration(BatchWait),
     };
-
-    private static (Uri, HttpMessageHandler) Connect(string kubeconfig)
-    {
-        ServerAccess access = ConfigurationFiles.ReadKubeconfig(kubeconfig, context: null);
-        return (access.Server, ServerConnector.PrepareHandlers(access, TimeProvider.System)(access));
-    }
 
     private static Action<byte[]> Open(string path, ParseResult flags)
     {

@@ -101,7 +101,8 @@ internal sealed class TestWebhook : IHttpApplication<HttpContext>, IAsyncDisposa
 
     async Task IHttpApplication<HttpContext>.ProcessRequestAsync(HttpContext context)
     {
-        JsonNode review = (await JsonNode.ParseAsync(context.Request.Body))!;
+        JsonNode review =
+            context.Request.Method == "GET" ? new JsonObject() : (await JsonNode.ParseAsync(context.Request.Body))!;
         Calls.Enqueue((context.Request.Path.Value!, review));
         await _paths[context.Request.Path.Value!](review, context);
     }

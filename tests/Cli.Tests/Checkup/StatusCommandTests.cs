@@ -12,7 +12,8 @@ internal sealed class StatusCommandTests
         using var machines = new LoopbackMachines();
         await machines.ExpectStatusAsync(1, 1, "finds no cluster in");
         Assert.That(machines.DirectoryOf(1), Does.Not.Exist);
-        await machines.Start(1, "up", "--api-port", "0", "--simulated-nodes", "2").WaitForLineAsync("Ctrl+C");
+        await machines.Start(1, "up", "--api-port", "0", "--simulated-nodes", "2", "--anonymous-auth=false")
+            .WaitForLineAsync("Ctrl+C");
         await machines.ExpectStatusAsync(1, 0, $"runs as process {machines[1].Id}", "nodes         2 of 2 ready");
         await machines[1].SignalAsync("STOP");
         (int code, string text) = await machines.RunAsync(1, "status", "--timeout", "200ms");

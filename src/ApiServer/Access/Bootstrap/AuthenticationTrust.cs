@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
@@ -26,6 +27,9 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
 
     private readonly string _clients = certificates.Clients.Certificate.ExportCertificatePem();
     private readonly string _proxies = certificates.FrontProxies.Certificate.ExportCertificatePem();
+
+    /// <summary>Those in front of this server; null if there are none.</summary>
+    public RequestHeaders? OtherProxies { get; init; }
 
     /// <summary>Writes nothing if all is there. A failure is left to the next time.</summary>
     public async Task WriteAsync(CancellationToken stop)
@@ -71,7 +75,29 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
         AddName(data, "requestheader-uid-headers", FrontProxy.UidHeader);
         AddName(data, "requestheader-group-headers", FrontProxy.GroupHeader);
         AddName(data, "requestheader-extra-headers-prefix", FrontProxy.ExtraPrefix);
+        if (OtherProxies is { Options: var other })
+        {
+            AddAll(data, "requestheader-client-ca-file", OtherProxies.Authorities, AddAuthority);
+            AddAll(data, "requestheader-allowed-names", other.AllowedNames, AddName);
+            AddAll(data, "requestheader-username-headers", other.UsernameHeaders, AddName);
+            AddAll(data, "requestheader-uid-headers", other.UidHeaders, AddName);
+            AddAll(data, "requestheader-group-headers", other.GroupHeaders, AddName);
+            AddAll(data, "requestheader-extra-headers-prefix", other.ExtraPrefixes, AddName);
+        }
+
         return map;
+    }
+
+    private static void AddAll(
+        Dictionary<string, string> data,
+        string key,
+        IEnumerable<string> values,
+        Action<Dictionary<string, string>, string, string> add)
+    {
+        foreach (string value in values)
+        {
+            add(data, key, value);
+        }
     }
 
     private static void AddAuthority(Dictionary<string, string> data, string key, string authority)
@@ -85,6 +111,7 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
     private static void AddName(Dictionary<string, string> data, string key, string name)
     {
         string known = data.GetValueOrDefault(key, "").Trim();
+        name = JsonEncodedText.Encode(name).Value;
         data[key] = known.Contains($"\"{name}\"", StringComparison.Ordinal) ? known
             : known.EndsWith("\"]", StringComparison.Ordinal) ? $"{known[..^1]},\"{name}\"]"
             : $"[\"{name}\"]";

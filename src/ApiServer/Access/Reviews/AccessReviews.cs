@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Verbs;
 using Keelson.Objects.AuthorizationV1;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
@@ -15,8 +16,8 @@ internal static class AccessReviews
     private const string PathField = "spec.nonResourceAttributes";
 
     /// <summary>For the client itself: kubectl auth can-i.</summary>
-    public static ApiResult<KubernetesObject> Answer(
-        SelfSubjectAccessReview review, Authorizer authorizer, UserInfo user)
+    public static async ValueTask<ApiResult<KubernetesObject>> AnswerAsync(
+        SelfSubjectAccessReview review, Authorizer authorizer, ApiCall call)
     {
         ResourceAttributes? resource = review.Spec.ResourceAttributes;
         NonResourceAttributes? path = review.Spec.NonResourceAttributes;
@@ -25,25 +26,27 @@ internal static class AccessReviews
             return refusal;
         }
 
-        review.Status = Decide(authorizer, user, resource, path);
+        review.Status = await DecideAsync(authorizer, call.User, resource, path, call.Cancellation);
         return review;
     }
 
-    public static ApiResult<KubernetesObject> Answer(SubjectAccessReview review, Authorizer authorizer)
+    public static async ValueTask<ApiResult<KubernetesObject>> AnswerAsync(
+        SubjectAccessReview review, Authorizer authorizer, ApiCall call)
     {
         if (Refuse([.. FaultsOf(review.Spec), .. FaultsOf(review.Metadata, "")]) is { } refusal)
         {
             return refusal;
         }
 
-        review.Status = Decide(authorizer, review.Spec);
+        review.Status = await DecideAsync(authorizer, review.Spec, call.Cancellation);
         return review;
     }
 
     /// <summary>For one namespace, so that permission to ask can be limited to it.</summary>
-    public static ApiResult<KubernetesObject> Answer(
-        LocalSubjectAccessReview review, Authorizer authorizer, string space)
+    public static async ValueTask<ApiResult<KubernetesObject>> AnswerAsync(
+        LocalSubjectAccessReview review, Authorizer authorizer, ApiCall call)
     {
+        string space = call.Info.Namespace;
         List<StatusCause> faults = [.. FaultsOf(review.Spec), .. FaultsOf(review.Metadata, space)];
         if (review.Spec.ResourceAttributes is { } resource && resource.Namespace != space)
         {
@@ -62,18 +65,24 @@ internal static class AccessReviews
             return refusal;
         }
 
-        review.Status = Decide(authorizer, review.Spec);
+        review.Status = await DecideAsync(authorizer, review.Spec, call.Cancellation);
         return review;
     }
 
-    private static SubjectAccessReviewStatus Decide(Authorizer authorizer, SubjectAccessReviewSpec spec) => Decide(
+    private static ValueTask<SubjectAccessReviewStatus> DecideAsync(
+        Authorizer authorizer, SubjectAccessReviewSpec spec, CancellationToken cancellation) => DecideAsync(
         authorizer,
         new UserInfo(spec.User, spec.Groups ?? []) { Uid = spec.Uid, Extra = spec.Extra ?? [] },
         spec.ResourceAttributes,
-        spec.NonResourceAttributes);
+        spec.NonResourceAttributes,
+        cancellation);
 
-    private static SubjectAccessReviewStatus Decide(
-        Authorizer authorizer, UserInfo user, ResourceAttributes? resource, NonResourceAttributes? path)
+    private static async ValueTask<SubjectAccessReviewStatus> DecideAsync(
+        Authorizer authorizer,
+        UserInfo user,
+        ResourceAttributes? resource,
+        NonResourceAttributes? path,
+        CancellationToken cancellation)
     {
         AccessRequest request = resource is null
             ? new AccessRequest(user, path!.Verb) { Path = path.Path }
@@ -81,13 +90,23 @@ internal static class AccessReviews
             {
                 IsResource = true,
                 Group = resource.Group,
+                Version = resource.Version.Length > 0 ? resource.Version : "*",
                 Resource = resource.Resource,
                 Subresource = resource.Subresource,
                 Namespace = resource.Namespace,
                 Name = resource.Name,
+                FieldSelector = resource.FieldSelector?.RawSelector ?? "",
+                LabelSelector = resource.LabelSelector?.RawSelector ?? "",
+                Reviewed = resource,
             };
-        AccessDecision decision = authorizer.Decide(request);
-        return new SubjectAccessReviewStatus { Allowed = decision.IsAllowed, Reason = decision.Explain(user) };
+        AccessDecision decision = await authorizer.DecideAsync(request, cancellation);
+        return new SubjectAccessReviewStatus
+        {
+            Allowed = decision.IsAllowed,
+            Denied = decision.IsDenied,
+            Reason = decision.Explain(user),
+            EvaluationError = decision.Error ?? "",
+        };
     }
 
     private static IEnumerable<StatusCause> FaultsOf(SubjectAccessReviewSpec spec) =>

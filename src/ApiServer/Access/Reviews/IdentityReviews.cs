@@ -29,7 +29,7 @@ internal static class IdentityReviews
 
         List<string>? audiences = review.Spec.Audiences;
         TokenAnswer answer = await authentication.FindAsync(
-            review.Spec.Token, audiences is { Count: > 0 } ? audiences : Authentication.Audiences, cancellation);
+            review.Spec.Token, audiences is { Count: > 0 } ? audiences : authentication.Audiences, cancellation);
         review.Status = new TokenReviewStatus
         {
             Authenticated = answer.User is not null,

@@ -69,10 +69,10 @@ internal sealed class ReviewDispatcher(
         {
             SelfSubjectReview review => new(IdentityReviews.Answer(review, call.User, ObjectLifecycle.Now(time))),
             TokenReview review => IdentityReviews.AnswerAsync(review, authentication, call.Cancellation),
-            LocalSubjectAccessReview review => new(AccessReviews.Answer(review, authorizer, call.Info.Namespace)),
-            SelfSubjectAccessReview review => new(AccessReviews.Answer(review, authorizer, call.User)),
-            SelfSubjectRulesReview review => new(RulesReviews.Answer(review, view.Current, call.User)),
-            SubjectAccessReview review => new(AccessReviews.Answer(review, authorizer)),
+            LocalSubjectAccessReview review => AccessReviews.AnswerAsync(review, authorizer, call),
+            SelfSubjectAccessReview review => AccessReviews.AnswerAsync(review, authorizer, call),
+            SelfSubjectRulesReview review => new(RulesReviews.Answer(review, view.Current, authorizer, call.User)),
+            SubjectAccessReview review => AccessReviews.AnswerAsync(review, authorizer, call),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
 

@@ -1,19 +1,32 @@
+using Keelson.ApiServer.Access.Delegation;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.AuthorizationV1;
+using Keelson.Objects.RbacV1;
 
 namespace Keelson.ApiServer.Access.Reviews;
 
 /// <summary>Lists the client's permissions in a namespace: kubectl auth can-i --list.</summary>
 internal static class RulesReviews
 {
-    public static ApiResult<KubernetesObject> Answer(SelfSubjectRulesReview review, AccessPolicy policy, UserInfo user)
+    public static ApiResult<KubernetesObject> Answer(
+        SelfSubjectRulesReview review, AccessPolicy policy, Authorizer authorizer, UserInfo user)
     {
         if (review.Spec.Namespace.Length == 0)
         {
             return StatusErrors.BadRequest("no namespace on request");
         }
 
-        var rules = policy.RulesOf(user, review.Spec.Namespace, out string faults);
+        List<PolicyRule> rules = [];
+        List<string> faults = [];
+        foreach (AuthorizerStep step in authorizer.Steps)
+        {
+            string fault = step.Hook is null ? "" : "webhook authorizer does not support user rule resolution";
+            rules.AddRange(step.Type == AuthorizerStep.Rbac ? policy.RulesOf(user, review.Spec.Namespace, out fault)
+                : step.Type == AuthorizerStep.AlwaysAllow ? RoleAdmission.Everything
+                : []);
+            faults.AddRange(fault.Length > 0 ? [fault] : []);
+        }
+
         // The response has an empty spec, as upstream's.
         review.Spec = new SelfSubjectRulesReviewSpec();
         review.Status = new SubjectRulesReviewStatus
@@ -36,8 +49,8 @@ internal static class RulesReviews
                    where rule.NonResourceURLs is { Count: > 0 }
                    select new NonResourceRule { Verbs = rule.Verbs, NonResourceURLs = rule.NonResourceURLs },
             ],
-            Incomplete = faults.Length > 0,
-            EvaluationError = faults,
+            Incomplete = faults.Count > 0,
+            EvaluationError = AccessPolicy.Join(faults),
         };
         return review;
     }

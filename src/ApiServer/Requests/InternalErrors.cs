@@ -1,7 +1,6 @@
-using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
 
-namespace Keelson.ApiServer.Webhooks;
+namespace Keelson.ApiServer.Requests;
 
 /// <summary>apimachinery, pkg/api/errors: NewInternalError.</summary>
 internal static class InternalErrors

@@ -1,0 +1,87 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+
+namespace Keelson.ApiServer.Access;
+
+/// <summary>
+/// Remembers answers that are expensive to get, by the hashes of their questions, which may be tokens. Requests with
+/// the same question wait for one answer (apiserver, pkg/authentication/token/cache).
+/// </summary>
+/// <param name="time">The clock.</param>
+/// <param name="terms">Whether an answer is a yes, and how long it holds.</param>
+internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, TimeSpan Life)> terms)
+{
+    /// <summary>Upstream's, for each sort. Anybody can cause refusals, so they do not displace the others.</summary>
+    public const int AnswersMax = 8192;
+
+    /// <summary>A shared question outlasts a client that leaves. Further ones end with their client.</summary>
+    private const int SharedMax = 1024;
+
+    private readonly ConcurrentDictionary<string, Entry> _accepted = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Entry> _refused = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, TaskCompletionSource<T>> _shared = new(StringComparer.Ordinal);
+
+    /// <param name="question">All that the answer depends on.</param>
+    /// <param name="ask">Gets the answer, and must end by itself.</param>
+    /// <param name="cancellation">Ends the waiting.</param>
+    public async ValueTask<T> GetAsync(
+        byte[] question, Func<CancellationToken, Task<T>> ask, CancellationToken cancellation)
+    {
+        string key = Convert.ToBase64String(SHA256.HashData(question));
+        if ((Find(_accepted, key) ?? Find(_refused, key)) is { } known)
+        {
+            return known.Answer;
+        }
+
+        if (_shared.Count >= SharedMax)
+        {
+            return Keep(key, await ask(cancellation));
+        }
+
+        var own = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<T> first = _shared.GetOrAdd(key, own);
+        if (first == own)
+        {
+            _ = ShareAsync(key, own, ask);
+        }
+
+        return await first.Task.WaitAsync(cancellation);
+    }
+
+    private Entry? Find(ConcurrentDictionary<string, Entry> answers, string key) =>
+        answers.TryGetValue(key, out Entry? entry) && time.GetElapsedTime(entry.At) < entry.Life ? entry : null;
+
+    private async Task ShareAsync(string key, TaskCompletionSource<T> waiting, Func<CancellationToken, Task<T>> ask)
+    {
+        try
+        {
+            T answer = Keep(key, await ask(CancellationToken.None));
+            _shared.TryRemove(key, out _);
+            waiting.SetResult(answer);
+        }
+        catch (Exception exception)
+        {
+            _shared.TryRemove(key, out _);
+            waiting.SetException(exception);
+        }
+    }
+
+    private T Keep(string key, T answer)
+    {
+        (bool isYes, TimeSpan life) = terms(answer);
+        if (life > TimeSpan.Zero)
+        {
+            ConcurrentDictionary<string, Entry> answers = isYes ? _accepted : _refused;
+            if (answers.Count >= AnswersMax)
+            {
+                answers.Clear();
+            }
+
+            answers[key] = new Entry(answer, time.GetTimestamp(), life);
+        }
+
+        return answer;
+    }
+
+    private sealed record Entry(T Answer, long At, TimeSpan Life);
+}

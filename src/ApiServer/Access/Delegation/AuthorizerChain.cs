@@ -1,0 +1,73 @@
+using Keelson.ApiServer.Access.Configuration;
+using Keelson.ApiServer.Access.Options;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Access.Delegation;
+
+/// <summary>
+/// The authorizers that a file or flags name, in their order. It follows that file (kubernetes,
+/// pkg/kubeapiserver/authorizer).
+/// </summary>
+internal sealed class AuthorizerChain
+{
+    private readonly FollowedFile? _file;
+    private readonly Func<byte[], AuthorizerStep[]> _compile;
+    private volatile AuthorizerStep[] _steps;
+
+    private AuthorizerChain(AccessOptions options, TimeProvider time, ILogger logger)
+    {
+        _file = options.AuthorizationFile is { } path ? new FollowedFile(path, logger) : null;
+        _compile = content => new AuthorizerRules(options, time, logger).Compile(content);
+        _steps = _file is null ? OfModes(options, time, logger) : _compile(_file.Content);
+    }
+
+    public IReadOnlyList<AuthorizerStep> Steps => _steps;
+
+    /// <summary>Null for Node and RBAC alone, which decide without waiting.</summary>
+    /// <exception cref="FormatException">The configuration is invalid.</exception>
+    public static AuthorizerChain? Create(AccessOptions options, TimeProvider time, ILogger logger) =>
+        options is
+        {
+            AuthorizationFile: null,
+            AuthorizationWebhook: null,
+            AuthorizationModes: [] or [AuthorizerStep.Node, AuthorizerStep.Rbac],
+        }
+            ? null
+            : new AuthorizerChain(options, time, logger);
+
+    /// <summary>Takes a changed file. What its webhooks have answered is forgotten then.</summary>
+    public Task LookAsync() => _file?.LookAsync(TakeAsync) ?? Task.CompletedTask;
+
+    private static AuthorizerStep[] OfModes(AccessOptions options, TimeProvider time, ILogger logger)
+    {
+        IReadOnlyList<string> modes = options.AuthorizationModes;
+        ReviewWebhookOptions? hook = options.AuthorizationWebhook;
+        if (modes.Intersect(AuthorizerStep.Types).Count() < modes.Count)
+        {
+            throw new FormatException($"--authorization-mode takes some of {string.Join(", ", AuthorizerStep.Types)}, "
+                + $"each once, not \"{string.Join(',', modes)}\"");
+        }
+
+        if (modes.Contains(AuthorizerStep.Webhook) != hook is not null)
+        {
+            throw new FormatException(
+                "the mode Webhook of --authorization-mode and --authorization-webhook-config-file need each other");
+        }
+
+        WebhookAuthorizer? authorizer = hook is null ? null
+            : new(new ReviewClient(options.ReadKubeconfig(hook.Kubeconfig), hook.Version, time, logger), hook, time);
+        return [.. modes.Select(mode => new AuthorizerStep(mode, mode == AuthorizerStep.Webhook ? authorizer : null))];
+    }
+
+    private static HashSet<string> OwnTypesOf(AuthorizerStep[] steps) =>
+        [.. steps.Where(static step => step.Hook is null).Select(static step => step.Type)];
+
+    private Task TakeAsync(byte[] content)
+    {
+        AuthorizerStep[] next = _compile(content);
+        _steps = OwnTypesOf(next).SetEquals(OwnTypesOf(_steps))
+            ? next
+            : throw new FormatException("an authorizer that is no webhook was added or removed, which takes a restart");
+        return Task.CompletedTask;
+    }
+}

@@ -1,0 +1,15 @@
+namespace Keelson.ApiServer.Access.Delegation;
+
+/// <summary>One of the authorizers that are asked in turn.</summary>
+/// <param name="Type">One of the constants.</param>
+/// <param name="Hook">Set for that type alone.</param>
+internal sealed record AuthorizerStep(string Type, WebhookAuthorizer? Hook = null)
+{
+    public const string Node = "Node";
+    public const string Rbac = "RBAC";
+    public const string Webhook = "Webhook";
+    public const string AlwaysAllow = "AlwaysAllow";
+    public const string AlwaysDeny = "AlwaysDeny";
+
+    public static readonly string[] Types = [AlwaysAllow, AlwaysDeny, Node, Rbac, Webhook];
+}

@@ -1,0 +1,140 @@
+using System.Net.Http.Headers;
+using System.Net.Sockets;
+using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Outbound;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Access.Delegation;
+
+/// <summary>
+/// Posts reviews to a webhook that a kubeconfig names (apiserver, pkg/util/webhook/webhook.go). What a failing webhook
+/// says is not passed on: it may repeat the review, with a token in it.
+/// </summary>
+/// <param name="webhook">Its address, and a handler that has the credentials.</param>
+/// <param name="version">Of the reviews: "v1" or "v1beta1".</param>
+/// <param name="time">For pauses.</param>
+/// <param name="logger">Hears when the webhook fails.</param>
+internal sealed class ReviewClient(
+    (Uri Url, HttpMessageHandler Handler) webhook, string version, TimeProvider time, ILogger logger)
+{
+    public static readonly TimeSpan TimeoutMax = TimeSpan.FromSeconds(30);
+
+    private const int AnswerBytesMax = 1 << 20;
+
+    /// <summary>Upstream's, as are the pauses between them.</summary>
+    private const int TriesMax = 5;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(10);
+
+    private readonly string _shown =
+        webhook.Url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
+
+    private long _reportedAt = time.GetTimestamp() - (long)(ReportEvery.TotalSeconds * time.TimestampFrequency);
+
+    /// <summary>For all tries together.</summary>
+    public TimeSpan Timeout { get; init; } = TimeoutMax;
+
+    /// <summary>The answered review, or why there is none.</summary>
+    /// <param name="kind">Of the review.</param>
+    /// <param name="review">JSON, in version v1.</param>
+    /// <param name="cancellation">Gives it up.</param>
+    public async Task<(ApiDocument? Answer, string Fault)> PostAsync(
+        KindDescription kind, byte[] review, CancellationToken cancellation)
+    {
+        using var late = new CancellationTokenSource(Timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
+        WebhookReply reply = await SendWithTriesAsync(version == "v1" ? review : ToBeta(kind, review), either.Token);
+        cancellation.ThrowIfCancellationRequested();
+        (ApiDocument? answer, string fault) = reply.Body is null ? (null, reply.Fault) : Read(kind, reply.Body);
+        if (answer is null && time.GetElapsedTime(Volatile.Read(ref _reportedAt)) >= ReportEvery)
+        {
+            Volatile.Write(ref _reportedAt, time.GetTimestamp());
+            logger.ReviewFailed(kind.Name, _shown, fault);
+        }
+
+        return (answer, fault);
+    }
+
+    /// <summary>The versions differ in the name of one field.</summary>
+    private static byte[] ToBeta(KindDescription kind, byte[] review)
+    {
+        var document = (DocumentObject)DocumentNode.Parse(review);
+        document.Members["apiVersion"] = new DocumentScalar(ScalarKind.Text, $"{kind.Group}/v1beta1");
+        if (document.Find("spec") is DocumentObject spec && spec.Members.Remove("groups", out DocumentNode? groups))
+        {
+            spec.Members["group"] = groups;
+        }
+
+        return JsonBytes.Of(document.WriteTo);
+    }
+
+    private static (ApiDocument? Answer, string Fault) Read(KindDescription kind, byte[] body)
+    {
+        string fault = $"the answer of the webhook is no {kind.Name}";
+        try
+        {
+            return DocumentNode.Parse(body) is DocumentObject answer
+                && (answer.Find("kind") is not DocumentScalar named || named.Is(kind.Name) || named.Is(""))
+                ? (ObjectJson.Read(kind, body), "")
+                : (null, fault);
+        }
+        catch (ObjectFormatException)
+        {
+            return (null, fault);
+        }
+    }
+
+    private async Task<WebhookReply> SendWithTriesAsync(byte[] review, CancellationToken late)
+    {
+        for (int tries = 1; ; tries++)
+        {
+            (WebhookReply reply, bool mayPass) = await SendAsync(review, late);
+            if (!mayPass || tries == TriesMax)
+            {
+                return reply;
+            }
+
+            await Task.Delay(FirstPause * Math.Pow(1.5, tries - 1), time, late).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            if (late.IsCancellationRequested)
+            {
+                return reply;
+            }
+        }
+    }
+
+    private async Task<(WebhookReply Reply, bool MayPass)> SendAsync(byte[] review, CancellationToken late)
+    {
+        using var http = new HttpMessageInvoker(webhook.Handler, disposeHandler: false);
+        using var request = new HttpRequestMessage(HttpMethod.Post, webhook.Url);
+        request.Headers.TryAddWithoutValidation("Accept", "application/json, */*");
+        request.Content = new ByteArrayContent(review);
+        request.Content.Headers.ContentType = new MediaTypeHeaderValue(MediaRange.Json);
+        try
+        {
+            using HttpResponseMessage response = await http.SendAsync(request, late);
+            if (!response.IsSuccessStatusCode)
+            {
+                int code = (int)response.StatusCode;
+                return (new(null, CallFaults.Of(code, body: "")), code is 429 or (>= 500 and not 503));
+            }
+
+            await response.Content.LoadIntoBufferAsync(AnswerBytesMax, late);
+            return (new(await response.Content.ReadAsByteArrayAsync(late)), false);
+        }
+        catch (Exception exception) when (
+            exception is HttpRequestException or IOException or OperationCanceledException or FormatException)
+        {
+            string why = late.IsCancellationRequested ? "context deadline exceeded" : CallFaults.Of(exception);
+            // A connection that was kept may have ended just now.
+            return (
+                new(null, $"Post \"{_shown}\": {why}"),
+                exception.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset }
+                    or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded });
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using System.Net.Security;
+using System.Text;
+using Keelson.ApiServer.Outbound;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Keelson.ApiServer.Access.Oidc;
+
+/// <summary>Where the keys of an issuer are found (OpenID Connect Discovery 1.0, section 4).</summary>
+/// <param name="Url">As tokens name it.</param>
+/// <param name="DiscoveryUrl">Of the document that names the keys; empty for the usual place.</param>
+/// <param name="Authorities">PEM; empty for the machine's own roots.</param>
+internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Authorities)
+{
+    private const int DocumentBytesMax = 1 << 20;
+
+    /// <exception cref="IOException">The issuer is not reached, or its documents are not right.</exception>
+    public async Task<SecurityKey[]> FetchKeysAsync(CancellationToken cancellation)
+    {
+        var place = new Uri(
+            DiscoveryUrl.Length > 0 ? DiscoveryUrl : $"{Url.TrimEnd('/')}/.well-known/openid-configuration");
+        // Keys are fetched too seldom to keep a connection. Proxies of the environment count, as in Go.
+        using var http = new HttpClient(new SocketsHttpHandler
+        {
+            SslOptions = BundleTrust.Apply(Encoding.ASCII.GetBytes(Authorities), new SslClientAuthenticationOptions()),
+            UseProxy = !place.IsLoopback,
+            UseCookies = false,
+        })
+        {
+            MaxResponseContentBufferSize = DocumentBytesMax,
+        };
+        Uri keys = FindKeys(ClaimSet.Parse(await GetAsync(http, place, cancellation)), place);
+        return ReadKeys(await GetAsync(http, keys, cancellation), keys);
+    }
+
+    private static async Task<byte[]> GetAsync(HttpClient http, Uri url, CancellationToken cancellation)
+    {
+        try
+        {
+            return await http.GetByteArrayAsync(url, cancellation);
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        {
+            string why = cancellation.IsCancellationRequested ? "no answer in time" : CallFaults.Of(exception);
+            throw new IOException($"Get \"{url}\": {why}", exception);
+        }
+    }
+
+    /// <summary>Secret keys are left out: one that is published proves nothing.</summary>
+    private static SecurityKey[] ReadKeys(byte[] document, Uri url)
+    {
+        try
+        {
+            return
+            [
+                .. new JsonWebKeySet(Encoding.UTF8.GetString(document)).GetSigningKeys()
+                    .Where(static key => key is AsymmetricSecurityKey),
+            ];
+        }
+        catch (ArgumentException exception)
+        {
+            throw new IOException($"{url} has no JSON Web Key Set", exception);
+        }
+    }
+
+    private Uri FindKeys(ClaimSet? document, Uri place) =>
+        document?.FindText("issuer") is var named && named != Url
+            ? throw new IOException($"expected the issuer \"{Url}\" in {place}, found \"{named}\"")
+        : Uri.TryCreate(document!.FindText("jwks_uri"), UriKind.Absolute, out Uri? keys)
+            && keys.Scheme == Uri.UriSchemeHttps ? keys
+        : throw new IOException($"expected a jwks_uri with https in {place}");
+}

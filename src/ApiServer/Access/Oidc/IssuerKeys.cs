@@ -1,0 +1,72 @@
+using Keelson.ApiServer.Logging;
+using Microsoft.Extensions.Logging;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Keelson.ApiServer.Access.Oidc;
+
+/// <summary>The keys of an issuer, as it last published them. They stay while it cannot be reached.</summary>
+internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogger logger)
+{
+    /// <summary>Between two fetches. Anybody can ask for one, by a token with an unknown key.</summary>
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+
+    /// <summary>Then a key that the issuer has withdrawn ends, even if no token brings a new one.</summary>
+    public static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan FetchMax = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private volatile SecurityKey[]? _keys;
+    private volatile string _fault = "";
+    private Task? _fetching;
+    private long _endedAt;
+
+    public IssuerAddress Address => address;
+
+    /// <summary>Null as long as none were fetched.</summary>
+    public SecurityKey[]? Current => _keys;
+
+    /// <summary>Why the last fetch failed; empty if it did not.</summary>
+    public string Fault => _fault;
+
+    /// <summary>Fetches them, unless that is under way or has just been done.</summary>
+    public Task RefreshAsync() => RefreshAsync(Pause);
+
+    /// <summary>Fetches them if they are missing or old.</summary>
+    public Task MaintainAsync() => RefreshAsync(_fault.Length > 0 ? Pause : AgeMax);
+
+    private Task RefreshAsync(TimeSpan after)
+    {
+        lock (_lock)
+        {
+            return _fetching is null || (_fetching.IsCompleted && time.GetElapsedTime(_endedAt) >= after)
+                ? _fetching = FetchAsync()
+                : _fetching;
+        }
+    }
+
+    private async Task FetchAsync()
+    {
+        await Task.Yield();
+        using var late = new CancellationTokenSource(FetchMax, time);
+        try
+        {
+            _keys = await address.FetchKeysAsync(late.Token);
+            _fault = "";
+        }
+        catch (Exception exception)
+        {
+            // The library throws more than it documents when it meets odd keys.
+            if (exception.Message != _fault)
+            {
+                logger.IssuerUnreachable(address.Url, exception.Message);
+            }
+
+            _fault = exception.Message;
+        }
+        finally
+        {
+            _endedAt = time.GetTimestamp();
+        }
+    }
+}

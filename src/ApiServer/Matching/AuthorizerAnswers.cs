@@ -1,0 +1,49 @@
+using Keelson.ApiServer.Access;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.Cel.Values;
+
+namespace Keelson.ApiServer.Matching;
+
+/// <summary>
+/// Answers what expressions ask the authorizer. They cannot wait for a webhook: such an evaluation stops, and begins
+/// again once the answer is here.
+/// </summary>
+internal sealed class AuthorizerAnswers(Authorizer authorizer, WriteRequest write)
+{
+    private Dictionary<AccessQuestion, CelDecision>? _known;
+
+    /// <summary>Null if it has to be asked for.</summary>
+    public CelDecision? Find(AccessQuestion question)
+    {
+        AccessRequest request = RequestOf(question);
+        return _known?.GetValueOrDefault(question)
+            ?? (authorizer.DecideAtOnce(request) is { } decision ? ValueOf(decision, request) : null);
+    }
+
+    public async ValueTask AskAsync(AccessQuestion question)
+    {
+        AccessRequest request = RequestOf(question);
+        (_known ??= [])[question] = ValueOf(await authorizer.DecideAsync(request, write.Cancellation), request);
+    }
+
+    private static CelDecision ValueOf(AccessDecision decision, AccessRequest request) =>
+        new(decision.IsAllowed, decision.Explain(request.User), decision.Error);
+
+    private AccessRequest RequestOf(AccessQuestion question) => new(UserOf(question), question.Verb)
+    {
+        IsResource = question.Path is null,
+        Path = question.Path ?? "",
+        Group = question.Group,
+        Resource = question.Resource,
+        Subresource = question.Subresource,
+        Namespace = question.Namespace,
+        Name = question.Name,
+        FieldSelector = question.FieldSelector,
+        LabelSelector = question.LabelSelector,
+    };
+
+    private UserInfo UserOf(AccessQuestion question) => question.ServiceAccount is var (space, name)
+        ? new(ServiceAccountName.Of(space, name), [ServiceAccountName.Group, ServiceAccountName.GroupOf(space)])
+        : write.User;
+}

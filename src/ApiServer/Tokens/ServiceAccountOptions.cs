@@ -1,0 +1,24 @@
+namespace Keelson.ApiServer.Tokens;
+
+/// <summary>What the tokens of service accounts say, and how long they last.</summary>
+public sealed record ServiceAccountOptions
+{
+    /// <summary>New tokens name the first. Those that name another are still accepted.</summary>
+    public IReadOnlyList<string> Issuers { get; init; } = [TokenSigner.Issuer];
+
+    /// <summary>A token for the API server has one of these. By default the issuers.</summary>
+    public IReadOnlyList<string> Audiences
+    {
+        get => field is { Count: > 0 } ? field : Issuers;
+        init;
+    }
+
+    /// <summary>Where others are told to fetch the keys; null for this server.</summary>
+    public Uri? KeysUrl { get; init; }
+
+    /// <summary>Whoever asks for a longer life gets this one. Zero for no limit.</summary>
+    public TimeSpan LifeMax { get; init; }
+
+    /// <summary>The tokens of pods last a year, for programs that never read theirs again.</summary>
+    public bool ExtendsLife { get; init; } = true;
+}

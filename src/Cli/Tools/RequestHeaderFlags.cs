@@ -1,0 +1,48 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Keelson.ApiServer.Access.Options;
+
+namespace Keelson.Cli.Tools;
+
+/// <summary>A proxy in front of an API server that names users in headers, by the flags of kube-apiserver.</summary>
+internal static class RequestHeaderFlags
+{
+    private static readonly Option<string?> Authorities = new("--requestheader-client-ca-file")
+    {
+        Description = "The authorities of a proxy that signs users in, and names them in headers.",
+    };
+
+    private static readonly Option<string[]> Names =
+        FlagLists.Create("--requestheader-allowed-names", "The common names that its certificate may have.");
+
+    private static readonly Option<string[]> Users =
+        FlagLists.Create("--requestheader-username-headers", "The headers with the user's name, as X-Remote-User.");
+
+    private static readonly Option<string[]> Uids =
+        FlagLists.Create("--requestheader-uid-headers", "The headers with the user's uid, as X-Remote-Uid.");
+
+    private static readonly Option<string[]> Groups =
+        FlagLists.Create("--requestheader-group-headers", "The headers with a group each, as X-Remote-Group.");
+
+    private static readonly Option<string[]> Extras = FlagLists.Create(
+        "--requestheader-extra-headers-prefix", "How the headers with extra values begin, as X-Remote-Extra-.");
+
+    public static Option[] All => [Authorities, Names, Users, Uids, Groups, Extras];
+
+    /// <summary>Without names, kube-apiserver believes every certificate of the authority.</summary>
+    public static string? FindFault(CommandResult flags) =>
+        flags.FindGiven(All) is not null && Array.Find<Option>(
+            [Authorities, Names, Users],
+            option => FlagLists.Split(flags.GetResult(option)?.Tokens.Select(static one => one.Value)) is [])
+            is { } missing
+            ? $"a proxy that names users needs {missing.Name} too"
+            : null;
+
+    public static RequestHeaderOptions? Read(ParseResult flags) => flags.GetValue(Authorities) is not { } file ? null
+        : new(file, flags.ReadList(Names), flags.ReadList(Users))
+        {
+            UidHeaders = flags.ReadList(Uids),
+            GroupHeaders = flags.ReadList(Groups),
+            ExtraPrefixes = flags.ReadList(Extras),
+        };
+}

@@ -1,0 +1,54 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Keelson.ApiServer.Tokens;
+using Keelson.Base.Codec;
+
+namespace Keelson.Cli.Tools;
+
+/// <summary>What the tokens of service accounts say, by the flags of kube-apiserver.</summary>
+internal static class ServiceAccountFlags
+{
+    private static readonly ServiceAccountOptions Usual = new();
+
+    private static readonly Option<string[]> Issuers = FlagLists.Create(
+        "--service-account-issuer",
+        $"The issuer in tokens, otherwise {Usual.Issuers[0]}. Repeat it for former ones that are still accepted.");
+
+    private static readonly Option<string[]> Audiences =
+        FlagLists.Create("--api-audiences", "The audiences of tokens for the API server; otherwise the issuers.");
+
+    private static readonly Option<string> Keys = new Option<string>("--service-account-jwks-uri")
+    {
+        Description = "Where those who verify tokens are told to fetch the keys, instead of this server.",
+    }.Accepting(
+        static text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme == "https",
+        "a URL with https");
+
+    private static readonly Option<string> LifeMax = RoleOptions.Text(
+        "--service-account-max-token-expiration", "0", "Whoever asks for a longer life of a token gets this one.")
+        .Accepting(
+            static text => GoDuration.TryParse(text, out TimeSpan life) && life.TotalHours is 0 or >= 1,
+            "0 for no limit, or a time from 1h on");
+
+    private static readonly Option<bool> Extends = new("--service-account-extend-token-expiration")
+    {
+        Description = "The tokens of pods last a year; with false, the hour that is asked for.",
+        DefaultValueFactory = static _ => true,
+    };
+
+    public static Option[] All => [Issuers, Audiences, Keys, LifeMax, Extends];
+
+    public static string? FindFault(CommandResult flags) =>
+        flags.GetResult(Issuers)?.Tokens.Any(static one => string.IsNullOrWhiteSpace(one.Value)) == true
+            ? $"{Issuers.Name} takes a name or a URL, and got an empty one"
+            : null;
+
+    public static ServiceAccountOptions Read(ParseResult flags) => new()
+    {
+        Issuers = flags.GetValue(Issuers) is [_, ..] issuers ? issuers : Usual.Issuers,
+        Audiences = flags.ReadList(Audiences),
+        KeysUrl = flags.GetValue(Keys) is { } url ? new Uri(url) : null,
+        LifeMax = flags.ReadDuration(LifeMax),
+        ExtendsLife = flags.GetValue(Extends),
+    };
+}
