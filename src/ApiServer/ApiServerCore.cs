@@ -83,7 +83,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         };
         _nodes = new NodeLink(options.Certificates.ReachNodes()) { TrustsUnknown = options.TrustsUnknownNodes };
         _proxy = new ProxyVerb(new ObjectReader(storage), names, _nodes, options.ProxyConnect);
-        _signer = new(options.Certificates.LoadTokenKey(), time) { Options = options.Access.ServiceAccounts };
+        _signer = new TokenSigner(options.Certificates.LoadTokenKey(), time, options.Access.ServiceAccounts);
         _sources = new AccessSources(options.Access, options.Certificates.Clients, time, logger);
         Authentication authentication = CreateAuthentication(options, storage, _signer, time);
         var graph = new NodeGraph(storage, kinds, logger);

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Keelson.ApiServer.Tests.Identity;
 using Keelson.ApiServer.Tokens;
 
 namespace Keelson.ApiServer.Tests;
@@ -18,5 +19,28 @@ public sealed class TokenSignerTests
             string token = signer.Sign(Claims, [TokenSigner.Issuer], TimeSpan.FromMinutes(1));
             Assert.That(await signer.VerifyAsync(token, [TokenSigner.Issuer]), Is.Not.Null);
         }
+    }
+
+    [Test]
+    public async Task Token_OfAFormerKey_IsAcceptedWhileAFileHasThatKey()
+    {
+        using var old = RSA.Create(2048);
+        using var former = new TokenSigner(old, TimeProvider.System);
+        string token = former.Sign(Claims, [TokenSigner.Issuer], TimeSpan.FromMinutes(10));
+        string file = Path.GetTempFileName();
+        TokenSigner Create(params string[] files) =>
+            new(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), TimeProvider.System, new() { KeyFiles = files });
+        await File.WriteAllLinesAsync(
+            file, [TestIssuer.Rsa.ExportRSAPrivateKeyPem(), old.ExportSubjectPublicKeyInfoPem()]);
+        using TokenSigner both = Create(file);
+        using TokenSigner alone = Create();
+        Assert.That(await both.VerifyAsync(token, [TokenSigner.Issuer]), Is.Not.Null);
+        Assert.That(await alone.VerifyAsync(token, [TokenSigner.Issuer]), Is.Null);
+        Assert.That(
+            new TokenDocuments(both).DescribeKeys()["keys"]!.AsArray().Select(static key => (string?)key!["kid"]),
+            Is.EqualTo([alone.PublicKeys.Single().Id, former.PublicKeys.Single().Id]));
+        await File.WriteAllTextAsync(file, "no key");
+        Assert.That(() => Create(file), Throws.TypeOf<FormatException>());
+        File.Delete(file);
     }
 }

@@ -13,6 +13,9 @@ public sealed record ServiceAccountOptions
         init;
     }
 
+    /// <summary>Files with further RSA keys whose tokens are accepted: a former key, or the next one.</summary>
+    public IReadOnlyList<string> KeyFiles { get; init; } = [];
+
     /// <summary>Where others are told to fetch the keys; null for this server.</summary>
     public Uri? KeysUrl { get; init; }
 

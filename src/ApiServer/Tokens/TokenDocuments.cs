@@ -25,20 +25,15 @@ internal sealed class TokenDocuments(TokenSigner signer)
         ["id_token_signing_alg_values_supported"] = new JsonArray(Algorithm),
     };
 
-    public JsonObject DescribeKeys()
+    public JsonObject DescribeKeys() => new() { ["keys"] = new JsonArray([.. signer.PublicKeys.Select(Describe)]) };
+
+    private static JsonObject Describe((string Id, RSAParameters Key) one) => new()
     {
-        RSAParameters key = signer.PublicKey;
-        return new JsonObject
-        {
-            ["keys"] = new JsonArray(new JsonObject
-            {
-                ["use"] = "sig",
-                ["kty"] = "RSA",
-                ["kid"] = signer.KeyId,
-                ["alg"] = Algorithm,
-                ["n"] = Base64Url.EncodeToString(key.Modulus),
-                ["e"] = Base64Url.EncodeToString(key.Exponent),
-            }),
-        };
-    }
+        ["use"] = "sig",
+        ["kty"] = "RSA",
+        ["kid"] = one.Id,
+        ["alg"] = Algorithm,
+        ["n"] = Base64Url.EncodeToString(one.Key.Modulus),
+        ["e"] = Base64Url.EncodeToString(one.Key.Exponent),
+    };
 }

@@ -22,27 +22,30 @@ internal sealed class TokenSigner : IDisposable
     private readonly RSA _key;
     private readonly TimeProvider _time;
     private readonly RsaSecurityKey _verifying;
+    private readonly RsaSecurityKey[] _accepted;
     private readonly JsonWebTokenHandler _handler = new() { SetDefaultTimesOnTokenCreation = false };
 
     /// <param name="key">Owned by the signer.</param>
     /// <param name="time">Decides whether a token has expired.</param>
-    public TokenSigner(RSA key, TimeProvider time)
+    /// <param name="options">Null for the usual ones.</param>
+    /// <exception cref="FormatException">A file of further keys is invalid.</exception>
+    public TokenSigner(RSA key, TimeProvider time, ServiceAccountOptions? options = null)
     {
         _key = key;
         _time = time;
-        KeyId = Base64Url.EncodeToString(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
+        Options = options ?? new();
         // The library's own factory keeps what it made by the key's name, for all signers of the process. It would give
         // this one the key of a server that has been stopped, if both have the same data.
-        _verifying = new RsaSecurityKey(key) { KeyId = KeyId, CryptoProviderFactory = new CryptoProviderFactory() };
+        _verifying = new(key) { KeyId = VerifyingKeys.IdOf(key), CryptoProviderFactory = new CryptoProviderFactory() };
+        _accepted = Options.KeyFiles.SelectMany(VerifyingKeys.Read).Prepend(_verifying)
+            .DistinctBy(static one => one.KeyId).ToArray();
     }
 
-    public ServiceAccountOptions Options { get; init; } = new();
-
-    /// <summary>Derived from the key, as upstream's (pkg/serviceaccount/jwt.go: keyIDFromPublicKey).</summary>
-    public string KeyId { get; }
+    public ServiceAccountOptions Options { get; }
 
     /// <summary>For those who verify tokens without this server.</summary>
-    public RSAParameters PublicKey => _key.ExportParameters(includePrivateParameters: false);
+    public IEnumerable<(string Id, RSAParameters Key)> PublicKeys => _accepted.Select(
+        static one => (one.KeyId, one.Rsa?.ExportParameters(includePrivateParameters: false) ?? one.Parameters));
 
     /// <param name="claims">Whose token it is.</param>
     /// <param name="audiences">Who should accept it.</param>
@@ -77,7 +80,7 @@ internal sealed class TokenSigner : IDisposable
             ValidIssuers = Options.Issuers,
             ValidAlgorithms = [Algorithm],
             ValidAudiences = audiences,
-            IssuerSigningKey = _verifying,
+            IssuerSigningKeys = _accepted,
             LifetimeValidator = IsValidNow,
         });
         // The signature is checked first, so this token is ours, and the client may learn whom it is for.
@@ -111,7 +114,7 @@ internal sealed class TokenSigner : IDisposable
             ValidAlgorithms = [Algorithm],
             AudienceValidator = static (audiences, _, _) => !audiences.Any(),
             RequireAudience = false,
-            IssuerSigningKey = _verifying,
+            IssuerSigningKeys = _accepted,
             LifetimeValidator = static (notBefore, expires, _, _) => notBefore is null && expires is null,
         });
         return result is { IsValid: true, SecurityToken: JsonWebToken read }

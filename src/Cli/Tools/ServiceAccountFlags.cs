@@ -17,6 +17,9 @@ internal static class ServiceAccountFlags
     private static readonly Option<string[]> Audiences =
         FlagLists.Create("--api-audiences", "The audiences of tokens for the API server; otherwise the issuers.");
 
+    private static readonly Option<string[]> KeyFiles = FlagLists.Create(
+        "--service-account-key-file", "Further RSA keys whose tokens are accepted, as a former one; may be repeated.");
+
     private static readonly Option<string> Keys = new Option<string>("--service-account-jwks-uri")
     {
         Description = "Where those who verify tokens are told to fetch the keys, instead of this server.",
@@ -36,17 +39,19 @@ internal static class ServiceAccountFlags
         DefaultValueFactory = static _ => true,
     };
 
-    public static Option[] All => [Issuers, Audiences, Keys, LifeMax, Extends];
+    public static Option[] All => [Issuers, Audiences, KeyFiles, Keys, LifeMax, Extends];
 
     public static string? FindFault(CommandResult flags) =>
-        flags.GetResult(Issuers)?.Tokens.Any(static one => string.IsNullOrWhiteSpace(one.Value)) == true
-            ? $"{Issuers.Name} takes a name or a URL, and got an empty one"
+        Array.Find([Issuers, KeyFiles], option =>
+            flags.GetResult(option)?.Tokens.Any(static one => one.Value.Trim().Length == 0) == true) is { } empty
+            ? $"{empty.Name} got an empty value: is a variable not set?"
             : null;
 
     public static ServiceAccountOptions Read(ParseResult flags) => new()
     {
         Issuers = flags.GetValue(Issuers) is [_, ..] issuers ? issuers : Usual.Issuers,
         Audiences = flags.ReadList(Audiences),
+        KeyFiles = flags.GetValue(KeyFiles) ?? [],
         KeysUrl = flags.GetValue(Keys) is { } url ? new Uri(url) : null,
         LifeMax = flags.ReadDuration(LifeMax),
         ExtendsLife = flags.GetValue(Extends),
