@@ -8,6 +8,7 @@ using Keelson.ApiServer.Aggregation;
 using Keelson.ApiServer.Audit;
 using Keelson.ApiServer.Definitions;
 using Keelson.ApiServer.Edge;
+using Keelson.ApiServer.Encryption;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Matching;
 using Keelson.ApiServer.Metrics;
@@ -54,6 +55,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly AuditTrail? _audit;
     private readonly InFlightLimits _limits;
     private readonly ObjectCounts _counts;
+    private readonly ResourceEncryption _encryption;
     private readonly HistoryCompactor _compactor;
     private readonly ServedKinds _served;
     private readonly TimeProvider _time;
@@ -62,15 +64,16 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private ApiServerCore(
         ApiServerOptions options, IKeyValueStore store, HttpServer server, TimeProvider time, ILogger logger)
     {
-        var storage = new ObjectStorage(store, time);
         _time = time;
         ServedKinds kinds = _served = KindTable.Create(time, options.EventLife);
+        _encryption = new ResourceEncryption(options.Encryption, kinds, () => _metrics!.Meter, time, logger);
+        var storage = new ObjectStorage(store, time) { Transformer = _encryption };
         Kinds = new KindCatalog(kinds);
         var policy = new PolicyView(storage, kinds, time, logger);
         var names = new RandomNames(options.Random);
-        _addresses = new ServiceAddresses(
-            new([.. options.ServiceRanges.Select(static range => range.ToString())], options.NodePorts, names),
-            store, kinds, time, logger);
+        string[] ranges = [.. options.ServiceRanges.Select(static range => range.ToString())];
+        _addresses =
+            new ServiceAddresses(new(ranges, options.NodePorts, names, _encryption), store, kinds, time, logger);
         _caller = new WebhookCaller(storage, names, time) { Connect = options.ProxyConnect };
         _added = CreateAddedAdmission(options, storage, names, logger);
         _aggregator = CreateAggregator(options, storage, names, logger);
@@ -145,6 +148,14 @@ internal sealed class ApiServerCore : IAsyncDisposable
         {
             await core.StartAsync();
             return core;
+        }
+        catch (IOException exception) when (core._encryption.LastFault is { } fault)
+        {
+            await core.DisposeAsync();
+            throw new IOException(
+                $"the start needs objects that cannot be decrypted or encrypted ({fault}): the file of "
+                + "--encryption-provider-config must have all keys that are in use",
+                exception);
         }
         catch
         {
@@ -255,7 +266,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     private async Task StartAsync()
     {
-        _running = _custom.RunAsync(_stop.Token);
+        _running = Task.WhenAll(_encryption.RunAsync(_stop.Token), _custom.RunAsync(_stop.Token));
         _hub.Start();
         // Some default roles belong to these namespaces.
         await SystemObjects.CreateAsync(Writer, _served, _time);

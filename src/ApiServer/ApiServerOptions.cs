@@ -3,6 +3,7 @@ using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Addresses;
 using Keelson.ApiServer.Audit;
 using Keelson.ApiServer.Certificates;
+using Keelson.ApiServer.Encryption;
 using Keelson.Base.Seams;
 using Keelson.Rpc.Server;
 
@@ -69,6 +70,9 @@ public sealed record ApiServerOptions
 
     /// <summary>Null if no request is recorded.</summary>
     public AuditOptions? Audit { get; init; }
+
+    /// <summary>Null if objects are stored as they are.</summary>
+    public EncryptionOptions? Encryption { get; init; }
 
     /// <summary>Limit of concurrent get and list requests. The default is kube-apiserver's.</summary>
     public int ReadsInFlightMax { get; init; } = 400;

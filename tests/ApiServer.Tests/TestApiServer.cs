@@ -11,6 +11,7 @@ using Keelson.Etcd;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.ApiServer.Tests;
@@ -61,10 +62,12 @@ internal sealed class TestApiServer : IAsyncDisposable
     /// <param name="change">Changes the options; may be null.</param>
     /// <param name="store">The store to use; null for a new one.</param>
     /// <param name="clock">The time by which certificates are made and renewed; null for the true one.</param>
+    /// <param name="logger">Null for none.</param>
     public static async Task<TestApiServer> StartAsync(
         Func<ApiServerOptions, ApiServerOptions>? change = null,
         IKeyValueStore? store = null,
-        TimeProvider? clock = null)
+        TimeProvider? clock = null,
+        ILogger? logger = null)
     {
         string directory = Directory.CreateTempSubdirectory("keelson-api-").FullName;
         StoreNode? embedded = store is null ? await StartStoreAsync(directory) : null;
@@ -78,7 +81,7 @@ internal sealed class TestApiServer : IAsyncDisposable
         };
         await File.WriteAllTextAsync(Path.Combine(directory, "pki", "service-accounts.key"), TokenKey.Value);
         ApiServerNode node = await ApiServerNode.StartAsync(
-            change is null ? options : change(options), store, NullLogger.Instance);
+            change is null ? options : change(options), store, logger ?? NullLogger.Instance);
         return new TestApiServer(directory, embedded, store, node, options.Certificates);
     }
 

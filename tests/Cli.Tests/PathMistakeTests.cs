@@ -29,6 +29,7 @@ public sealed class PathMistakeTests : IDisposable
     [TestCase($"{Up} --token-auth-file @/none", "--token-auth-file takes a file, and this user finds none at @/none")]
     [TestCase($"{Up} --token-auth-file @", "@ is a directory")]
     [TestCase($"{Up} --token-auth-file @/file", "line 1 of the token file")]
+    [TestCase($"{Up} --encryption-provider-config @/file", "the encryption configuration is invalid")]
     [TestCase($"{Up} --container-runtime-endpoint unix://@/none", "@/none does not exist: start the runtime")]
     [TestCase($"{Up} --container-runtime-endpoint @/file", "nothing listens at @/file")]
     [TestCase("store verify @/file", "@/file is a file: expected a store's data directory")]

@@ -38,7 +38,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     public ServiceAddresses(
         AddressOptions options, IKeyValueStore store, ServedKinds kinds, TimeProvider time, ILogger logger)
     {
-        var storage = new ObjectStorage(store, time);
+        var storage = new ObjectStorage(store, time) { Transformer = options.Transformer };
         var life = new ObjectLifecycle(time, options.Random);
         var services = new StoredObjects<Service>(storage, kinds, life);
         var addresses = new StoredObjects<IPAddress>(storage, kinds, life);

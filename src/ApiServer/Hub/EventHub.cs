@@ -26,6 +26,7 @@ internal sealed class EventHub : IAsyncDisposable
     private readonly Lock _taking = new();
     private readonly Queue<(EventLog Log, int Bytes)> _kept = new();
     private readonly RevisionWaiters _waiters;
+    private readonly LateObjects _late;
     private readonly CancellationTokenSource _stopping = new();
     private FrozenDictionary<string, KindFeed> _feeds;
     private Task _running = Task.CompletedTask;
@@ -39,6 +40,7 @@ internal sealed class EventHub : IAsyncDisposable
         _time = time;
         _waiters = new RevisionWaiters(time);
         _logger = logger;
+        _late = new LateObjects(storage, _taking, (feed, happened) => Follower!.Apply(feed.Kind, happened), time);
         _feeds = kinds.GroupBy(kind => ObjectKeys.PrefixOf(kind.Description)).ToFrozenDictionary(
             group => group.Key,
             group => new KindFeed(group.First(), new EventLog(group.Key, default), storage));
@@ -100,6 +102,7 @@ internal sealed class EventHub : IAsyncDisposable
     {
         await _stopping.CancelAsync();
         await _running;
+        await _late.Reading;
         _stopping.Dispose();
     }
 
@@ -156,6 +159,7 @@ internal sealed class EventHub : IAsyncDisposable
     /// <summary>Reads the state of the store from which the watch goes on.</summary>
     private async ValueTask<bool> BeginAsync(CancellationToken cancellation)
     {
+        _late.Clear();
         if (await _storage.ReadRevisionAsync(cancellation) is not { IsOK: true, Value: var now }
             || !await Follower.BeginAsync(now.Revision, cancellation))
         {
@@ -224,7 +228,8 @@ internal sealed class EventHub : IAsyncDisposable
             var happened = new StoreEvent(change);
             if (FindFeed(happened.KeyText) is { } feed)
             {
-                Follower.Apply(feed.Kind, happened);
+                happened = happened.DecryptNow(_storage.Transformer);
+                _late.Take(feed, happened, _stopping.Token);
                 feed.Log.Add(happened);
                 Keep(feed.Log, happened.Bytes);
                 if (!news.TryGetValue(feed, out List<StoreEvent>? events))

@@ -11,6 +11,9 @@ internal interface IObjectFollower
     /// <summary>Reads the state as of a revision; false if the store cannot answer now.</summary>
     ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation);
 
-    /// <summary>Applies the next change, of any served kind.</summary>
+    /// <summary>
+    /// Applies the next change, of any served kind. One that waited for a key comes after later changes of other
+    /// objects (<see cref="LateObjects"/>).
+    /// </summary>
     void Apply(ServedKind kind, StoreEvent happened);
 }

@@ -1,5 +1,8 @@
+using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
+using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Hub;
 
@@ -16,7 +19,13 @@ internal sealed class StoreEvent
 
     public string KeyText { get; }
 
-    /// <summary>As the store told it.</summary>
+    /// <summary>The object after the change is still as it was stored, and cannot be read.</summary>
+    public bool IsEncrypted { get; private init; }
+
+    /// <summary>The same for the object before the change.</summary>
+    public bool WasEncrypted { get; private init; }
+
+    /// <summary>As the store told it, but decrypted.</summary>
     public WatchEvent Change => _change;
 
     /// <summary>Of the change; deletions have a revision too.</summary>
@@ -54,9 +63,50 @@ internal sealed class StoreEvent
     /// </summary>
     public StoredObject PreviousOf(ServedKind kind) => new(kind, _change.Previous?.Value ?? default, Revision);
 
+    /// <summary>An event from the store, decrypted as far as that is possible without waiting.</summary>
+    public StoreEvent DecryptNow(IValueTransformer? transformer)
+    {
+        StoredValue? current = IsDelete ? _change.Current : transformer.DecryptNow(_change.Current);
+        StoredValue? previous = _change.Previous is { } before ? transformer.DecryptNow(before) : null;
+        return ReferenceEquals(current, _change.Current) && ReferenceEquals(previous, _change.Previous)
+            ? this
+            : new StoreEvent(new WatchEvent(IsDelete, current ?? _change.Current, previous ?? _change.Previous))
+            {
+                IsEncrypted = current is null,
+                WasEncrypted = previous is null && _change.Previous is not null,
+            };
+    }
+
+    /// <summary>A copy without what <see cref="DecryptNow"/> has left encrypted.</summary>
+    /// <param name="transformer">The same.</param>
+    /// <param name="hasSelectors">Without them only a deletion needs the object before the change.</param>
+    /// <param name="cancellation">Ends the wait for a key.</param>
+    public async ValueTask<ApiResult<StoreEvent>> DecryptAsync(
+        IValueTransformer transformer, bool hasSelectors, CancellationToken cancellation)
+    {
+        StoredValue? before = IsDelete || hasSelectors ? _change.Previous : null;
+        Transformed current = IsEncrypted
+            ? await transformer.DecryptAsync(_change.Current, cancellation)
+            : new(_change.Current.Value);
+        Transformed previous = WasEncrypted && before is not null
+            ? await transformer.DecryptAsync(before, cancellation)
+            : new(before?.Value ?? default);
+        return (current.Fault ?? previous.Fault) is { } fault
+            ? InternalErrors.Of(fault)
+            : new StoreEvent(new WatchEvent(
+                IsDelete,
+                _change.Current with { Value = current.Value },
+                before is null ? null : before with { Value = previous.Value }));
+    }
+
     /// <summary>Reads both headers. Safe for concurrent callers, which compute the same.</summary>
     public void ReadHeaders(ServedKind kind, HeaderReader reader)
     {
+        if (IsEncrypted || WasEncrypted)
+        {
+            throw new ObjectFormatException("it is encrypted");
+        }
+
         if (_change.Previous is { } previous)
         {
             PreviousHeader ??= reader.Read(KeyText, new StoredObject(kind, previous.Value, previous.ModRevision));

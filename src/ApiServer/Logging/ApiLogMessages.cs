@@ -68,6 +68,15 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1016, LogLevel.Error, "a webhook does not answer reviews")]
     public static partial void ReviewFailed(this ILogger logger, string kind, string url, string reason);
 
+    [LoggerMessage(1131, LogLevel.Error, "an object was not decrypted or encrypted; see --encryption-provider-config")]
+    public static partial void ValueNotTransformed(this ILogger logger, string key, string reason);
+
+    [LoggerMessage(1132, LogLevel.Information, "the changed encryption configuration is in effect")]
+    public static partial void EncryptionReloaded(this ILogger logger, string hash);
+
+    [LoggerMessage(1133, LogLevel.Error, "the changed encryption configuration is not used; the former stays")]
+    public static partial void EncryptionNotReloaded(this ILogger logger, string reason);
+
     [LoggerMessage(1081, LogLevel.Error, "certificates could not be renewed; trying again")]
     public static partial void CertificatesNotRenewed(this ILogger logger, string reason);
 

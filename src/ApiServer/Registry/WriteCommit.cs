@@ -26,7 +26,8 @@ internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admissio
         }
 
         ReadOnlyMemory<byte> stored = encoded.Value;
-        if (attempt is { Removes: false, Current: { } current } && stored.Span.SequenceEqual(current.Value.Span))
+        if (attempt is { Removes: false, Current: { } current } && stored.Span.SequenceEqual(current.Value.Span)
+            && !await storage.IsStaleAsync(current, request.Cancellation))
         {
             return new WriteResult(new StoredObject(request.Kind, shown.Value, current.ModRevision), admitted.Value);
         }

@@ -28,11 +28,37 @@ internal sealed class ObjectStorage
         _leases = new SharedLeases(store, time);
     }
 
+    /// <summary>Encrypts what is written and decrypts what is read; null if all is stored as it comes.</summary>
+    public IValueTransformer? Transformer { get; init; }
+
     /// <summary>Reads keys; the result's memory is valid until it is disposed of.</summary>
     public async ValueTask<ApiResult<RangeReply>> ReadAsync(RangeCommand query, CancellationToken cancellation)
     {
         RpcResult<RangeReply> result = await _store.RangeAsync(query, cancellation);
-        return result.IsOK ? result.Value : StorageErrors.Of(result.Status);
+        return !result.IsOK ? StorageErrors.Of(result.Status)
+            : query.KeysOnly || !Transformer.ConcernsAny(result.Value.Values) ? result.Value
+            : await DecryptAsync(result.Value, isList: !query.Keys.RangeEnd.IsEmpty, cancellation);
+    }
+
+    /// <summary>
+    /// Whether an object lies under another key than the one that writes now, or in clear. An update that changes
+    /// nothing must then write it all the same (apiserver, pkg/storage/etcd3/store.go: GuaranteedUpdate).
+    /// </summary>
+    /// <param name="read">As a read gave it.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public async ValueTask<bool> IsStaleAsync(StoredValue read, CancellationToken cancellation)
+    {
+        if (!Transformer.Concerns(read))
+        {
+            return false;
+        }
+
+        RpcResult<RangeReply> result =
+            await _store.RangeAsync(new RangeCommand(KeyBounds.Single(read.Key)), cancellation);
+        using RangeReply? found = result.Value;
+        // In doubt it is written: a rotation must not pass over an object and report success.
+        return found?.Values is not [var stored]
+            || await Transformer!.DecryptAsync(stored, cancellation) is not { Fault: null, IsStale: false };
     }
 
     /// <summary>Reads the newest value of one key. The result owns its memory.</summary>
@@ -78,9 +104,16 @@ internal sealed class ObjectStorage
                 ],
             },
             cancellation);
-        return result.IsOK
-            ? result.Value.Outcomes.OfType<TxnOutcome.Range>().SelectMany(outcome => outcome.Result.Values).ToList()
-            : StorageErrors.Of(result.Status);
+        if (!result.IsOK)
+        {
+            return StorageErrors.Of(result.Status);
+        }
+
+        List<StoredValue> found =
+            [.. result.Value.Outcomes.OfType<TxnOutcome.Range>().SelectMany(outcome => outcome.Result.Values)];
+        return Transformer.ConcernsAny(found)
+            ? await Transformer!.DecryptAsync(found, isList: true, cancellation)
+            : found;
     }
 
     /// <summary>Writes a key if the conditions hold.</summary>
@@ -89,6 +122,12 @@ internal sealed class ObjectStorage
         if (write.IsDryRun)
         {
             return await TryAsync(write, cancellation);
+        }
+
+        ApiResult<ObjectWrite> encrypted = Transformer?.Encrypt(write) ?? write;
+        if (!encrypted.IsOK)
+        {
+            return encrypted.Error;
         }
 
         LeaseId lease = default;
@@ -103,7 +142,7 @@ internal sealed class ObjectStorage
             lease = taken.Value.Lease;
         }
 
-        TxnCommand command = OneChangePerKind.Require(ToCommand(write, lease));
+        TxnCommand command = OneChangePerKind.Require(ToCommand(encrypted.Value, lease));
         RpcResult<TxnReply> result = await _store.TxnAsync(command, cancellation);
         if (!result.IsOK)
         {
@@ -112,10 +151,14 @@ internal sealed class ObjectStorage
 
         StoredValue? current =
             result.Value.Outcomes is [TxnOutcome.Range { Result.Values: [var found] }] ? found : null;
-        return new WriteOutcome(result.Value.Succeeded, result.Value.Header.Revision, current);
+        var outcome = new WriteOutcome(result.Value.Succeeded, result.Value.Header.Revision, current);
+        return Transformer.Concerns(current) ? await DecryptAsync(outcome, write, cancellation) : outcome;
     }
 
-    /// <summary>Watches all changes below a prefix after a revision, with previous values.</summary>
+    /// <summary>
+    /// Watches all changes below a prefix after a revision, with previous values. They come as they are stored: only
+    /// the caller knows which it needs, and whether it may wait for their keys.
+    /// </summary>
     /// <param name="prefix">Empty for all keys.</param>
     /// <param name="after">The last revision that the caller has.</param>
     /// <param name="progressInterval">How often to ask how far the watch is; null for never.</param>
@@ -151,6 +194,34 @@ internal sealed class ObjectStorage
     private static TxnOperation ToOperation(ObjectWrite write, LeaseId lease) => write.Value is { } value
         ? new TxnOperation.Put(new PutCommand(write.Key, value) { Lease = lease })
         : new TxnOperation.DeleteRange(new DeleteRangeCommand(KeyBounds.Single(write.Key)));
+
+    private async ValueTask<ApiResult<RangeReply>> DecryptAsync(
+        RangeReply read, bool isList, CancellationToken cancellation)
+    {
+        ApiResult<IReadOnlyList<StoredValue>> plain = default;
+        try
+        {
+            plain = await Transformer!.DecryptAsync(read.Values, isList, cancellation);
+            return plain.IsOK ? read with { Values = plain.Value } : plain.Error;
+        }
+        finally
+        {
+            if (plain.Value is null)
+            {
+                read.Dispose();
+            }
+        }
+    }
+
+    /// <summary>A creation needs only to know that the name is taken, even by something that it cannot read.</summary>
+    private async ValueTask<ApiResult<WriteOutcome>> DecryptAsync(
+        WriteOutcome outcome, ObjectWrite write, CancellationToken cancellation)
+    {
+        Transformed plain = await Transformer!.DecryptAsync(outcome.Current!, cancellation);
+        return plain.Fault is null ? outcome with { Current = outcome.Current! with { Value = plain.Value } }
+            : write.Expected.Value == 0 ? outcome
+            : InternalErrors.Of(plain.Fault);
+    }
 
     /// <summary>If the shared lease was revoked, the next write takes a new one.</summary>
     private StatusError Explain(RpcStatus status)

@@ -92,9 +92,9 @@ internal sealed class ListAnswer : Answer
                 return;
             }
 
-            if (await ReadPieceAsync() is not null)
+            if (await ReadPieceAsync() is { } error)
             {
-                http.Abort();
+                await FailAsync(http, error, cancellation);
                 return;
             }
         }
@@ -109,6 +109,17 @@ internal sealed class ListAnswer : Answer
 
         await http.Response.BodyWriter.WriteAsync(_content.WrittenMemory, cancellation);
         _content.Release();
+    }
+
+    private async Task FailAsync(HttpContext http, StatusError error, CancellationToken cancellation)
+    {
+        if (http.Response.HasStarted)
+        {
+            http.Abort();
+            return;
+        }
+
+        await Explain(error).SendAsync(http, cancellation);
     }
 
     /// <summary>Null on success.</summary>

@@ -65,7 +65,7 @@ internal sealed class WatchSource(
         }
 
         IsIdle = _events.Count == 0;
-        return _ownHeaders is null ? null : await CopyEventsAsync();
+        return await DecryptEventsAsync() ?? (_ownHeaders is null ? null : await CopyEventsAsync());
     }
 
     /// <summary>Makes sure that an event has the headers that the selectors need.</summary>
@@ -78,6 +78,29 @@ internal sealed class WatchSource(
         }
 
         happened.ReadHeaders(kind, _ownHeaders);
+    }
+
+    /// <summary>The hub waits for no key, so the watches that need one do.</summary>
+    private async ValueTask<StatusError?> DecryptEventsAsync()
+    {
+        for (int index = 0; index < _events.Count; index++)
+        {
+            StoreEvent happened = _events[index];
+            if ((happened.IsEncrypted || happened.WasEncrypted)
+                && happened.KeyText.StartsWith(Prefix, StringComparison.Ordinal))
+            {
+                ApiResult<StoreEvent> plain =
+                    await happened.DecryptAsync(storage.Transformer!, !selection.IsEmpty, call.Cancellation);
+                if (!plain.IsOK)
+                {
+                    return plain.Error;
+                }
+
+                _events[index] = plain.Value;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Replaces the shared events by this watch's own, in its version.</summary>
@@ -134,7 +157,8 @@ internal sealed class WatchSource(
 
                 if (batch.Events.Count > 0)
                 {
-                    _events.AddRange(batch.Events.Select(change => new StoreEvent(change)));
+                    _events.AddRange(
+                        batch.Events.Select(change => new StoreEvent(change).DecryptNow(storage.Transformer)));
                     Position = _events[^1].Revision;
                     return _events.Exists(happened => happened.IsBlind)
                         ? StatusErrors.Expired($"too old resource version: {Position.Value}")

@@ -41,6 +41,7 @@ internal static class ApiServerFlags
         Store.AddTo(command);
         AccessFlags.AddTo(command);
         AuditFlags.AddTo(command);
+        EncryptionFlags.AddTo(command);
         Port.DefaultValueFactory = static _ => ApiPort;
         Option[] all =
         [
@@ -64,6 +65,7 @@ internal static class ApiServerFlags
         TokenFile = flags.GetValue(Tokens),
         Access = AccessFlags.Read(flags),
         Audit = AuditFlags.Read(flags),
+        Encryption = EncryptionFlags.Read(flags),
         EventLife = flags.ReadDuration(EventLife),
         CompactionInterval = flags.ReadDuration(CompactionInterval),
         // The store is remote and has its own quota.

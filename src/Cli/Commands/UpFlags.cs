@@ -81,6 +81,7 @@ internal static class UpFlags
         AutoscalerFlags.AddTo(command);
         AccessFlags.AddTo(command);
         AuditFlags.AddTo(command);
+        EncryptionFlags.AddTo(command);
         MasterFlags.AddTo(command);
         RemoteStore.AddTo(command);
     }

@@ -166,6 +166,7 @@ internal sealed class UpRun(UpSettings settings)
         TokenFile = settings.TokenFile,
         Access = AccessFlags.Read(Flags),
         Audit = AuditFlags.Read(Flags),
+        Encryption = EncryptionFlags.Read(Flags),
         ChecksPolicyTypes = settings.ControlPlane.HasControllers,
     }.WithServiceRanges(Flags).WithTls(Flags);
 

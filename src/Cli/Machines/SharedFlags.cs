@@ -20,6 +20,9 @@ internal static class SharedFlags
         "--disable-controllers", "--disable-scheduler", "--disable-provisioner",
         "--horizontal-pod-autoscaler-sync-period", "--horizontal-pod-autoscaler-downscale-stabilization",
         "--horizontal-pod-autoscaler-tolerance", "--tls-san", "--kubelet-insecure-tls",
+        // The keys do not go with the path, into the store or a backup. A master that lacks them does not start,
+        // instead of writing in clear.
+        EncryptionFlags.FileFlag, EncryptionFlags.ReloadFlag,
     ];
 
     /// <summary>Those that were given, as NAME=VALUE.</summary>
@@ -32,7 +35,8 @@ internal static class SharedFlags
                : given.Option is Option<string[]> ? string.Join(',', given.Tokens.Select(static one => one.Value))
                : given.Tokens[^1].Value
            where value.Length > 0
-           select $"{name}={(OfFiles.Contains(name) ? Path.GetFullPath(value) : value)}",
+           let isPath = OfFiles.Contains(name) || name == EncryptionFlags.FileFlag
+           select $"{name}={(isPath ? Path.GetFullPath(value) : value)}",
     ];
 
     /// <summary>Nodes take no other flags from their cluster, whatever it sends.</summary>

@@ -34,6 +34,7 @@ internal static class PathRules
         ["--audit-policy-file"] = FaultOfFile,
         ["--audit-webhook-config-file"] = FaultOfFile,
         ["--audit-log-path"] = static path => Directory.Exists(path) ? FaultOfFile(path) : null,
+        [EncryptionFlags.FileFlag] = FaultOfFile,
         ["--root-ca-file"] = FaultOfFile,
         ["--client-ca-file"] = FaultOfFile,
         ["--service-account-private-key-file"] = FaultOfFile,

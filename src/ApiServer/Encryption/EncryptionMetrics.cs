@@ -1,0 +1,89 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using Keelson.Rpc.Metrics;
+
+namespace Keelson.ApiServer.Encryption;
+
+/// <summary>
+/// Under upstream's names (apiserver, pkg/storage/value/metrics.go and encrypt/envelope/metrics). Users and plugins
+/// choose the values of labels, so the number of series is limited.
+/// </summary>
+/// <param name="meter">The server's; it is made later.</param>
+internal sealed class EncryptionMetrics(Func<Meter> meter)
+{
+    public const string ToStorage = "to_storage";
+    public const string FromStorage = "from_storage";
+
+    private const int SeriesMax = 10_000;
+
+    private static readonly Family Operations = new(
+        "apiserver_storage_transformation_operations_total",
+        "Encryptions and decryptions of stored values.",
+        ["resource", "transformation_type", "transformer_prefix", "status"]);
+
+    private static readonly Family Seconds = new(
+        "apiserver_storage_transformation_duration_seconds",
+        "How long encryptions and decryptions took that succeeded.",
+        ["transformation_type", "transformer_prefix"],
+        Doubling(5e-6, 25));
+
+    private static readonly Family Reloads = new(
+        "apiserver_encryption_config_controller_automatic_reloads_total",
+        "Attempts to use a changed encryption configuration.",
+        ["status"]);
+
+    private readonly ConcurrentDictionary<Series, Instrument> _all = new();
+    private readonly Lock _adding = new();
+
+    public void Transform(string resource, string direction, string provider, bool isOK, long began)
+    {
+        Count(new(Operations, resource, direction, provider, isOK ? "OK" : "unknown-non-grpc"));
+        if (isOK)
+        {
+            Record(new(Seconds, direction, provider), began);
+        }
+    }
+
+    public void Reload(string status) => Count(new(Reloads, status));
+
+    /// <summary>By this hash one sees whether all masters have the same file.</summary>
+    public void Describe(Func<string> hash) => meter().CreateObservableGauge(
+        "apiserver_encryption_config_controller_last_config_info",
+        () => new Measurement<long>(1, new KeyValuePair<string, object?>("hash", hash())),
+        null,
+        "The encryption configuration that is in effect.");
+
+    private static double[] Doubling(double first, int count) =>
+        [.. Enumerable.Range(0, count).Select(index => first * (1 << index))];
+
+    private void Count(Series series) => (Find(series) as Counter<long>)?.Add(1);
+
+    private void Record(Series series, long began) =>
+        (Find(series) as Histogram<double>)?.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
+
+    private Instrument? Find(Series series) => _all.TryGetValue(series, out Instrument? known) ? known : Add(series);
+
+    private Instrument? Add(Series series)
+    {
+        (string name, string help, string[] names, double[]? bounds) = series.Family;
+        KeyValuePair<string, object?>[] labels =
+        [
+            .. names.Zip(
+                [series.First, series.Second, series.Third, series.Fourth],
+                static (name, value) => new KeyValuePair<string, object?>(name, value)),
+        ];
+        lock (_adding)
+        {
+            return _all.Count >= SeriesMax ? null : _all.GetOrAdd(series, _ => bounds is null
+                ? meter().CreateCounter<long>(name, null, help, Labels.Of(labels))
+                : meter().CreateBucketed(name, help, bounds, labels));
+        }
+    }
+
+    /// <summary>A counter, or a histogram if it has bounds.</summary>
+    private sealed record Family(string Name, string Help, string[] Labels, double[]? Bounds = null);
+
+    private readonly record struct Series(
+        Family Family, string First = "", string Second = "", string Third = "", string Fourth = "");
+}

@@ -1,0 +1,12 @@
+namespace Keelson.ApiServer.Encryption;
+
+/// <summary>Which objects an API server encrypts in its store, and how (docs/operations/encryption.md).</summary>
+/// <param name="ConfigurationFile">An EncryptionConfiguration of apiserver.config.k8s.io/v1.</param>
+public sealed record EncryptionOptions(string ConfigurationFile)
+{
+    /// <summary>Changes of the file take effect while the server runs.</summary>
+    public bool Reloads { get; init; }
+
+    /// <summary>How often the server looks at the file.</summary>
+    internal TimeSpan ReloadInterval { get; init; } = TimeSpan.FromSeconds(5);
+}

@@ -1,0 +1,141 @@
+using System.Diagnostics.Metrics;
+using System.Text;
+using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Encryption;
+
+/// <summary>
+/// Encryption at rest, by the configuration that is in effect. Without one it only refuses encrypted values.
+/// </summary>
+internal sealed class ResourceEncryption : IValueTransformer
+{
+    /// <summary>Clients and the server itself repeat what has failed.</summary>
+    private static readonly TimeSpan LogPause = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _reporting = new();
+    private readonly EncryptionOptions? _options;
+    private readonly ServedKinds _kinds;
+    private readonly EncryptionMetrics _metrics;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private volatile EncryptionRules? _rules;
+    private long _loggedAt;
+    private string? _refusal;
+
+    /// <param name="options">Null if nothing is encrypted.</param>
+    /// <param name="kinds">Those that are built in.</param>
+    /// <param name="meter">The server's; it is made later.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="logger">Receives what fails.</param>
+    /// <exception cref="FormatException">The configuration is invalid.</exception>
+    public ResourceEncryption(
+        EncryptionOptions? options, ServedKinds kinds, Func<Meter> meter, TimeProvider time, ILogger logger)
+    {
+        (_options, _kinds, _time, _logger) = (options, kinds, time, logger);
+        _metrics = new EncryptionMetrics(meter);
+        _rules = options is null ? null : Load(File.ReadAllBytes(options.ConfigurationFile));
+    }
+
+    public string? LastFault { get; private set; }
+
+    public bool Concerns(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+        IdentityCipher.IsEncrypted(value) || _rules?.Find(key) is not null;
+
+    public Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain) =>
+        Note(key, CipherOf(key).Encrypt(key, plain));
+
+    public Transformed Decrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored) =>
+        Note(key, CipherOf(key).Decrypt(key, stored));
+
+    public Task RunAsync(CancellationToken stop)
+    {
+        if (_rules is not null)
+        {
+            _metrics.Describe(() => _rules.Hash);
+        }
+
+        return _options is { Reloads: true }
+            ? RepeatAsync(ReloadAsync, _options.ReloadInterval, stop)
+            : Task.CompletedTask;
+    }
+
+    /// <summary>An invalid file changes nothing (apiserver, pkg/server/options/encryptionconfig/controller).</summary>
+    public async Task ReloadAsync()
+    {
+        try
+        {
+            byte[] text = await File.ReadAllBytesAsync(_options!.ConfigurationFile);
+            string hash = EncryptionRules.HashOf(text);
+            if (hash == _rules!.Hash)
+            {
+                _refusal = null;
+                return;
+            }
+
+            (_rules, _refusal) = (Load(text), null);
+            _metrics.Reload("success");
+            _logger.EncryptionReloaded(hash);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException)
+        {
+            Refuse(exception.Message);
+        }
+    }
+
+    private IValueCipher CipherOf(ReadOnlySpan<byte> key) =>
+        (IValueCipher?)_rules?.Find(key) ?? IdentityCipher.Instance;
+
+    private EncryptionRules Load(byte[] text) => new(text, new StoredResources(_kinds), _metrics);
+
+    private async Task RepeatAsync(Func<Task> work, TimeSpan interval, CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(interval, _time);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(stop))
+            {
+                await work().WaitAsync(stop);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The server is stopping.
+        }
+    }
+
+    private void Refuse(string reason)
+    {
+        _metrics.Reload("failure");
+        if (reason != _refusal)
+        {
+            _logger.EncryptionNotReloaded(_refusal = reason);
+        }
+    }
+
+    private Transformed Note(ReadOnlySpan<byte> key, Transformed result)
+    {
+        if (result is { Fault: { } fault, FetchKey: null })
+        {
+            Report(Encoding.UTF8.GetString(key), fault);
+        }
+
+        return result;
+    }
+
+    private void Report(string key, string fault)
+    {
+        lock (_reporting)
+        {
+            if (LastFault is null || _time.GetElapsedTime(_loggedAt) >= LogPause)
+            {
+                _loggedAt = _time.GetTimestamp();
+                _logger.ValueNotTransformed(key, fault);
+            }
+
+            LastFault = $"{key}: {fault}";
+        }
+    }
+}

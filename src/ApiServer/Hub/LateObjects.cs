@@ -1,0 +1,100 @@
+using System.Text;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+
+namespace Keelson.ApiServer.Hub;
+
+/// <summary>
+/// Objects whose last change the followers have not got, because the hub could not decrypt it at once and waits for
+/// nobody. They are read until that succeeds; meanwhile followers keep what they knew. There is at most one entry for
+/// each stored object.
+/// </summary>
+/// <param name="storage">Fetches keys when it reads.</param>
+/// <param name="taking">The hub's lock, under which followers get changes.</param>
+/// <param name="apply">Gives a change to the followers.</param>
+/// <param name="time">For pauses.</param>
+internal sealed class LateObjects(
+    ObjectStorage storage, Lock taking, Action<KindFeed, StoreEvent> apply, TimeProvider time)
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
+
+    private readonly Dictionary<string, (KindFeed Feed, Revision Revision)> _missing = [];
+    private bool _isReading;
+
+    /// <summary>Ends when nothing is missing, or the hub stops.</summary>
+    public Task Reading { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Gives a change to the followers, now or later. The caller holds the lock.</summary>
+    public void Take(KindFeed feed, StoreEvent happened, CancellationToken stop)
+    {
+        if (!happened.IsEncrypted)
+        {
+            _missing.Remove(happened.KeyText);
+            apply(feed, happened);
+            return;
+        }
+
+        _missing[happened.KeyText] = (feed, happened.Revision);
+        Reading = _isReading ? Reading : ReadAllAsync(stop);
+    }
+
+    /// <summary>The followers are about to read everything themselves.</summary>
+    public void Clear()
+    {
+        lock (taking)
+        {
+            _missing.Clear();
+        }
+    }
+
+    private async Task ReadAllAsync(CancellationToken stop)
+    {
+        _isReading = true;
+        await Task.Yield();
+        try
+        {
+            for (TimeSpan pause = FirstPause; List() is [_, ..] keys;)
+            {
+                foreach (string key in keys)
+                {
+                    await ReadAsync(key, stop);
+                }
+
+                await Task.Delay(pause, time, stop);
+                pause = pause < PauseMax / 2 ? pause * 2 : PauseMax;
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The hub is stopping.
+        }
+    }
+
+    private string[] List()
+    {
+        lock (taking)
+        {
+            _isReading = _missing.Count > 0;
+            return [.. _missing.Keys];
+        }
+    }
+
+    private async Task ReadAsync(string key, CancellationToken stop)
+    {
+        if ((await storage.ReadAsync(Encoding.UTF8.GetBytes(key), stop)).Value?.Stored is not { } stored)
+        {
+            return;
+        }
+
+        lock (taking)
+        {
+            // The hub is about to see any other revision.
+            if (_missing.TryGetValue(key, out var late) && late.Revision == stored.ModRevision)
+            {
+                _missing.Remove(key);
+                apply(late.Feed, new StoreEvent(new WatchEvent(IsDelete: false, stored, Previous: null)));
+            }
+        }
+    }
+}
