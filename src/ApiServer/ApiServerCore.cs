@@ -154,7 +154,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
             await core.DisposeAsync();
             throw new IOException(
                 $"the start needs objects that cannot be decrypted or encrypted ({fault}): the file of "
-                + "--encryption-provider-config must have all keys that are in use",
+                + "--encryption-provider-config must have all keys that are in use, and its plugins must run",
                 exception);
         }
         catch
@@ -266,6 +266,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     private async Task StartAsync()
     {
+        await _encryption.StartAsync();
         _running = Task.WhenAll(_encryption.RunAsync(_stop.Token), _custom.RunAsync(_stop.Token));
         _hub.Start();
         // Some default roles belong to these namespaces.

@@ -22,16 +22,23 @@ internal sealed class HealthHandler(ObjectStorage storage)
         string[] parts = HealthPaths.IsProbe(call.Info.Path) ? call.Info.Path.Trim('/').Split('/') : [];
         return parts switch
         {
-            [var root] => await AnswerAsync(root, root == "readyz" ? HealthPaths.Checks : OfLiveness, call),
-            [_, var check] when HealthPaths.Checks.Contains(check) => await IsWellAsync(check, call.Cancellation)
-                ? DocumentAnswer.OfText("ok")
-                : Fail("internal server error: the check failed\n"),
+            [var root] => await AnswerAsync(root, ChecksOf(root), call),
+            [var root, var check] when HealthPaths.Checks.Contains(check) || ChecksOf(root).Contains(check) =>
+                await IsWellAsync(check, call.Cancellation)
+                    ? DocumentAnswer.OfText("ok")
+                    : Fail("internal server error: the check failed\n"),
             _ => null,
         };
     }
 
     private static DocumentAnswer Fail(string text) =>
         DocumentAnswer.OfText(text, StatusCodes.Status500InternalServerError);
+
+    private IReadOnlyList<string> ChecksOf(string root)
+    {
+        IReadOnlyList<string> usual = root == "readyz" ? HealthPaths.Checks : OfLiveness;
+        return root != "livez" && storage.Transformer is { HasHealthCheck: true } ? [.. usual, HealthPaths.Kms] : usual;
+    }
 
     private async ValueTask<Answer> AnswerAsync(string root, IReadOnlyList<string> checks, ApiCall call)
     {
@@ -67,6 +74,11 @@ internal sealed class HealthHandler(ObjectStorage storage)
         if (check == HealthPaths.Ping)
         {
             return true;
+        }
+
+        if (check == HealthPaths.Kms)
+        {
+            return await storage.Transformer!.IsWellAsync(cancellation);
         }
 
         ApiResult<CurrentRevision> read = await storage.ReadRevisionAsync(cancellation);

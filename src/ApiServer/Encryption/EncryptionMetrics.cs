@@ -33,6 +33,20 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
         "Attempts to use a changed encryption configuration.",
         ["status"]);
 
+    private static readonly Family Misses = new(
+        "apiserver_storage_envelope_transformation_cache_misses_total", "Keys that a KMS plugin was asked for.", []);
+
+    private static readonly Family Calls = new(
+        "apiserver_envelope_encryption_kms_operations_latency_seconds",
+        "How long calls of KMS plugins took.",
+        ["provider_name", "method_name", "grpc_status_code"],
+        Doubling(1e-4, 20));
+
+    private static readonly Family KeyUses = new(
+        "apiserver_envelope_encryption_key_id_hash_total",
+        "Encryptions and decryptions under each key of a KMS plugin.",
+        ["transformation_type", "provider_name", "key_id_hash"]);
+
     private readonly ConcurrentDictionary<Series, Instrument> _all = new();
     private readonly Lock _adding = new();
 
@@ -46,6 +60,14 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
     }
 
     public void Reload(string status) => Count(new(Reloads, status));
+
+    public void Miss() => Count(new(Misses));
+
+    public void Call(string provider, string method, string code, long began) =>
+        Record(new(Calls, provider, method, code), began);
+
+    public void UseKey(string direction, string provider, string hash) =>
+        Count(new(KeyUses, direction, provider, hash));
 
     /// <summary>By this hash one sees whether all masters have the same file.</summary>
     public void Describe(Func<string> hash) => meter().CreateObservableGauge(

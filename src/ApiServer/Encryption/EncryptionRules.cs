@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Keelson.ApiServer.Encryption.Configuration;
+using Keelson.ApiServer.Encryption.Kms;
 
 namespace Keelson.ApiServer.Encryption;
 
@@ -21,16 +22,19 @@ internal sealed class EncryptionRules
     private readonly ILookup<ResourceName, ProviderKey> _keys;
     private readonly StoredResources _resources;
     private readonly EncryptionMetrics _metrics;
+    private readonly List<KmsProvider> _plugins = [];
 
     /// <param name="text">The file.</param>
     /// <param name="resources">Of the server.</param>
     /// <param name="metrics">Of the server.</param>
+    /// <param name="connect">Gives the provider for a plugin.</param>
     /// <exception cref="FormatException">It is no valid configuration.</exception>
-    public EncryptionRules(byte[] text, StoredResources resources, EncryptionMetrics metrics)
+    public EncryptionRules(
+        byte[] text, StoredResources resources, EncryptionMetrics metrics, Func<KmsSettings, KmsProvider> connect)
     {
         (_resources, _metrics, Hash) = (resources, metrics, HashOf(text));
         _keys = (from entry in EncryptionConfiguration.Parse(text).Resources!
-                 let keys = entry.Providers!.SelectMany(KeysOf).ToList()
+                 let keys = entry.Providers!.SelectMany(provider => KeysOf(provider, connect)).ToList()
                  from name in entry.Resources!
                  from key in keys
                  select (Name: ResourceName.Parse(name), Key: key)).ToLookup(one => one.Name, one => one.Key);
@@ -38,6 +42,8 @@ internal sealed class EncryptionRules
 
     /// <summary>Of the file.</summary>
     public string Hash { get; }
+
+    public IReadOnlyList<KmsProvider> Plugins => _plugins;
 
     public static string HashOf(byte[] bytes) => $"sha256:{Convert.ToHexStringLower(SHA256.HashData(bytes))}";
 
@@ -61,14 +67,19 @@ internal sealed class EncryptionRules
         string provider, NamedKeys keys, Func<byte[], IValueCipher> create) =>
         keys.Keys!.Select(key => new ProviderKey($"k8s:enc:{provider}:v1:", $"{key.Name}:", create(key.Decode()!)));
 
-    private static IEnumerable<ProviderKey> KeysOf(ProviderChoice provider)
+    private IEnumerable<ProviderKey> KeysOf(ProviderChoice provider, Func<KmsSettings, KmsProvider> connect)
     {
+        if (provider.Kms is { } kms)
+        {
+            _plugins.Add(connect(kms));
+            return [new ProviderKey($"k8s:enc:kms:v2:{kms.Name}:", "", _plugins[^1])];
+        }
+
         return provider switch
         {
             { Aesgcm: { } keys } => KeysOf("aesgcm", keys, static secret => new GcmCipher(secret)),
             { Aescbc: { } keys } => KeysOf("aescbc", keys, static secret => new CbcCipher(secret)),
             { Secretbox: { } keys } => KeysOf("secretbox", keys, static secret => new SecretboxCipher(secret)),
-            { Kms: not null } => throw new FormatException("the provider kms is not supported: use secretbox"),
             _ => [ProviderKey.Identity],
         };
     }

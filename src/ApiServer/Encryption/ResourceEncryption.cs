@@ -1,5 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Keelson.ApiServer.Encryption.Configuration;
+using Keelson.ApiServer.Encryption.Kms;
 using Keelson.ApiServer.Logging;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
@@ -15,6 +17,8 @@ internal sealed class ResourceEncryption : IValueTransformer
     /// <summary>Clients and the server itself repeat what has failed.</summary>
     private static readonly TimeSpan LogPause = TimeSpan.FromSeconds(10);
 
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+
     private readonly Lock _reporting = new();
     private readonly EncryptionOptions? _options;
     private readonly ServedKinds _kinds;
@@ -22,6 +26,9 @@ internal sealed class ResourceEncryption : IValueTransformer
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private volatile EncryptionRules? _rules;
+
+    /// <summary>From a changed file, while one of its plugins does not work.</summary>
+    private EncryptionRules? _waiting;
     private long _loggedAt;
     private string? _refusal;
 
@@ -41,6 +48,9 @@ internal sealed class ResourceEncryption : IValueTransformer
 
     public string? LastFault { get; private set; }
 
+    /// <summary>A file that is reloaded may get a plugin, and the checks of a server stay the same.</summary>
+    public bool HasHealthCheck => _options?.Reloads == true || _rules?.Plugins.Count > 0;
+
     public bool Concerns(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         IdentityCipher.IsEncrypted(value) || _rules?.Find(key) is not null;
 
@@ -50,19 +60,27 @@ internal sealed class ResourceEncryption : IValueTransformer
     public Transformed Decrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored) =>
         Note(key, CipherOf(key).Decrypt(key, stored));
 
-    public Task RunAsync(CancellationToken stop)
+    public async Task<bool> IsWellAsync(CancellationToken cancellation) =>
+        _rules is not { } rules || await FindFaultAsync(rules).WaitAsync(cancellation) is null;
+
+    /// <summary>Gets the first keys of plugins. Without them the server starts too, and is not ready.</summary>
+    public async Task StartAsync()
     {
-        if (_rules is not null)
+        if (_rules is { } rules)
         {
             _metrics.Describe(() => _rules.Hash);
+            await FindFaultAsync(rules);
         }
-
-        return _options is { Reloads: true }
-            ? RepeatAsync(ReloadAsync, _options.ReloadInterval, stop)
-            : Task.CompletedTask;
     }
 
-    /// <summary>An invalid file changes nothing (apiserver, pkg/server/options/encryptionconfig/controller).</summary>
+    public Task RunAsync(CancellationToken stop) => _options is null ? Task.CompletedTask : Task.WhenAll(
+        RepeatAsync(PollAsync, Tick, stop),
+        _options.Reloads ? RepeatAsync(ReloadAsync, _options.ReloadInterval, stop) : Task.CompletedTask);
+
+    /// <summary>
+    /// A file that is invalid, or names a plugin that does not work, changes nothing (apiserver,
+    /// pkg/server/options/encryptionconfig/controller).
+    /// </summary>
     public async Task ReloadAsync()
     {
         try
@@ -71,13 +89,20 @@ internal sealed class ResourceEncryption : IValueTransformer
             string hash = EncryptionRules.HashOf(text);
             if (hash == _rules!.Hash)
             {
-                _refusal = null;
+                (_waiting, _refusal) = (null, null);
                 return;
             }
 
-            (_rules, _refusal) = (Load(text), null);
+            EncryptionRules next = _waiting = _waiting?.Hash == hash ? _waiting : Load(text);
+            if (await FindFaultAsync(next) is { } fault)
+            {
+                Refuse(fault);
+                return;
+            }
+
+            (_rules, _waiting, _refusal) = (next, null, null);
             _metrics.Reload("success");
-            _logger.EncryptionReloaded(hash);
+            _logger.EncryptionReloaded(next.Hash);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException)
         {
@@ -85,10 +110,28 @@ internal sealed class ResourceEncryption : IValueTransformer
         }
     }
 
+    private static async Task<string?> FindFaultAsync(EncryptionRules rules) =>
+        (await Task.WhenAll(rules.Plugins.Select(static one => one.CheckAsync()))).OfType<string>().FirstOrDefault();
+
     private IValueCipher CipherOf(ReadOnlySpan<byte> key) =>
         (IValueCipher?)_rules?.Find(key) ?? IdentityCipher.Instance;
 
-    private EncryptionRules Load(byte[] text) => new(text, new StoredResources(_kinds), _metrics);
+    private EncryptionRules Load(byte[] text) => new(text, new StoredResources(_kinds), _metrics, Connect);
+
+    /// <summary>A plugin that stays in the file keeps its keys.</summary>
+    private KmsProvider Connect(KmsSettings settings) =>
+        _rules?.Plugins.FirstOrDefault(one => one.Settings == settings) ?? new(settings, _metrics, _time, _logger);
+
+    /// <summary>No plugin waits for another.</summary>
+    private Task PollAsync()
+    {
+        foreach (KmsProvider plugin in _rules!.Plugins)
+        {
+            plugin.Poll();
+        }
+
+        return Task.CompletedTask;
+    }
 
     private async Task RepeatAsync(Func<Task> work, TimeSpan interval, CancellationToken stop)
     {

@@ -77,6 +77,9 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1133, LogLevel.Error, "the changed encryption configuration is not used; the former stays")]
     public static partial void EncryptionNotReloaded(this ILogger logger, string reason);
 
+    [LoggerMessage(1134, LogLevel.Warning, "a KMS plugin does not work, or works again")]
+    public static partial void KmsPluginChanged(this ILogger logger, string name, string reason);
+
     [LoggerMessage(1081, LogLevel.Error, "certificates could not be renewed; trying again")]
     public static partial void CertificatesNotRenewed(this ILogger logger, string reason);
 

@@ -12,6 +12,9 @@ internal static class HealthPaths
     /// <summary>Passes while the store answers.</summary>
     public const string Store = "etcd";
 
+    /// <summary>Passes while the KMS plugins work. Only on servers that may have one, and never in /livez.</summary>
+    public const string Kms = "kms-providers";
+
     private static readonly string[] Roots = ["/healthz", "/livez", "/readyz"];
 
     public static IReadOnlyList<string> Checks { get; } = [Ping, Store];

@@ -15,4 +15,9 @@ internal interface IValueTransformer
     Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain);
 
     Transformed Decrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored);
+
+    /// <summary>Whether the programs that have keys are a health check of the server.</summary>
+    bool HasHealthCheck { get; }
+
+    Task<bool> IsWellAsync(CancellationToken cancellation);
 }

@@ -81,7 +81,7 @@ internal static class MachineVerdict
             yield return server.Silence is null
                 ? Finding.Fault(
                     Topic,
-                    $"{server.Address} answers, but its store does not",
+                    $"{server.Address} answers, but its store does not, or its KMS plugin",
                     facts.IsNode ? "`keelson status` on that master tells why" : "mend the store first")
                 : Finding.Fault(Topic, $"{server.Address} does not answer: {server.Silence}", Wake(server, facts));
         }

@@ -33,7 +33,8 @@ internal sealed class ServerLink(
     public static ServerLink Over(Uri server, HttpMessageHandler handler, TimeProvider time)
     {
         var plain = new HttpMessageInvoker(handler);
-        var page = new Uri($"{server.GetLeftPart(UriPartial.Path).TrimEnd('/')}/readyz");
+        // All servers share one key management service. While it is away they still serve most requests.
+        var page = new Uri($"{server.GetLeftPart(UriPartial.Path).TrimEnd('/')}/readyz?exclude=kms-providers");
         var connection = HttpConnection.Over(handler, server, UserAgent.Default, time);
         var link = new ServerLink(server, connection, timeout => IsReadyAsync(plain, page, timeout), time);
         link.Closed.Register(plain.Dispose);

@@ -12,18 +12,30 @@ namespace Keelson.ApiServer.Tests.Encryption;
 [TestFixture("aesgcm")]
 [TestFixture("aescbc")]
 [TestFixture("secretbox")]
+[TestFixture("kms")]
 internal sealed class ProviderTests(string type)
 {
     private static readonly byte[] Key = "/registry/secrets/default/recorded"u8.ToArray();
 
     private readonly TestKeys _keys = new();
+    private TestKmsPlugin _plugin = null!;
     private ResourceEncryption _encryption = null!;
 
     [OneTimeSetUp]
-    public void Open() => _encryption = _keys.Open(new TestTime(), Entry("secrets", Provider(type, "one")));
+    public async Task OpenAsync()
+    {
+        _plugin = await TestKmsPlugin.StartAsync(_keys.Folder);
+        _encryption =
+            _keys.Open(new TestTime(), Entry("secrets", type == "kms" ? _plugin.Provider : Provider(type, "one")));
+        await _encryption.StartAsync();
+    }
 
     [OneTimeTearDown]
-    public async Task CloseAsync() => await _keys.DisposeAsync();
+    public async Task CloseAsync()
+    {
+        await _plugin.DisposeAsync();
+        await _keys.DisposeAsync();
+    }
 
     [Test]
     public async Task Value_OfKubeApiserver_IsRead()
@@ -60,7 +72,7 @@ internal sealed class ProviderTests(string type)
 
         // In the nonce, or whatever else the cipher begins with.
         byte[] changed = [.. stored];
-        changed[$"k8s:enc:{type}:v1:one:".Length] ^= 1;
+        changed[type == "kms" ? 30 : $"k8s:enc:{type}:v1:one:".Length] ^= 1;
         Assert.That((await DecryptAsync(Key, changed)).Fault is null, Is.EqualTo(type == "aescbc"));
         Transformed moved = await DecryptAsync("/registry/secrets/default/other"u8.ToArray(), stored);
         Assert.That(moved.Fault is null, Is.EqualTo(type is "aescbc" or "secretbox"));

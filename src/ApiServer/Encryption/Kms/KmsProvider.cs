@@ -1,0 +1,170 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Keelson.ApiServer.Encryption.Configuration;
+using Keelson.ApiServer.Encryption.Kms.Messages;
+using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Encryption.Kms;
+
+/// <summary>
+/// KMS v2. Values are encrypted here, under a random seed that the plugin has sealed and that is stored with each.
+/// When the plugin names another key, a new seed is made. Times are upstream's (apiserver,
+/// pkg/server/options/encryptionconfig/config.go), but for the first seed.
+/// </summary>
+internal sealed class KmsProvider : IValueCipher
+{
+    /// <summary>
+    /// Writes go on for so long after the plugin has last named the seed's key. Who changes the key therefore knows
+    /// when no server uses the old one any more.
+    /// </summary>
+    private static readonly TimeSpan SeedLife = TimeSpan.FromMinutes(3);
+
+    private static readonly TimeSpan PollWhenWell = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollWhenIll = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollWithoutSeed = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckWhenWell = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CheckWhenIll = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private readonly KmsPlugin _plugin;
+    private readonly OpenedSecrets _secrets;
+    private readonly EncryptionMetrics _metrics;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private volatile Seed? _seed;
+    private Task<string?>? _probe;
+    private long _probedAt;
+    private string? _fault;
+    private string? _version;
+
+    public KmsProvider(KmsSettings settings, EncryptionMetrics metrics, TimeProvider time, ILogger logger)
+    {
+        (Settings, _metrics, _time, _logger) = (settings, metrics, time, logger);
+        _plugin = new KmsPlugin(settings, metrics);
+        _secrets = new OpenedSecrets(_plugin, metrics, time);
+    }
+
+    public KmsSettings Settings { get; }
+
+    private string Name => Settings.Name!;
+
+    public Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain)
+    {
+        if (_seed is not { } seed || _time.GetElapsedTime(seed.ConfirmedAt) > SeedLife)
+        {
+            return Transformed.Failed(
+                $"the KMS plugin \"{Name}\" has confirmed no key in the last three minutes: {_fault ?? "no answer"}");
+        }
+
+        _metrics.UseKey(EncryptionMetrics.ToStorage, Name, seed.Secret.KeyHash);
+        ByteString data = UnsafeByteOperations.UnsafeWrap(seed.Secret.Cipher!.Encrypt(key, plain).Value);
+        return new(new SealedValue(seed.Head) { Data = data }.ToByteArray());
+    }
+
+    public Transformed Decrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored)
+    {
+        SealedValue? head = SealedValues.Parse(stored.Span);
+        if (head is not { Data.IsEmpty: false })
+        {
+            return Transformed.Failed(
+                head is null ? "cannot parse invalid wire-format data" : "encrypted data is empty");
+        }
+
+        (ByteString data, head.Data) = (head.Data, ByteString.Empty);
+        OpenedSecret? secret = _secrets.Find(head);
+        if (secret?.Cipher is null)
+        {
+            return (secret?.Fault ?? head.FindFault()) is { } fault ? Transformed.Failed(fault)
+                : Transformed.Failed("failed to decrypt DEK") with { FetchKey = () => _secrets.FetchAsync(head) };
+        }
+
+        _metrics.UseKey(EncryptionMetrics.FromStorage, Name, secret.KeyHash);
+        SealedValue? current = _seed?.Head;
+        return secret.Cipher.Decrypt(key, data.Memory) with
+        {
+            IsStale = head.KeyId != current?.KeyId || head.SecretType != current.SecretType,
+        };
+    }
+
+    /// <summary>Null if the plugin works. Many checks cause few calls.</summary>
+    public Task<string?> CheckAsync() => ProbeAsync(CheckWhenWell, CheckWhenIll);
+
+    /// <summary>Begins to ask the plugin for its key, if that is due.</summary>
+    public void Poll() => _ = ProbeAsync(PollWhenWell, _seed is null ? PollWithoutSeed : PollWhenIll);
+
+    private Task<string?> ProbeAsync(TimeSpan whenWell, TimeSpan whenIll)
+    {
+        lock (_lock)
+        {
+            bool isDue = _probe is null
+                || (_probe.IsCompleted && _time.GetElapsedTime(_probedAt) >= (_fault is null ? whenWell : whenIll));
+            return _probe = isDue ? ProbeAsync() : _probe!;
+        }
+    }
+
+    private async Task<string?> ProbeAsync()
+    {
+        // The caller holds the lock.
+        await Task.Yield();
+        long asked = _time.GetTimestamp();
+        (StatusResponse? status, string? fault) = await _plugin.StatusAsync();
+        if (status is not null)
+        {
+            // A plugin that calls itself ill may still name its key.
+            fault = SealedValues.FaultOfKeyId(status.KeyId) ?? await FollowAsync(status.KeyId, asked);
+            fault = FindFault(status) ?? fault;
+        }
+
+        if (fault != _fault)
+        {
+            _logger.KmsPluginChanged(Name, fault ?? "it works");
+        }
+
+        (_fault, _probedAt) = (fault, _time.GetTimestamp());
+        return fault is null ? null : $"the KMS plugin \"{Name}\" does not work: {fault}";
+    }
+
+    private string? FindFault(StatusResponse status) =>
+        status.Healthz != "ok" ? $"got unexpected healthz status: {status.Healthz}"
+        : status.Version is not ("v2" or "v2beta1") ? $"expected KMSv2 API version v2, got {status.Version}"
+        : (_version ??= status.Version) != status.Version
+            ? $"its API version has changed from {_version} to {status.Version}"
+        : null;
+
+    /// <summary>Null if writes use the key from now on; otherwise the old seed lasts as long as it would.</summary>
+    private async Task<string?> FollowAsync(string keyId, long asked)
+    {
+        if (_seed is { } known && known.Head.KeyId == keyId)
+        {
+            _seed = known with { ConfirmedAt = asked };
+            return null;
+        }
+
+        byte[] random = RandomNumberGenerator.GetBytes(SeedCipher.Bytes);
+        (EncryptResponse? answer, string? fault) = await _plugin.EncryptAsync(random);
+        SealedValue? head = answer is null ? null : new()
+        {
+            KeyId = answer.KeyId,
+            SealedSecret = answer.Ciphertext,
+            Annotations = { answer.Annotations },
+            SecretType = SealedValue.Types.SecretType.Seed,
+        };
+        fault ??= head!.FindFault() ?? (head!.KeyId == keyId ? null : "Encrypt and Status name different keys");
+        if (fault is not null)
+        {
+            return $"failed to encrypt DEK, error: {fault}";
+        }
+
+        var secret = new OpenedSecret(new SeedCipher(random), SealedValues.HashOf(keyId));
+        _secrets.Add(head!, secret);
+        _seed = new Seed(head!, secret, asked);
+        return null;
+    }
+
+    /// <param name="Head">What each value has beside its data.</param>
+    /// <param name="Secret">The same, opened.</param>
+    /// <param name="ConfirmedAt">When the plugin was last asked, and named this key.</param>
+    private sealed record Seed(SealedValue Head, OpenedSecret Secret, long ConfirmedAt);
+}

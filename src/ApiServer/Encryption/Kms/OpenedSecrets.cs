@@ -1,0 +1,80 @@
+using Keelson.ApiServer.Encryption.Kms.Messages;
+
+namespace Keelson.ApiServer.Encryption.Kms;
+
+/// <summary>
+/// The secrets that a plugin has opened, by the heads of their values: all but the data. Each start of a server makes
+/// one, so there are few, and the plugin is asked once for each however many wait.
+/// </summary>
+internal sealed class OpenedSecrets(KmsPlugin plugin, EncryptionMetrics metrics, TimeProvider time)
+{
+    private const int CountMax = 10_000;
+
+    /// <summary>For so long a failure stands for all who need the same secret.</summary>
+    private static readonly TimeSpan FaultLife = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<SealedValue, OpenedSecret> _known = [];
+    private readonly Queue<SealedValue> _order = new();
+
+    /// <summary>Requests and the hub add one each, and wait for it.</summary>
+    private readonly Dictionary<SealedValue, Task> _asked = [];
+
+    /// <summary>Null if the plugin must be asked.</summary>
+    public OpenedSecret? Find(SealedValue head)
+    {
+        lock (_lock)
+        {
+            return _known.TryGetValue(head, out OpenedSecret? known)
+                && (known.Fault is null || time.GetElapsedTime(known.Timestamp) < FaultLife) ? known : null;
+        }
+    }
+
+    public void Add(SealedValue head, OpenedSecret secret)
+    {
+        lock (_lock)
+        {
+            if (!_known.ContainsKey(head))
+            {
+                _order.Enqueue(head);
+            }
+
+            _known[head] = secret;
+            _asked.Remove(head);
+            if (_order.Count > CountMax)
+            {
+                _known.Remove(_order.Dequeue());
+            }
+        }
+    }
+
+    /// <summary>Afterwards <see cref="Find"/> has the secret, or why there is none.</summary>
+    public Task FetchAsync(SealedValue head)
+    {
+        lock (_lock)
+        {
+            return Find(head) is not null ? Task.CompletedTask
+                : _asked.TryGetValue(head, out Task? asked) ? asked
+                : _asked[head] = AskAsync(head);
+        }
+    }
+
+    private static IValueCipher? CipherOf(SealedValue head, byte[] secret) => (head.SecretType, secret.Length) switch
+    {
+        (SealedValue.Types.SecretType.Seed, >= SeedCipher.Bytes) => new SeedCipher(secret),
+        (SealedValue.Types.SecretType.Key, 16 or 24 or 32) => new GcmCipher(secret),
+        _ => null,
+    };
+
+    private async Task AskAsync(SealedValue head)
+    {
+        // The caller holds the lock.
+        await Task.Yield();
+        metrics.Miss();
+        (DecryptResponse? answer, string? fault) = await plugin.DecryptAsync(head);
+        IValueCipher? cipher = answer is null ? null : CipherOf(head, answer.Plaintext.ToByteArray());
+        fault = cipher is not null ? null
+            : $"failed to decrypt DEK, error: {fault ?? $"the plugin gave {answer!.Plaintext.Length} bytes"}";
+        Add(head, new OpenedSecret(cipher, SealedValues.HashOf(head.KeyId), fault, time.GetTimestamp()));
+    }
+}
