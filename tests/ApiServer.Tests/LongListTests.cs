@@ -1,6 +1,9 @@
 using System.Net;
+using System.Reflection;
 using System.Text.Json.Nodes;
+using Keelson.Etcd;
 using Keelson.Rpc.Server;
+using Keelson.StoreServer;
 
 namespace Keelson.ApiServer.Tests;
 
@@ -40,6 +43,28 @@ public sealed class LongListTests
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.TooManyRequests));
     }
 
+    [Test]
+    public async Task List_WhoseClientHasGone_IsNotReadOn()
+    {
+        DirectoryInfo directory = Directory.CreateTempSubdirectory("keelson-api-");
+        await using (StoreNode node = await TestApiServer.StartStoreAsync(directory.FullName))
+        {
+            IKeyValueStore store = DispatchProxy.Create<IKeyValueStore, PageCounter>();
+            var pages = (PageCounter)store;
+            pages.Store = node.KeyValues;
+            await using TestApiServer server = await TestApiServer.StartAsync(store: store);
+            await CreateAsync(server, "a", 400, bytes: 100_000);
+            var list = new Uri(ConfigMaps, UriKind.Relative);
+            (await server.Admin.GetAsync(list, HttpCompletionOption.ResponseHeadersRead)).Dispose();
+            await Assert.ThatAsync(
+                () => server.Admin.GetStringAsync(new Uri("/metrics", UriKind.Relative)),
+                Does.Match("apiserver_request_total.*resource=\"configmaps\".*verb=\"LIST\"").After(30_000, 20));
+            Assert.That(pages.Count, Is.LessThan(20), "the whole list has 38 pages");
+        }
+
+        directory.Delete(recursive: true);
+    }
+
     private static async Task CreateAsync(TestApiServer server, string prefix, int count, int bytes)
     {
         string filling = new('x', bytes);
@@ -48,5 +73,25 @@ public sealed class LongListTests
             string value = $$$"""{"metadata":{"name":"{{{prefix}}}{{{index}}}"},"data":{"a":"{{{filling}}}"}}""";
             Assert.That((await server.SendAsync(HttpMethod.Post, ConfigMaps, value)).Code, Is.EqualTo(201));
         });
+    }
+
+    /// <summary>Counts the reads of config maps.</summary>
+    public class PageCounter : DispatchProxy
+    {
+        private int _count;
+
+        public IKeyValueStore? Store { get; set; }
+
+        public int Count => _count;
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            if (args is [RangeCommand range, ..] && range.Keys.Key.Span.StartsWith("/registry/configmaps/default/"u8))
+            {
+                Interlocked.Increment(ref _count);
+            }
+
+            return targetMethod!.Invoke(Store, args);
+        }
     }
 }

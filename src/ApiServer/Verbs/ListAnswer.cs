@@ -76,6 +76,8 @@ internal sealed class ListAnswer : Answer
         using var memory = new GrowingShare(_call.Unsent);
         while (_source.HasMore && !IsFull)
         {
+            // A write to a client that has gone does not fail, and a store in this process does not ask.
+            cancellation.ThrowIfCancellationRequested();
             if (_call.Representation.IsStreamed && _content.Length >= PieceBytes)
             {
                 await http.Response.BodyWriter.WriteAsync(_content.WrittenMemory, cancellation);

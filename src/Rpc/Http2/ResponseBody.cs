@@ -64,7 +64,7 @@ internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, Conne
         if (sender.Send(stream, isLast))
         {
             Volatile.Write(ref _isWaiting, 0);
-            return new ValueTask<FlushResult>(stream.IsReset ? Ended : Flushed);
+            return new ValueTask<FlushResult>(stream.IsReset ? Discard() : Flushed);
         }
 
         _token = cancellationToken;
@@ -106,6 +106,13 @@ internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, Conne
     void IValueTaskSource<FlushResult>.OnCompleted(
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _taken.OnCompleted(continuation, state, token, flags);
+
+    /// <summary>Nobody takes the bytes of a stream that was reset, and its writer may go on for long.</summary>
+    private FlushResult Discard()
+    {
+        Blocks.Clear();
+        return Ended;
+    }
 
     /// <summary>Memory for bytes that are never sent. It stays the same while it is large enough.</summary>
     private byte[] Discarded(int sizeHint) => _discarded.Length >= Math.Max(sizeHint, 1)
