@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Security.Cryptography;
 using Keelson.Base.Codec;
 using Keelson.Cli.Machines;
@@ -80,6 +81,13 @@ internal static class TokenCommand
             isForMaster ? (await ReadSecretsAsync(master)).Encrypt(key) : null);
         await Console.Out.WriteLineAsync($"keelson join {server} --token {token} --ca-hash {info.Hash}"
             + (isForMaster ? $" --master --key {Convert.ToHexStringLower(key)}" : ""));
+        if (IPEndPoint.TryParse(server, out IPEndPoint? address) && IPAddress.IsLoopback(address.Address))
+        {
+            await Console.Error.WriteLineAsync(
+                "No other machine reaches that address. Start `keelson up` with --bind-address 0.0.0.0, and if this "
+                + "machine has no default gateway, with its address as --advertise-address.");
+        }
+
         var simulated = new ListOptions { LabelSelector = SimulatedNode.Label, Limit = 1 };
         if ((await master.Admin.ListAsync<Node>("", simulated)).Items.Count > 0)
         {

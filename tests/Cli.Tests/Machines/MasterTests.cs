@@ -53,6 +53,7 @@ internal sealed class MasterTests
         Assert.That((await machines.RunAsync(1, "token", "create")).Text, Does.Contain("--bind-address 0.0.0.0"));
         await machines[1].KillAsync();
         await machines.UpAsync(1);
+        Assert.That((await machines.RunAsync(1, "token", "create")).Text, Does.Contain("No other machine reaches"));
         await machines.JoinAsync(2, await machines.CreateLineAsync(1, "--master"));
         Assert.That((await machines.ClientOf(2).ListAsync<Node>()).Items, Has.Count.EqualTo(3), "simulated nodes stay");
 
