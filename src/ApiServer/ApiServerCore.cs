@@ -9,6 +9,7 @@ using Keelson.ApiServer.Audit;
 using Keelson.ApiServer.Definitions;
 using Keelson.ApiServer.Edge;
 using Keelson.ApiServer.Encryption;
+using Keelson.ApiServer.Fairness;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Matching;
 using Keelson.ApiServer.Metrics;
@@ -54,6 +55,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly ServerMetrics _metrics;
     private readonly AuditTrail? _audit;
     private readonly InFlightLimits _limits;
+    private readonly FlowObjects _flows;
     private readonly ObjectCounts _counts;
     private readonly ResourceEncryption _encryption;
     private readonly HistoryCompactor _compactor;
@@ -79,8 +81,9 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _aggregator = CreateAggregator(options, storage, names, logger);
         _custom = CreateCustomResources(storage, names, logger);
         _quotas = new NamespaceLimits(storage, time, logger);
+        _flows = new FlowObjects(storage, kinds, time, logger) { Writer = () => Writer! };
         Writer = new ObjectWriter(
-            storage, new ObjectLifecycle(time, names), CreateAdmission(storage, policy, names, time))
+            storage, new ObjectLifecycle(time, names), CreateAdmission(options, storage, policy, names))
         {
             Claims = _quotas.Before(_addresses.Writer),
         };
@@ -95,24 +98,23 @@ internal sealed class ApiServerCore : IAsyncDisposable
         {
             WindowBytesMax = options.EventWindowBytes,
             Follower = new ObjectFollowers(
-                _quotas.Follower, _added.Follower, policy, graph, _aggregator, _custom.Catalog),
+                _quotas.Follower, _added.Follower, _flows.Follower, policy, graph, _aggregator, _custom.Catalog),
         };
         _authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub), _sources.Authorizers);
         _access = new AccessControl(
             policy, _authorizer, authentication, new BootstrapRoles(Writer, kinds, time, logger), time);
         _trust = new AuthenticationTrust(Writer, kinds, options.Certificates) { OtherProxies = _sources.Proxies };
         Kinds.Withdrawn += _hub.Keep;
-        _limits = new InFlightLimits(options.ReadsInFlightMax, options.WritesInFlightMax)
-        {
-            Unsent = options.UnsentAnswers,
-        };
+        _limits = CreateLimits(options);
         _metrics = new ServerMetrics(Kinds, _limits);
+        _flows.Control = CreateFlowControl(options);
         _audit = options.Audit is { } audit ? new AuditTrail(audit, _metrics.Meter, time, logger) : null;
         var reviews = new ReviewDispatcher(policy, _authorizer, authentication, time);
         Application = new ApiApplication(CreateDispatcher(storage, reviews), _access, _limits, server, logger)
         {
             Metrics = _metrics,
             Audit = _audit,
+            Flows = _flows.Control,
             Time = time,
             RequestTimeout = options.RequestTimeout,
         };
@@ -190,20 +192,30 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     /// <summary>The admission plugins in their order. A missing namespace is reported before any other error.</summary>
     private AdmissionChain CreateAdmission(
-        ObjectStorage storage, PolicyView policy, RandomNames names, TimeProvider time) => new(
+        ApiServerOptions options, ObjectStorage storage, PolicyView policy, RandomNames names) => new(
     [
         .. _added.After(
         [
             new LeaseTerms(storage), new NamespaceLifecycle(storage), _custom.Plugin, .. _quotas.Plugins,
-            new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, time),
+            new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, _time),
+            .. options.TaintsNewNodes ? new[] { new NewNodeTaint() } : [],
             new PodSecurityAdmission(storage), new PodTolerations(), new PodRuntimeClass(storage),
             new DefaultStorageClass(storage), new StorageInUse(), new ClaimResize(storage),
             new CreateOnUpdate(() => _authorizer), new RoleAdmission(policy, () => _authorizer),
             new DeviceAdminAccess(storage), new CertificateAdmission(() => _authorizer),
             new DefaultIngressClass(storage),
         ]),
-        _aggregator, .. _addresses.Plugins,
+        _aggregator, .. _addresses.Plugins, _flows,
     ]);
+
+    /// <summary>With flow control they only count requests, and guard the memory of responses.</summary>
+    private static InFlightLimits CreateLimits(ApiServerOptions options) => options.HasFlowControl
+        ? new(int.MaxValue, int.MaxValue) { Unsent = options.UnsentAnswers }
+        : new(options.ReadsInFlightMax, options.WritesInFlightMax) { Unsent = options.UnsentAnswers };
+
+    private FlowControl? CreateFlowControl(ApiServerOptions options) => options.HasFlowControl
+        ? new((long)options.ReadsInFlightMax + options.WritesInFlightMax, options.ThreadsOfFlow, _metrics.Meter, _time)
+        : null;
 
     private AddedAdmission CreateAddedAdmission(
         ApiServerOptions options, ObjectStorage storage, RandomNames names, ILogger logger) => new(
@@ -273,9 +285,9 @@ internal sealed class ApiServerCore : IAsyncDisposable
         await SystemObjects.CreateAsync(Writer, _served, _time);
         await _addresses.StartAsync();
         await _access.StartAsync();
-        await _trust.WriteAsync(_stop.Token);
+        await Task.WhenAll(_trust.WriteAsync(_stop.Token), _flows.RestoreAsync(_stop.Token));
         _running = Task.WhenAll(
-            _running, _sources.RunAsync(_stop.Token),
+            _running, _sources.RunAsync(_stop.Token), _flows.RunAsync(_stop.Token),
             _limits.RunAsync(_time, _stop.Token), _counts.RunAsync(_time, _stop.Token),
             _compactor.RunAsync(_stop.Token), _trust.RunAsync(_time, _stop.Token),
             _added.RunAsync(Writer, _stop.Token), _audit?.RunAsync(_stop.Token) ?? Task.CompletedTask);

@@ -74,6 +74,12 @@ public sealed record ApiServerOptions
     /// <summary>Null if objects are stored as they are.</summary>
     public EncryptionOptions? Encryption { get; init; }
 
+    /// <summary>
+    /// Requests are sorted by flow schemas into priority levels, which share the sum of both limits of concurrent
+    /// requests. Otherwise each limit stands alone, and what exceeds it is refused.
+    /// </summary>
+    public bool HasFlowControl { get; init; } = true;
+
     /// <summary>Limit of concurrent get and list requests. The default is kube-apiserver's.</summary>
     public int ReadsInFlightMax { get; init; } = 400;
 
@@ -96,6 +102,12 @@ public sealed record ApiServerOptions
     /// Writes status.typeChecking of admission policies, which is the work of a controller in Kubernetes.
     /// </summary>
     public bool ChecksPolicyTypes { get; init; } = true;
+
+    /// <summary>A new node gets no pods until the node controller, which has to run, has seen it ready.</summary>
+    public bool TaintsNewNodes { get; init; }
+
+    /// <summary>How many threads may work for one flow at a time.</summary>
+    internal int ThreadsOfFlow { get; init; } = Math.Max(1, Environment.ProcessorCount / 2);
 
     /// <summary>For names and uids in a simulation; null for numbers that nobody can guess.</summary>
     internal IRandom? Random { get; init; }

@@ -66,7 +66,7 @@ public sealed class InFlightTests
     {
         const string Body = """{"metadata":{"name":"late"}}""";
         await using TestApiServer server = await TestApiServer.StartAsync(
-            options => options with { WritesInFlightMax = 1 });
+            options => options with { WritesInFlightMax = 1, HasFlowControl = false });
         using HttpClient ann = server.CreateUser("ann");
         Uri address = ann.BaseAddress!;
         using var connection = new TcpClient(address.Host, address.Port);

@@ -13,9 +13,9 @@ public sealed class KindTableTests
 
     private TestApiServer _server = null!;
 
-    /// <summary>Bindings are not stored, and the server changes a definition as soon as it is.</summary>
+    /// <summary>Bindings are not stored, and the server changes definitions and flow schemas at once.</summary>
     private static IEnumerable<KindDescription> Kinds => Served.All.Select(kind => kind.Description)
-        .Where(kind => kind.Name is not ("Binding" or "CustomResourceDefinition"));
+        .Where(kind => kind.Name is not ("Binding" or "CustomResourceDefinition" or "FlowSchema"));
 
     [OneTimeSetUp]
     public async Task StartServer() => _server = await TestApiServer.StartAsync();

@@ -46,6 +46,7 @@ internal static class CaseTable
         new WatchCase("watch-connections-calm", 1000, 10),
         new WatchCase("watch-streams", 20, 100) { Goal = 8 },
         new WatchCase("watch-streams-calm", 20, 10),
+        new TenantCase(),
         new FirstByteCase(),
         new HeadersCase(),
     ];

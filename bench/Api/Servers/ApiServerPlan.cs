@@ -11,6 +11,9 @@ internal sealed class ApiServerPlan(IPEndPoint? store) : IServerPlan
 
     public const string User = "bench";
 
+    /// <summary>Another user, whose token is the name.</summary>
+    public const string Neighbour = "neighbour";
+
     public IPEndPoint Client { get; } = MemberPlan.FreePorts(1)[0];
 
     public string ReadyLine => "ready";
@@ -21,7 +24,8 @@ internal sealed class ApiServerPlan(IPEndPoint? store) : IServerPlan
     public static string DataOf(string folder) => Path.Combine(folder, "data");
 
     /// <summary>Must be there before the server starts.</summary>
-    public static void WriteTokens(string folder) => File.WriteAllText(TokensOf(folder), $"{Token},{User},1\n");
+    public static void WriteTokens(string folder) =>
+        File.WriteAllText(TokensOf(folder), $"{Token},{User},1\n{Neighbour},{Neighbour},2\n");
 
     public IEnumerable<string> Arguments(string folder) =>
     [

@@ -28,7 +28,8 @@ internal static class Policy
         await CreateAsync(administrator, $"{Access}/clusterrolebindings", $$$"""
             {"metadata":{"name":"bench"},
             "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"bench"},
-            "subjects":[{"apiGroup":"rbac.authorization.k8s.io","kind":"User","name":"{{{ApiServerPlan.User}}}"}]}
+            "subjects":[{"apiGroup":"rbac.authorization.k8s.io","kind":"User","name":"{{{ApiServerPlan.User}}}"},
+            {"apiGroup":"rbac.authorization.k8s.io","kind":"User","name":"{{{ApiServerPlan.Neighbour}}}"}]}
             """);
     }
 

@@ -8,29 +8,30 @@ namespace Keelson.Bench.Api.Servers;
 /// <summary>Address, authority and credentials from a server's <c>admin.kubeconfig</c>.</summary>
 internal sealed class ServerAccess : IDisposable
 {
-    private readonly Uri _address;
     private readonly X509Certificate2 _authority;
     private readonly X509Certificate2 _administrator;
 
     public ServerAccess(string kubeconfig)
     {
         string[] lines = File.ReadAllLines(kubeconfig);
-        _address = new Uri(Find(lines, "server"));
+        Address = new Uri(Find(lines, "server"));
         _authority = X509Certificate2.CreateFromPem(Decode(lines, "certificate-authority-data"));
         _administrator = X509Certificate2.CreateFromPem(
             Decode(lines, "client-certificate-data"), Decode(lines, "client-key-data"));
     }
+
+    public Uri Address { get; }
 
     /// <summary>As an administrator, who is not subject to the policy; not for measurements.</summary>
     public ApiConnection ConnectAdministrator()
     {
         SslClientAuthenticationOptions tls = MakeTls();
         tls.ClientCertificateContext = SslStreamCertificateContext.Create(_administrator, null, offline: true);
-        return new ApiConnection(_address, tls, token: null);
+        return new ApiConnection(Address, tls, token: null);
     }
 
     /// <summary>As a user whose requests the policy allows.</summary>
-    public ApiConnection Connect() => new(_address, MakeTls(), ApiServerPlan.Token);
+    public ApiConnection Connect() => new(Address, MakeTls(), ApiServerPlan.Token);
 
     public void Dispose()
     {

@@ -24,7 +24,12 @@ internal sealed class InFlightLimits(int readsMax, int writesMax)
     public InFlightSlots Writes { get; } = new(writesMax);
 
     /// <summary>Takes a place, which the result returns when it is disposed of.</summary>
-    public InFlightSlot Enter(RequestInfo info, UserInfo user)
+    /// <param name="info">The request.</param>
+    /// <param name="user">Who it is made for.</param>
+    /// <param name="isModest">
+    /// That client asks for little else now. It gets single objects even when others have used up the memory.
+    /// </param>
+    public InFlightSlot Enter(RequestInfo info, UserInfo user, bool isModest = false)
     {
         if (IsLongRunning(info) || IsProbe(info))
         {
@@ -32,7 +37,7 @@ internal sealed class InFlightLimits(int readsMax, int writesMax)
         }
 
         InFlightSlots places = info.Verb is "get" or "list" ? Reads : Writes;
-        if (places == Reads && Unsent is { Free: <= 0 })
+        if (places == Reads && Unsent is { Free: <= 0 } && !(isModest && info.Verb == "get"))
         {
             return new InFlightSlot(IsRefused: true, null);
         }

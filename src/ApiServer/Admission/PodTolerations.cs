@@ -9,10 +9,12 @@ namespace Keelson.ApiServer.Admission;
 /// </summary>
 internal sealed class PodTolerations : PodPlugin
 {
+    public const string NotReady = "node.kubernetes.io/not-ready";
+
     private const long Seconds = 300;
     private const string NoExecute = "NoExecute";
 
-    private static readonly string[] Conditions = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
+    private static readonly string[] Conditions = [NotReady, "node.kubernetes.io/unreachable"];
 
     protected override ValueTask<StatusError?> CreateAsync(Pod pod, AdmissionRequest request) => new(Complete(pod));
 

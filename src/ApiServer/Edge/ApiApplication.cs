@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Keelson.ApiServer.Access;
 using Keelson.ApiServer.Access.Reviews;
 using Keelson.ApiServer.Audit;
+using Keelson.ApiServer.Fairness;
 using Keelson.ApiServer.Logging;
 using Keelson.ApiServer.Metrics;
 using Keelson.ApiServer.Representations;
@@ -33,6 +34,9 @@ internal sealed class ApiApplication(
 
     /// <summary>Null if no request is recorded.</summary>
     public AuditTrail? Audit { get; init; }
+
+    /// <summary>Null if requests are not sorted into priority levels.</summary>
+    public FlowControl? Flows { get; init; }
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
@@ -113,9 +117,11 @@ internal sealed class ApiApplication(
             ending,
             Timeout.InfiniteTimeSpan,
             Timeout.InfiniteTimeSpan);
-        if (!InFlightLimits.IsLongRunning(info))
+        TimeSpan timeout = RequestTimeout;
+        bool isLongRunning = InFlightLimits.IsLongRunning(info);
+        if (!isLongRunning)
         {
-            if (RequestDeadline.Read(request, RequestTimeout, out TimeSpan timeout) is { } fault)
+            if (RequestDeadline.Read(request, RequestTimeout, out timeout) is { } fault)
             {
                 await Answer.OfError(fault).SendAsync(context, cancellation);
                 return;
@@ -135,26 +141,49 @@ internal sealed class ApiApplication(
         }
 
         audited?.Impersonated = ReferenceEquals(user.Value, client.Value) ? null : user.Value;
-        using InFlightSlot place = limits.Enter(info, user.Value);
-        StatusError? refusal =
-            place.IsRefused ? null : await access.CheckAsync(user.Value, info, request, audited?.Notes, cancellation);
+        // A watch needs a seat to begin. Connections to pods are the work of nodes.
+        using FlowTicket? ticket = Flows is null || (isLongRunning && info.Verb != "watch")
+            ? null
+            : await Flows.EnterAsync(context, user.Value, info, timeout);
+        await AuthorizeAsync(new Arrival(context, info, user.Value, ticket), audited, cancellation);
+    }
+
+    private async Task AuthorizeAsync(Arrival arrival, AuditedRequest? audited, CancellationToken cancellation)
+    {
+        (HttpContext context, RequestInfo info, UserInfo user, FlowTicket? ticket) = arrival;
+        int retryAfter = ticket?.RetryAfterSeconds ?? 0;
+        using InFlightSlot place = retryAfter > 0
+            ? new(IsRefused: true, null)
+            : limits.Enter(info, user, isModest: ticket?.IsModest == true);
+        StatusError? refusal = place.IsRefused
+            ? null
+            : await access.CheckAsync(user, info, context.Request, audited?.Notes, cancellation);
         await (refusal is null
-            ? AnswerAsync(context, info, user.Value, place.IsRefused, cancellation)
+            ? AnswerAsync(arrival, place.IsRefused ? Math.Max(1, retryAfter) : 0, cancellation)
             : Answer.OfError(refusal).SendAsync(context, cancellation));
     }
 
     /// <summary>Answers a request and records its metrics.</summary>
-    private async Task AnswerAsync(
-        HttpContext context, RequestInfo info, UserInfo user, bool isRefused, CancellationToken cancellation)
+    /// <param name="arrival">The request.</param>
+    /// <param name="retryAfter">In seconds; 0 unless it is one request too many.</param>
+    /// <param name="cancellation">Ends it.</param>
+    private async Task AnswerAsync(Arrival arrival, int retryAfter, CancellationToken cancellation)
     {
+        (HttpContext context, RequestInfo info, _, FlowTicket? ticket) = arrival;
         long began = Stopwatch.GetTimestamp();
         RequestSeries? series = Metrics.Find(info, context.Request);
         series?.Begin();
         int code = 0;
         try
         {
-            Answer answer =
-                isRefused ? DocumentAnswer.TooManyRequests : await FindAnswerAsync(context, info, user, cancellation);
+            Answer answer = retryAfter > 0 ? DocumentAnswer.TooManyRequests(retryAfter) : await arrival.Turns.RunAsync(
+                (Server: this, arrival, cancellation),
+                static step => step.Server.FindAnswerAsync(step.arrival, step.cancellation));
+            if (info.Verb == "watch")
+            {
+                ticket?.Vacate();
+            }
+
             if (Audit is not null && answer is not (NegotiatedAnswer or DocumentAnswer)
                 && InFlightLimits.IsLongRunning(info))
             {
@@ -187,9 +216,9 @@ internal sealed class ApiApplication(
         HasNoProtobuf = info.Subresource != "scale" && dispatcher.IsCustom(info),
     };
 
-    private async ValueTask<Answer> FindAnswerAsync(
-        HttpContext context, RequestInfo info, UserInfo user, CancellationToken cancellation)
+    private async ValueTask<Answer> FindAnswerAsync(Arrival arrival, CancellationToken cancellation)
     {
+        (HttpContext context, RequestInfo info, UserInfo user, _) = arrival;
         if (info is { Path: ServerMetrics.Path, Verb: "get" })
         {
             return Metrics.Describe();
@@ -227,6 +256,7 @@ internal sealed class ApiApplication(
             Cancellation = cancellation,
             Unsent = server.UnsentAnswers,
             Authorize = access.CheckAsync,
+            Turns = arrival.Turns,
         };
         if (info.Verb == "watch")
         {
@@ -243,5 +273,11 @@ internal sealed class ApiApplication(
         {
             server.Running.Leave();
         }
+    }
+
+    /// <summary>An authenticated request, with its place in flow control.</summary>
+    private readonly record struct Arrival(HttpContext Context, RequestInfo Info, UserInfo User, FlowTicket? Ticket)
+    {
+        public FlowTurns Turns => Ticket?.Turns ?? FlowTurns.Unlimited;
     }
 }

@@ -24,14 +24,6 @@ internal sealed class DocumentAnswer : Answer
         _content = content;
     }
 
-    /// <summary>Plain text, as upstream's (apiserver, pkg/server/filters/maxinflight.go).</summary>
-    public static DocumentAnswer TooManyRequests => new("Too many requests, please try again later.\n"u8.ToArray())
-    {
-        Code = StatusCodes.Status429TooManyRequests,
-        ContentType = "text/plain; charset=utf-8",
-        RetryAfterSeconds = 1,
-    };
-
     public int Code { get; init; } = StatusCodes.Status200OK;
 
     public string ContentType { get; init; } = MediaRange.Json;
@@ -40,6 +32,15 @@ internal sealed class DocumentAnswer : Answer
 
     /// <summary>The ETag header, for clients that cache the document; may be empty.</summary>
     public string EntityTag { get; init; } = "";
+
+    /// <summary>Plain text, as upstream's (apiserver, pkg/server/filters/maxinflight.go).</summary>
+    public static DocumentAnswer TooManyRequests(int retryAfterSeconds = 1) =>
+        new("Too many requests, please try again later.\n"u8.ToArray())
+        {
+            Code = StatusCodes.Status429TooManyRequests,
+            ContentType = "text/plain; charset=utf-8",
+            RetryAfterSeconds = retryAfterSeconds,
+        };
 
     public static DocumentAnswer OfText(string text, int code = StatusCodes.Status200OK) =>
         new(System.Text.Encoding.UTF8.GetBytes(text)) { Code = code, ContentType = "text/plain; charset=utf-8" };

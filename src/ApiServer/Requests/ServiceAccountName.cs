@@ -13,6 +13,15 @@ internal static class ServiceAccountName
     /// <summary>The service accounts of a namespace.</summary>
     public static string GroupOf(string space) => $"{Group}:{space}";
 
+    /// <summary>Whether a user is a service account of that namespace, and its name there.</summary>
+    public static bool IsOf(string user, string space, out ReadOnlySpan<char> name)
+    {
+        ReadOnlySpan<char> rest = user.StartsWith(Prefix, StringComparison.Ordinal) ? user.AsSpan(Prefix.Length) : [];
+        bool isThere = rest.Length > space.Length && rest.StartsWith(space) && rest[space.Length] == ':';
+        name = isThere ? rest[(space.Length + 1)..] : [];
+        return isThere;
+    }
+
     /// <summary>Splits a service account's user name into namespace and name; false for other users.</summary>
     public static bool TrySplit(string user, out string space, out string name)
     {

@@ -17,6 +17,9 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
     /// <summary>Counts responses that are buffered before they are sent.</summary>
     public required AdmissionGate Unsent { get; init; }
 
+    /// <summary>Long work is done in steps, each in a turn.</summary>
+    public FlowTurns Turns { get; init; } = FlowTurns.Unlimited;
+
     /// <summary>Checks a further permission; null if the user has it.</summary>
     public required Func<UserInfo, RequestInfo, CancellationToken, ValueTask<StatusError?>> Authorize { get; init; }
 

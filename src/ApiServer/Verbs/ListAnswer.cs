@@ -90,7 +90,7 @@ internal sealed class ListAnswer : Answer
             {
                 // Such a response is sent as a whole, so nothing was sent yet.
                 _content.Release();
-                await DocumentAnswer.TooManyRequests.SendAsync(http, cancellation);
+                await DocumentAnswer.TooManyRequests().SendAsync(http, cancellation);
                 return;
             }
 
@@ -127,7 +127,7 @@ internal sealed class ListAnswer : Answer
     /// <summary>Null on success.</summary>
     private async ValueTask<StatusError?> ReadPieceAsync()
     {
-        ApiResult<RangeReply> read = await _source.ReadNextAsync();
+        ApiResult<RangeReply> read = await _call.Turns.RunAsync(_source, static source => source.ReadNextAsync());
         if (!read.IsOK)
         {
             return read.Error;
@@ -137,6 +137,7 @@ internal sealed class ListAnswer : Answer
         ApiResult<RangeReply> own = await _call.ConvertAsync(_kind, found);
         if (own.IsOK)
         {
+            using FlowTurn turn = await _call.Turns.TakeAsync();
             Write(own.Value);
         }
 

@@ -137,9 +137,10 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
     /// <summary>Writes the next page; null on success.</summary>
     private async ValueTask<StatusError?> WriteExistingAsync(ObjectPages pages, HeaderReader headers)
     {
-        ApiResult<RangeReply> read = await pages.ReadNextAsync();
+        ApiResult<RangeReply> read = await call.Turns.RunAsync(pages, static pages => pages.ReadNextAsync());
         using RangeReply? page = read.Value;
         ApiResult<RangeReply> own = page is null ? read : await call.ConvertAsync(source.Kind, page);
+        using FlowTurn turn = await call.Turns.TakeAsync();
         foreach (StoredValue stored in own.Value?.Values ?? [])
         {
             var value = new StoredObject(source.Kind, stored.Value, stored.ModRevision);
@@ -157,11 +158,11 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
     /// </summary>
     private async ValueTask<bool> SendEventsAsync(PipeWriter output, CancellationToken cancellation)
     {
-        foreach (StoreEvent happened in source.Events)
+        for (int next = 0; next < source.Events.Count;)
         {
-            if (happened.KeyText.StartsWith(source.Prefix, StringComparison.Ordinal))
+            using (await call.Turns.TakeAsync())
             {
-                Write(happened);
+                next = WritePiece(next);
             }
 
             if (_frames.Length >= PieceBytes && !await FlushAsync(output, cancellation))
@@ -177,6 +178,20 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         }
 
         return await FlushAsync(output, cancellation);
+    }
+
+    /// <summary>Returns the index of the first event that is left.</summary>
+    private int WritePiece(int next)
+    {
+        for (; next < source.Events.Count && _frames.Length < PieceBytes; next++)
+        {
+            if (source.Events[next].KeyText.StartsWith(source.Prefix, StringComparison.Ordinal))
+            {
+                Write(source.Events[next]);
+            }
+        }
+
+        return next;
     }
 
     private void Write(StoreEvent happened)

@@ -25,10 +25,6 @@ internal static class ApiServerFlags
     private static readonly Option<string> CompactionInterval = RoleOptions.Duration(
         "--etcd-compaction-interval", "5m0s", "How much of its history the store keeps; 0 leaves that to the store.");
 
-    private static readonly Option<int> Reads = Limit("--max-requests-inflight", 400, "that only read");
-
-    private static readonly Option<int> Writes = Limit("--max-mutating-requests-inflight", 200, "that write");
-
     private static readonly Option<string> Level = RoleOptions.LogLevel();
 
     public static RemoteStoreFlags Store { get; } = new(RoleOptions.Text(
@@ -40,14 +36,15 @@ internal static class ApiServerFlags
     {
         Store.AddTo(command);
         AccessFlags.AddTo(command);
+        FlowFlags.AddTo(command);
         AuditFlags.AddTo(command);
         EncryptionFlags.AddTo(command);
         Port.DefaultValueFactory = static _ => ApiPort;
         Option[] all =
         [
             ApiAddressFlags.Bound, Port, ApiAddressFlags.Advertised, Directory, Tokens, EventLife, CompactionInterval,
-            Reads, Writes, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Level, ApiAddressFlags.Names,
-            ApiAddressFlags.InsecureNodes,
+            ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Level, ApiAddressFlags.Names,
+            ApiAddressFlags.InsecureNodes, AdmissionFlags.Disabled,
         ];
         Array.ForEach(all, command.Options.Add);
     }
@@ -70,14 +67,6 @@ internal static class ApiServerFlags
         CompactionInterval = flags.ReadDuration(CompactionInterval),
         // The store is remote and has its own quota.
         HistoryBytesMax = 0,
-        ReadsInFlightMax = flags.GetValue(Reads),
-        WritesInFlightMax = flags.GetValue(Writes),
-    }.WithServiceRanges(flags).WithTls(flags);
-
-    private static Option<int> Limit(string name, int initial, string which) =>
-        new Option<int>(name)
-        {
-            Description = $"How many requests {which} are worked on at a time; more are told to try again.",
-            DefaultValueFactory = _ => initial,
-        }.Between(1, int.MaxValue, "a number from 1 on");
+        TaintsNewNodes = AdmissionFlags.TaintsNewNodes(flags),
+    }.WithFlowControl(flags).WithServiceRanges(flags).WithTls(flags);
 }

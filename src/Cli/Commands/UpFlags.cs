@@ -74,12 +74,13 @@ internal static class UpFlags
             DataDirectory, Port, StorePort, Tokens, Level, Runtime, KeepsPods, Nodes, WithoutControllers,
             WithoutScheduler, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Pods, ApiAddressFlags.Bound,
             ApiAddressFlags.Advertised, ApiAddressFlags.Names, ApiAddressFlags.InsecureNodes, Balancers,
-            CloudFlags.Config, WithoutProvisioner,
+            CloudFlags.Config, WithoutProvisioner, AdmissionFlags.Disabled,
         ];
         Array.ForEach(all, command.Options.Add);
         Network.AddTo(command);
         AutoscalerFlags.AddTo(command);
         AccessFlags.AddTo(command);
+        FlowFlags.AddTo(command);
         AuditFlags.AddTo(command);
         EncryptionFlags.AddTo(command);
         MasterFlags.AddTo(command);

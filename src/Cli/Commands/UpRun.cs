@@ -168,7 +168,10 @@ internal sealed class UpRun(UpSettings settings)
         Audit = AuditFlags.Read(Flags),
         Encryption = EncryptionFlags.Read(Flags),
         ChecksPolicyTypes = settings.ControlPlane.HasControllers,
-    }.WithServiceRanges(Flags).WithTls(Flags);
+        // Our scheduler without our controllers would wait for ever for somebody to lift the taint.
+        TaintsNewNodes = AdmissionFlags.TaintsNewNodes(Flags)
+            && settings.ControlPlane is not { HasScheduler: true, HasControllers: false },
+    }.WithFlowControl(Flags).WithServiceRanges(Flags).WithTls(Flags);
 
     private async Task<IAsyncDisposable> StartAsync(
         ApiServerOptions api, IKeyValueStore store, IReadOnlyList<string> storeAddresses, ILogger logger)

@@ -38,6 +38,15 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
         {
             CheckRule(value.Spec.Rules![index], Spec.Child("rules").At(index), faults);
         }
+
+        if (DefaultFlows.IsMandatory(value.Metadata.Name)
+            && !value.Spec.DeepEquals(DefaultFlows.Schemas.First(one => one.Metadata.Name == value.Metadata.Name).Spec))
+        {
+            faults.Invalid(
+                Spec,
+                FieldValue.Of(value.Spec, FlowSchemaSpec.WriteJson),
+                $"spec of '{value.Metadata.Name}' must equal the fixed value");
+        }
     }
 
     private static void CheckRule(PolicyRulesWithSubjects rule, FieldPath field, FieldFaults faults)

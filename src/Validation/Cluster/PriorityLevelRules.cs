@@ -29,6 +29,15 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
         {
             CheckLimits(limited, Spec.Child("limited"), faults);
         }
+
+        if (value.Metadata.Name == DefaultFlows.CatchAll
+            && !spec.DeepEquals(DefaultFlows.Levels.First(one => one.Metadata.Name == value.Metadata.Name).Spec))
+        {
+            faults.Invalid(
+                Spec,
+                FieldValue.Of(spec, PriorityLevelConfigurationSpec.WriteJson),
+                "spec of 'catch-all' must equal the fixed value");
+        }
     }
 
     private static void CheckLimits(LimitedPriorityLevelConfiguration limited, FieldPath field, FieldFaults faults)

@@ -20,7 +20,7 @@ internal static class FloorLaw
             ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"],
             ["Admission", "Managers", "Tokens"],
             ["Outbound", "PodSecurity"], ["Hub", "Registry", "Representations"],
-            ["Addresses", "Audit", "Discovery", "Encryption", "Quotas", "Verbs"],
+            ["Addresses", "Audit", "Discovery", "Encryption", "Fairness", "Quotas", "Verbs"],
             ["Access", "Aggregation", "Definitions", "OpenApi", "Usage"], ["Matching"], ["Policies", "Webhooks"],
             ["Metrics"], ["Edge"], [Floors.Top]),
         new("Keelson.Cel",

@@ -144,6 +144,9 @@ internal sealed class ControlPlaneRun(ulong seed)
         CompactionInterval = TimeSpan.Zero,
         HistoryBytesMax = 0,
         Random = new SeededRandom(seed + 2),
+        // By default that depends on the machine, and a seed must do the same on each.
+        ThreadsOfFlow = 1,
+        TaintsNewNodes = true,
     };
 
     /// <summary>Only the cluster's own programs have a bad network.</summary>

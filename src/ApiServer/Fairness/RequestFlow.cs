@@ -1,0 +1,23 @@
+using Keelson.ApiServer.Requests;
+
+namespace Keelson.ApiServer.Fairness;
+
+/// <summary>The requests that count as one client's: those of a user, or those in a namespace.</summary>
+internal sealed class RequestFlow(PriorityLevel level, (string, string) key, int threads)
+{
+    public PriorityLevel Level => level;
+
+    public (string Schema, string Distinguisher) Key => key;
+
+    public FlowTurns Turns { get; } = new(threads);
+
+    public LinkedList<SeatClaim> Waiting { get; } = new();
+
+    /// <summary>Its place in the level's backlog, while it has waiting requests.</summary>
+    public LinkedListNode<RequestFlow>? Place { get; set; }
+
+    public int Seats { get; set; }
+
+    /// <summary>Those that wait, those that have a seat, and open watches.</summary>
+    public int Requests { get; set; }
+}

@@ -1,0 +1,18 @@
+namespace Keelson.ApiServer.Fairness;
+
+/// <summary>One request in the <see cref="SeatTable"/>.</summary>
+internal sealed class SeatClaim(RequestFlow flow)
+{
+    public RequestFlow Flow => flow;
+
+    public ClaimState State { get; set; }
+
+    /// <summary>Its place in the flow's queue, while it waits.</summary>
+    public LinkedListNode<SeatClaim>? Place { get; set; }
+
+    /// <summary>Completes when a request that had to wait gets its seat.</summary>
+    public TaskCompletionSource? Seated { get; set; }
+
+    /// <summary>For a refused request: when its flow's queue will be empty.</summary>
+    public int RetryAfterSeconds { get; set; }
+}

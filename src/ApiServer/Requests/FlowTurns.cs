@@ -1,0 +1,67 @@
+namespace Keelson.ApiServer.Requests;
+
+/// <summary>
+/// Limits how many threads work for one flow at a time, so that the others find a free processor. Work is done in
+/// steps: the start of a request, a page of a list, a piece of a watch's events. So a flow pays for the bytes and the
+/// watches that it asks for. A turn is never kept while the store, a webhook or the client is waited for.
+/// </summary>
+/// <param name="threads">How many turns there are.</param>
+internal sealed class FlowTurns(int threads)
+{
+    /// <summary>For requests that are not limited.</summary>
+    public static readonly FlowTurns Unlimited = new(int.MaxValue);
+
+    private readonly Lock _lock = new();
+
+    /// <summary>At most one for each request of the flow.</summary>
+    private Queue<TaskCompletionSource<FlowTurn>>? _waiting;
+    private int _taken;
+
+    /// <summary>The caller must not await anything before it disposes of the turn.</summary>
+    public ValueTask<FlowTurn> TakeAsync()
+    {
+        if (threads == int.MaxValue)
+        {
+            return default;
+        }
+
+        lock (_lock)
+        {
+            if (_taken < threads)
+            {
+                _taken++;
+                return new(new FlowTurn(this));
+            }
+
+            var next = new TaskCompletionSource<FlowTurn>(TaskCreationOptions.RunContinuationsAsynchronously);
+            (_waiting ??= new()).Enqueue(next);
+            return new(next.Task);
+        }
+    }
+
+    /// <summary>Runs a step in a turn, which ends when the step first has to wait.</summary>
+    public async ValueTask<TResult> RunAsync<TState, TResult>(TState state, Func<TState, ValueTask<TResult>> step)
+    {
+        ValueTask<TResult> running;
+        using (await TakeAsync())
+        {
+            running = step(state);
+        }
+
+        return await running;
+    }
+
+    public void GiveBack()
+    {
+        TaskCompletionSource<FlowTurn>? next = null;
+        lock (_lock)
+        {
+            if (_waiting?.TryDequeue(out next) != true)
+            {
+                _taken--;
+            }
+        }
+
+        next?.SetResult(new FlowTurn(this));
+    }
+}
