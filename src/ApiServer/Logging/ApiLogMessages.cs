@@ -53,10 +53,10 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1044, LogLevel.Error, "a resource quota or limit range cannot be read, and limits nothing")]
     public static partial void LimitUnreadable(this ILogger logger, Exception exception, string key);
 
-    [LoggerMessage(1131, LogLevel.Error, "a flow schema or priority level cannot be read, and does not count")]
+    [LoggerMessage(1171, LogLevel.Error, "a flow schema or priority level cannot be read, and does not count")]
     public static partial void FlowUnreadable(this ILogger logger, Exception exception, string key);
 
-    [LoggerMessage(1132, LogLevel.Warning, "a flow schema or priority level was not written; trying again")]
+    [LoggerMessage(1172, LogLevel.Warning, "a flow schema or priority level was not written; trying again")]
     public static partial void FlowNotWritten(this ILogger logger, string name, string reason);
 
     [LoggerMessage(1012, LogLevel.Warning, "roles of the system are missing; trying again")]
