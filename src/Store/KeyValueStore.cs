@@ -523,7 +523,15 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private void Fail(Exception exception, Action<Exception> failed)
     {
         _logger?.Failed(exception, Place);
-        failed(exception);
+        try
+        {
+            failed(exception);
+        }
+        catch (Exception thrown)
+        {
+            // This may be any thread, and on one of the store's own it would end the process.
+            _logger?.Failed(thrown, Place);
+        }
     }
 
     private void Refuse(StoreError error)

@@ -101,7 +101,8 @@ public sealed record StoreOptions
     /// process, so that whoever started it starts it again; not so for a store in memory or of
     /// <c>AddKeelsonStore</c>. With a handler that returns the program goes on, and every later call ends with a
     /// <see cref="StoreException"/>, because a store that continued after a failed sync would lose data. The handler
-    /// must not block until the store is closed, because that waits for the thread that makes this call.
+    /// must not block until the store is closed, because that waits for the thread that makes this call. What it
+    /// throws is logged.
     /// </summary>
     public Action<Exception> Failed
     {

@@ -154,12 +154,13 @@ public sealed class FailedStoreTests
 
     /// <summary>The store never closed: whoever waited on the thread that failed had left the loop unended.</summary>
     [Test]
-    public void Dispose_AfterTheProgramsHandlerThrew_Returns()
+    public void Dispose_AfterTheProgramsHandlerThrew_Returns([Values] bool isOnOwnThread)
     {
         var store = KeyValueStore.Open(_disk, new StoreOptions { Failed = static _ => throw new IOException() });
         store.Put("a", "1");
         _disk.Faults = static call => FailWrites(call);
-        Assert.That(() => store.Put("a", "2"), IsFailed);
+        Assert.That(
+            async () => _ = isOnOwnThread ? store.Put("a", "2") : await store.PutAsync("a", "2"), IsFailed);
         Assert.That(Task.Run(store.Dispose).Wait(TestWait.Limit), Is.True);
     }
 
