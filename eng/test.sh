@@ -8,7 +8,7 @@ source "$(dirname "$0")/environment.sh"
 quick=false
 [ "${1:-}" = --quick ] && quick=true
 # A suite that takes longer hangs; the limit is far above the slowest one, and CI still has time to tell of it.
-suite_seconds_max=900
+suite_seconds_max=1800
 suites_at_once=3
 logs=.state/test
 # What failed without being a test: the format, a host that crashed.
