@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The quick gate: ten minutes from a fresh clone on two cores, less after a change. Style beyond whitespace is a build
-# error already (EnforceCodeStyleInBuild).
+# The quick gate: format, build, and the unit and architecture tests; those of the category Long are left to
+# eng/test.sh. Style beyond whitespace is a build error already (EnforceCodeStyleInBuild).
 source "$(dirname "$0")/environment.sh"
 
 say "restore"

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs the test projects of the solution, each in a host of its own, so that a crashed or hung one is seen and named.
-# Three run at a time: each waits for servers, disks and leases for much of its time, and two cores are busy then.
-# usage: eng/test.sh [--quick]     --quick: unit and architecture tests only, on what is already built
+# Three run at a time that wait for servers, disks and leases for much of their time. One more, which only computes,
+# gets what they leave of the processors.
+# usage: eng/test.sh [--quick]     --quick: unit and architecture tests, none of the category Long, on what is built
 # The last line is "N passed, N failed, N skipped", summed over all suites.
 source "$(dirname "$0")/environment.sh"
 
@@ -9,7 +10,7 @@ quick=false
 [ "${1:-}" = --quick ] && quick=true
 # A suite that takes longer hangs; the limit is far above the slowest one, and CI still has time to tell of it.
 suite_seconds_max=1800
-suites_at_once=3
+declare -A suites_max=([waits]=3 [computes]=1) suites_now=([waits]=0 [computes]=0)
 logs=.state/test
 # What failed without being a test: the format, a host that crashed.
 broken=0
@@ -23,9 +24,10 @@ mkdir -p "$logs"
 # time, which protects from attackers (W^X).
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400
 
-# Simulation, Compatibility and Fuzz take minutes or need real peers: not part of the quick gate.
+# Simulation, Compatibility, Fuzz, Chaos and Package take minutes or need real peers: not part of the quick gate.
 is_quick() {
     case "$1" in
+        */Chaos.Tests/* | */Package.Tests/*) return 1 ;;
         *.Tests.csproj | *Keelson.Architecture.csproj) return 0 ;;
         *) return 1 ;;
     esac
@@ -37,16 +39,23 @@ has_tests() {
         grep -rqE --include='*.cs' '\[(Test|TestCase|TestCaseSource|Theory|Property|FsCheck\.NUnit\.Property)\b' "$(dirname "$1")"
 }
 
-# $1: a project. The rules of the house take seconds and come first, then what is long and needs no program, since that
-# is being linked. The short ones come last, so that no long one is left to run alone at the end.
+# $1: a project. Suites that compute have no deadline on a real clock, so they can run at a low priority.
+lane() {
+    case "$1" in
+        *Simulation.csproj | */Raft.Tests/* | */Network.Tests/* | */Kinds.Tests/* | */Cel.Tests/*) echo computes ;;
+        *) echo waits ;;
+    esac
+}
+
+# $1: a project. The rules of the house take seconds and come first. Those that wait longest come next, as soon as the
+# program is there for them, and the short ones last, so that no long one is left to run alone at the end.
 rank() {
     case "$1" in
         *Architecture.csproj) echo 0 ;;
-        *Simulation.csproj | */Store.Tests/*) echo 1 ;;
-        */ApiServer.Tests/* | */StoreServer.Tests/* | */Embedding.Tests/*) echo 2 ;;
-        *Compatibility.csproj) echo 3 ;;
-        */NodeAgent.Tests/* | */Package.Tests/* | */Cli.Tests/* | */Chaos.Tests/*) echo 4 ;;
-        *) echo 5 ;;
+        */Cli.Tests/* | *Compatibility.csproj | */NodeAgent.Tests/* | *Simulation.csproj) echo 1 ;;
+        */Store.Tests/* | */ApiServer.Tests/* | */StoreServer.Tests/* | */Embedding.Tests/* | */Chaos.Tests/*) echo 2 ;;
+        */Package.Tests/*) echo 3 ;;
+        *) echo 4 ;;
     esac
 }
 
@@ -70,22 +79,15 @@ has_succeeded() {
     [ "$(<"$1")" = 0 ]
 }
 
-# Waits for what the tests of the whole program need.
 await_program() {
-    $is_program_pending || return 0
     is_program_pending=false
     has_succeeded "$logs/program.status" || fail "the program was not built: $(<"$logs/program.log")"
     tail -n 1 "$logs/program.log"
-    has_succeeded "$logs/peers.status" || fail "no real peers: $(<"$logs/peers.log")"
-    cat "$logs/peers.log"
-    # CI installs packages meanwhile.
-    if [ -n "${KEELSON_INSTALLING:-}" ]; then
-        has_succeeded "$KEELSON_INSTALLING" || fail "packages were not installed"
-    fi
     program_seconds=$SECONDS
 }
 
-needs_program() { grep -rqF --include='*.cs' KEELSON_PROGRAM "$(dirname "$1")"; }
+# $1: a project. Packing reads files that the program's build rewrites.
+needs_program() { [[ $1 = */Package.Tests/* ]] || grep -rqF --include='*.cs' KEELSON_PROGRAM "$(dirname "$1")"; }
 
 longest_first() {
     local project
@@ -94,25 +96,61 @@ longest_first() {
     done | sort -s -n -k 1,1 | cut -d ' ' -f 2
 }
 
-start_suite() {
-    local name
+# $1: a project. Leaves the seconds that passed and those of the processors, with the programs that it waited for.
+run_suite() {
+    local name TIMEFORMAT='%0R %0U %0S' command=(timeout --kill-after=30 "$suite_seconds_max")
     name=$(basename "$1" .csproj)
-    timeout --kill-after=30 "$suite_seconds_max" dotnet test "artifacts/bin/$name/${configuration,,}/$name.dll" \
-        --logger "console;verbosity=normal" --logger "trx;LogFileName=$PWD/$logs/$name.trx" \
-        >"$logs/$name.log" 2>&1 </dev/null &
-    running[$!]=$name
-    started[$!]=$SECONDS
+    [ "$(lane "$1")" = waits ] || command+=(nice -n 5)
+    command+=(dotnet test "artifacts/bin/$name/${configuration,,}/$name.dll")
+    ! $quick || command+=(--filter 'TestCategory!=Long')
+    command+=(--logger "console;verbosity=normal" --logger "trx;LogFileName=$PWD/$logs/$name.trx")
+    # timeout makes a process group of its own, which Ctrl+C does not reach.
+    trap 'kill $(jobs -p) 2>/dev/null' TERM
+    "${command[@]}" &
+    { time wait $!; } 2>"$logs/$name.time"
 }
 
-# Waits for one of those that run and says how it ended.
-await_suite() {
-    local suite status=0
-    wait -n -p suite "${!running[@]}" || status=$?
-    ended=$((ended + 1))
-    say "[$ended/${#projects[@]}] ${running[$suite]}, $((SECONDS - started[suite])) s"
-    report_suite "${running[$suite]}" "$status"
-    unset "running[$suite]"
+# $1: a project.
+can_start() {
+    [ "${suites_now[$(lane "$1")]}" -lt "${suites_max[$(lane "$1")]}" ] || return 1
+    ! { $is_program_pending && needs_program "$1"; }
 }
+
+# Starts the waiting suites that have room and all that they need.
+start_suites() {
+    local project left=()
+    for project in "${waiting[@]}"; do
+        if can_start "$project"; then
+            run_beside "$(basename "$project" .csproj)" run_suite "$project"
+            running+=("$project")
+            ((++suites_now[$(lane "$project")]))
+        else
+            left+=("$project")
+        fi
+    done
+    waiting=("${left[@]}")
+}
+
+# Says how those have ended that have; false if none has.
+collect_suites() {
+    local project name left=() before=$ended seconds user system
+    for project in "${running[@]}"; do
+        name=${project##*/} name=${name%.csproj}
+        if [ ! -s "$logs/$name.status" ]; then
+            left+=("$project")
+            continue
+        fi
+        ended=$((ended + 1))
+        ((suites_now[$(lane "$project")]--))
+        read -r seconds user system <"$logs/$name.time"
+        say "[$ended/${#projects[@]}] $name, $seconds s, $((user + system)) s of processors"
+        report_suite "$name" "$(<"$logs/$name.status")"
+    done
+    running=("${left[@]}")
+    [ "$ended" -gt "$before" ]
+}
+
+has_program_ended() { $is_program_pending && [ -s "$logs/program.status" ]; }
 
 # $1: its name, $2: its exit status. Adds to what is counted.
 report_suite() {
@@ -159,6 +197,12 @@ if ! $quick; then
     run_beside program eng/build.sh --built
     is_program_pending=true
     export KEELSON_PROGRAM=$PWD/out/keelson/keelson
+    has_succeeded "$logs/peers.status" || fail "no real peers: $(<"$logs/peers.log")"
+    cat "$logs/peers.log"
+    # CI installs packages beside the build.
+    if [ -n "${KEELSON_INSTALLING:-}" ]; then
+        has_succeeded "$KEELSON_INSTALLING" || fail "packages were not installed"
+    fi
 fi
 
 projects=()
@@ -169,17 +213,14 @@ for project in $(solution_projects); do
 done
 
 passed=0 failed=0 skipped=0 ended=0
-# By process id: names, and when they began.
-running=() started=()
-for project in $(longest_first "${projects[@]}"); do
-    [ "${#running[@]}" -lt "$suites_at_once" ] || await_suite
-    if needs_program "$project"; then
-        await_program
-    fi
-    start_suite "$project"
-done
-while [ "${#running[@]}" -gt 0 ]; do
-    await_suite
+running=()
+mapfile -t waiting < <(longest_first "${projects[@]}")
+while [ "$ended" -lt "${#projects[@]}" ]; do
+    start_suites
+    until collect_suites || has_program_ended; do
+        sleep 0.5
+    done
+    ! has_program_ended || await_program
 done
 
 if ! $quick && ! has_succeeded "$logs/format.status"; then
