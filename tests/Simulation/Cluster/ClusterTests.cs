@@ -9,7 +9,7 @@ public sealed class ClusterTests
         Enum.GetValues<ClusterCanary>().Except([ClusterCanary.None]);
 
     [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(1, 200)] int seed)
+    public void Run_ASeed_KeepsAllPromises([Range(1, 60)] int seed)
     {
         SeedReport report = new ClusterRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);

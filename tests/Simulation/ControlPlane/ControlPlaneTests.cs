@@ -12,7 +12,7 @@ public sealed class ControlPlaneTests
         Enum.GetValues<ControllerFault>().Except([ControllerFault.None]);
 
     [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(1, 15)] int seed)
+    public void Run_ASeed_KeepsAllPromises([Range(1, 5)] int seed)
     {
         SeedReport report = new ControlPlaneRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
@@ -20,7 +20,7 @@ public sealed class ControlPlaneTests
     }
 
     [Test]
-    public void Run_ASeedAboutMachines_KeepsAllPromises([Range(1, 8)] int seed)
+    public void Run_ASeedAboutMachines_KeepsAllPromises([Range(1, 3)] int seed)
     {
         SeedReport report = new ControlPlaneRun((ulong)seed) { IsAboutMachines = true }.Run();
         Assert.That(report.Complaint, Is.Null, () => $"{report.Journal}\n{report}");

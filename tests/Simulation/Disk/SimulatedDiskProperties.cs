@@ -127,7 +127,8 @@ public sealed class SimulatedDiskProperties
             for (int index = 0; index < FileBytes; index++)
             {
                 Live[index] = index < bytes.Length ? bytes[index] : (byte)0;
-                _allowed[index] = [Live[index]];
+                _allowed[index].Clear();
+                _allowed[index].Add(Live[index]);
             }
         }
 

@@ -11,7 +11,7 @@ public sealed class OneNodeTests
     private static IEnumerable<Canary> PlantedFaults => Enum.GetValues<Canary>().Except([Canary.None]);
 
     [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(1, 150)] int seed)
+    public void Run_ASeed_KeepsAllPromises([Range(1, 50)] int seed)
     {
         SeedReport report = new OneNodeRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);

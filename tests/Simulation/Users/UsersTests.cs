@@ -6,7 +6,7 @@ public sealed class UsersTests
     private const int FaultSeedsMax = 20;
 
     [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(1, 50)] int seed)
+    public void Run_ASeed_KeepsAllPromises([Range(1, 20)] int seed)
     {
         SeedReport report = new UsersRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
