@@ -2,43 +2,98 @@ using System.Text.RegularExpressions;
 
 namespace Keelson.Architecture;
 
-/// <summary>Pages for people: what they refer to must be there.</summary>
+/// <summary>
+/// Goal: what the pages refer to exists. Cli.Tests compares their commands, flags and limits with the program.
+/// </summary>
 public sealed partial class DocumentTests
 {
-    private static readonly string[] Pages =
+    private const string Decisions = "docs/decisions";
+
+    private static readonly string[] CodeFolders = ["src", "tests", "bench", "samples", "eng", "jepsen-like"];
+
+    private static readonly ManualPage[] Pages =
     [
-        "README.md", "CONTRIBUTING.md",
-        .. Repository.FilesBelow("docs", "*.md"), .. Repository.FilesBelow("tests", "*.md"),
+        .. ManualPage.All,
+        .. CodeFolders.SelectMany(static folder => Repository.FilesBelow(folder, "*.md")).Select(ManualPage.Read),
     ];
 
+    private static readonly string[] Records = [.. Repository.FilesBelow(Decisions, "0*.md")];
+
     [Test]
-    public void Links_OfAllPages_LeadToFilesAndHeadings()
+    public void Links_OfAllPages_LeadToFilesAndHeadings() => Assert.That(
+        Faults(static page => Links(page).Where(link => !Leads(page.Name, link))),
+        Is.Empty, "name the file's place from the page, and a heading as GitHub does");
+
+    [Test]
+    public void Pages_All_AreAtMostThreeClicksFromTheReadme()
     {
-        IEnumerable<string> broken = Pages.SelectMany(
-            static page => Links(page).Where(link => !Leads(page, link)).Select(link => $"{page}: {link}"));
-        Assert.That(broken, Is.Empty, "name the file's place from the page, and a heading as GitHub does");
+        HashSet<string> reached = ["README.md"];
+        for (int click = 0; click < 3; click++)
+        {
+            reached.UnionWith(
+            [
+                .. Pages.Where(page => reached.Contains(page.Name))
+                    .SelectMany(static page => Links(page).Select(link => Target(page.Name, link))),
+            ]);
+        }
+
+        Assert.That(ManualPage.All.Select(static page => page.Name).Except(reached), Is.Empty, "link to these");
     }
 
     [Test]
-    public void Names_InPagesForDevelopers_AreInTheSources()
+    public void Names_InPages_AreInTheSources() => Assert.That(
+        Faults(static page => page.Spans.Where(static span => Name().IsMatch(span))
+            .SelectMany(static span => span.Split('.')).Where(static name => !SourceWords.Contain(name))),
+        Is.Empty, "a type or member was renamed: rename it in the page too");
+
+    [Test]
+    public void Metrics_InPages_AreInTheProduct() => Assert.That(
+        Faults(static page => page.Spans.Where(static span => Metric().IsMatch(span) && !IsMetric(span))),
+        Is.Empty, "no source file has this metric; `prefix_…` stands for several");
+
+    [Test]
+    public void Paths_InPages_Exist() => Assert.That(
+        Faults(static page => PathInCode().Matches(page.Text).Select(static match => match.Value)
+            .Where(static path => !Path.Exists(Path.Combine(Repository.Root, path)))),
+        Is.Empty, "a file or folder was moved: change the page too");
+
+    [Test]
+    public void MakeCommands_InPages_AreInTheMakefile() => Assert.That(
+        Faults(static page => page.Spans.Concat(page.Commands)
+            .Where(static line => line.StartsWith("make ", StringComparison.Ordinal) && !IsInMakefile(line))),
+        Is.Empty, "the Makefile has no such target, or the target no such variable");
+
+    [Test]
+    public void Variables_ExportedForEtcdctl_AreNotFlagsToo() => Assert.That(
+        Faults(static page => page.Blocks("sh").Concat(page.Blocks("console"))
+            .SelectMany(static block => Shadowed().Matches(block)).Select(static match => match.Groups[1].Value)),
+        Is.Empty, "etcdctl refuses that: write ETCDCTL_NAME=VALUE in front of the command");
+
+    [Test]
+    public void Decisions_All_AreNumberedIndexedAndWeighAlternatives()
     {
-        HashSet<string> known = [.. Repository.Sources.SelectMany(static file => file.Lines).SelectMany(Words)];
-        IEnumerable<string> unknown = Repository.FilesBelow("docs", "*.md")
-            .Where(static page => !page.StartsWith("docs/operations/", StringComparison.Ordinal))
-            .SelectMany(page => Name().Matches(Code().Replace(Repository.ReadText(page), ""))
-                .SelectMany(static match => match.Groups[1].Value.Split('.'))
-                .Where(name => !known.Contains(name))
-                .Select(name => $"{page}: {name}"));
-        Assert.That(unknown, Is.Empty, "a type or member was renamed: its name in the page follows");
+        string index = Repository.ReadText($"{Decisions}/README.md");
+        foreach ((int place, string path) in Records.Index())
+        {
+            string name = Path.GetFileName(path);
+            string text = Repository.ReadText(path);
+            string title = text.Split('\n')[0].Split(". ", 2)[^1];
+            Assert.That(name, Does.StartWith($"{place + 1:D4}-"), "records are numbered without gaps or repeats");
+            Assert.That(text, Does.StartWith($"# {place + 1}. "), name);
+            Assert.That(text, Does.Contain("\n## Alternatives\n").And.Contain("\n## Consequences\n"), name);
+            Assert.That(index, Does.Contain($"\n{place + 1}. [{title}]({name})"), "list it in the index");
+        }
     }
 
     [Test]
-    public void Variables_ExportedForEtcdctl_AreNotFlagsToo()
+    public void Packages_All_AreOnTheirPage()
     {
-        IEnumerable<string> both = Pages.SelectMany(static page => Code().Matches(Repository.ReadText(page))
-            .SelectMany(static block => Shadowed().Matches(block.Value))
-            .Select(match => $"{page}: {match.Groups[1].Value}"));
-        Assert.That(both, Is.Empty, "etcdctl refuses that: write ETCDCTL_NAME=VALUE in front of the command");
+        string used = Repository.ReadText($"{Decisions}/packages.md").Split("\n## ")[0];
+        IEnumerable<string> listed = used.Split('\n').Where(static line => line.StartsWith('|')).Skip(2)
+            .SelectMany(static row => row.Split('|')[1].Split(',', StringSplitOptions.TrimEntries));
+        IEnumerable<string> packages = Package().Matches(Repository.ReadText("Directory.Packages.props"))
+            .Select(static match => match.Groups[1].Value);
+        Assert.That(listed, Is.EquivalentTo(packages), $"{Decisions}/packages.md says what each package is for");
     }
 
     [TestCase("docs/raft.md", "formats/log.md", true)]
@@ -50,40 +105,70 @@ public sealed partial class DocumentTests
     public void Link_Sample_IsJudged(string page, string link, bool leads) =>
         Assert.That(Leads(page, link), Is.EqualTo(leads));
 
-    private static IEnumerable<string> Words(string line) => Word().Matches(line).Select(static match => match.Value);
+    [TestCase("make fuzz SECONDS=5 TARGET=dns  # a comment", true)]
+    [TestCase("make fuzz KIND=cluster", false)]
+    [TestCase("make fuz", false)]
+    public void MakeCommand_Sample_IsJudged(string line, bool exists) =>
+        Assert.That(IsInMakefile(line), Is.EqualTo(exists));
 
-    private static IEnumerable<string> Links(string page) =>
-        Link().Matches(Code().Replace(Repository.ReadText(page), ""))
-            .Select(static match => match.Groups[1].Value)
-            .Where(static link => !link.Contains("://", StringComparison.Ordinal));
+    [TestCase("etcd_server_has_leader", true)]
+    [TestCase("etcd_server_has_…", true)]
+    [TestCase("etcd_server_has", false)]
+    [TestCase("etcd_server_lacks_…", false)]
+    public void Metric_Sample_IsJudged(string name, bool exists) => Assert.That(IsMetric(name), Is.EqualTo(exists));
+
+    private static IEnumerable<string> Faults(Func<ManualPage, IEnumerable<string>> find) =>
+        [.. Pages.SelectMany(page => find(page).Select(fault => $"{page.Name}: {fault}"))];
+
+    /// <summary>The sources have a name whole, or as a shared prefix and the rest.</summary>
+    private static bool IsMetric(string name) => name.EndsWith('…')
+        ? SourceWords.Product.Any(word => word.StartsWith(name[..^1], StringComparison.Ordinal))
+        : SourceWords.Product.Contains(name) || Enumerable.Range(1, name.Length - 1).Any(cut => name[cut - 1] == '_'
+            && SourceWords.Product.Contains(name[..cut]) && SourceWords.Product.Contains(name[cut..]));
+
+    private static bool IsInMakefile(string line)
+    {
+        string[] words = line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        string? rule = Repository.ReadText("Makefile").Split("\n\n")
+            .FirstOrDefault(each => each.StartsWith($"{words[1]}:", StringComparison.Ordinal));
+        return rule is not null && words[2..].All(word => rule.Contains(word.Split('=')[0], StringComparison.Ordinal));
+    }
+
+    private static IEnumerable<string> Links(ManualPage page) => Link().Matches(page.Prose)
+        .Select(static match => match.Groups[1].Value)
+        .Where(static link => !link.Contains("://", StringComparison.Ordinal));
+
+    /// <summary>The linked file, relative to the repository.</summary>
+    private static string Target(string page, string link) => link.StartsWith('#')
+        ? page
+        : Path.GetRelativePath(
+            Repository.Root, Path.Combine(Repository.Root, Path.GetDirectoryName(page)!, link.Split('#')[0]));
 
     private static bool Leads(string page, string link)
     {
-        string[] parts = link.Split('#');
-        string folder = Path.GetDirectoryName(page)!;
-        string target = parts[0].Length == 0
-            ? page
-            : Path.Combine(folder, parts[0]);
+        string target = Target(page, link);
         return Path.Exists(Path.Combine(Repository.Root, target))
-            && (parts.Length == 1 || Headings(target).Contains(parts[1]));
+            && (link.Split('#') is not [_, var heading] || Headings(target).Contains(heading));
     }
 
-    private static IEnumerable<string> Headings(string page) =>
-        Heading().Matches(Code().Replace(Repository.ReadText(page), ""))
-            .Select(static match => Dropped().Replace(match.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-'));
+    private static IEnumerable<string> Headings(string page) => Heading().Matches(ManualPage.Read(page).Prose)
+        .Select(static match => Dropped().Replace(match.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-'));
 
     [GeneratedRegex(@"\]\(([^)\s]+)\)")]
     private static partial Regex Link();
 
-    /// <summary>A code span that is the name of a type, and perhaps of a member.</summary>
-    [GeneratedRegex(@"`([A-Z]\w*[a-z]\w*[A-Z]\w*(?:\.[A-Z]\w+)?)`")]
+    /// <summary>The name of a type, and perhaps of a member.</summary>
+    [GeneratedRegex(@"^(?!.*_)[A-Z]\w*[a-z]\w*[A-Z]\w*(?:\.[A-Z]\w+)?$")]
     private static partial Regex Name();
 
-    [GeneratedRegex(@"\w+")]
-    private static partial Regex Word();
+    [GeneratedRegex("^(?:etcd|keelson|apiserver|kubeproxy|coredns|process|dotnet)_[a-z_]*…?$")]
+    private static partial Regex Metric();
 
-    [GeneratedRegex("^```.*?^```", RegexOptions.Multiline | RegexOptions.Singleline)]
-    private static partial Regex Code();
+    [GeneratedRegex(@"(?<=[` ])(?:src|tests|eng|bench|samples|docs|jepsen-like)/[\w./-]*\w")]
+    private static partial Regex PathInCode();
+
+    [GeneratedRegex("<(?:PackageVersion|GlobalPackageReference) Include=\"([^\"]+)\"")]
+    private static partial Regex Package();
 
     /// <summary>A variable, and in the same block a command with the flag of that name.</summary>
     [GeneratedRegex(

@@ -46,7 +46,7 @@ internal sealed class SourceFile
         && !Path.StartsWith("src/Store/Host/", StringComparison.Ordinal)
         && !IsEmbeddingFace;
 
-    /// <summary>What embedders call: it awaits Host's work under the library's own name (decision 12).</summary>
+    /// <summary>What embedders call: it awaits Host's work under the library's own name.</summary>
     private bool IsEmbeddingFace => Folder.Length == 0
         && Project == "Keelson.Store"
         && Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "StoreCollection"

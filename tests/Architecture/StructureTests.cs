@@ -62,36 +62,6 @@ public sealed partial class StructureTests
         Assert.That(unnamed, Is.Empty, $"{architecture}: link each of these, a format nobody finds is not documented");
     }
 
-    [Test]
-    public void Decisions_Numbers_AreDenseAndTitled()
-    {
-        List<string> names = Repository.FilesBelow("docs/decisions", "*.md")
-            .Select(path => Path.GetFileName(path)).ToList();
-        IEnumerable<string> expected = Enumerable.Range(1, names.Count).Select(number => $"{number:D4}");
-        Assert.That(names.Select(name => name[..4]), Is.EqualTo(expected),
-            "docs/decisions: records are NNNN-title.md, numbered without gaps or repeats");
-        foreach (string name in names)
-        {
-            string text = Repository.ReadText($"docs/decisions/{name}");
-            Assert.That(text,
-                Does.Contain("## Context").And.Contain("## Decision").And.Contain("## Consequences"), name);
-        }
-    }
-
-    [Test]
-    public void Packages_All_AreNamedInADecision()
-    {
-        string decisions = string.Concat(Repository.FilesBelow("docs/decisions", "*.md")
-            .Select(path => Repository.ReadText($"docs/decisions/{Path.GetFileName(path)}")));
-        IEnumerable<string> packages = Package().Matches(Repository.ReadText("Directory.Packages.props"))
-            .Select(match => match.Groups[1].Value);
-        Assert.That(packages.Where(package => !decisions.Contains(package, StringComparison.Ordinal)), Is.Empty,
-            "docs/decisions: each package has a record that says what it is for");
-    }
-
-    [GeneratedRegex("<(?:PackageVersion|GlobalPackageReference) Include=\"([^\"]+)\"")]
-    private static partial Regex Package();
-
     [GeneratedRegex("^Project\\(.*\"([^\"]+\\.csproj)\"", RegexOptions.Multiline)]
     private static partial Regex SolutionProject();
 }

@@ -1,0 +1,73 @@
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+
+namespace Keelson.Architecture;
+
+/// <summary>A Markdown page, or one section of it. Other suites that check pages compile this file too.</summary>
+/// <param name="Name">Relative to the repository.</param>
+/// <param name="Text">Its Markdown.</param>
+internal sealed partial record ManualPage(string Name, string Text)
+{
+    private const string Prompt = "$ ";
+
+    private static readonly string Root = FindRoot();
+
+    /// <summary>README.md, CONTRIBUTING.md and everything in docs.</summary>
+    public static IReadOnlyList<ManualPage> All { get; } =
+    [
+        Read("README.md"), Read("CONTRIBUTING.md"),
+        .. Directory.EnumerateFiles(Path.Combine(Root, "docs"), "*.md", SearchOption.AllDirectories)
+            .Order(StringComparer.Ordinal).Select(static path => Read(Path.GetRelativePath(Root, path))),
+    ];
+
+    /// <summary>The text without its code blocks.</summary>
+    public string Prose => Block().Replace(Text, "");
+
+    /// <summary>What the prose has between backticks.</summary>
+    public IEnumerable<string> Spans =>
+        Span().Matches(Prose).Select(static match => match.Groups[1].Value.Replace('\n', ' '));
+
+    /// <summary>What a reader types: all of sh blocks, and what follows a prompt in console blocks.</summary>
+    public IEnumerable<string> Commands =>
+        Block().Matches(Text).SelectMany(static block => block.Groups["language"].Value switch
+        {
+            "sh" => Entries(block.Groups["code"].Value),
+            "console" => Entries(block.Groups["code"].Value).Where(IsTyped)
+                .Select(static line => line[Prompt.Length..]),
+            _ => [],
+        });
+
+    /// <summary>The lines that console blocks show as output.</summary>
+    public IEnumerable<string> Output => Blocks("console").SelectMany(Entries).Where(static line => !IsTyped(line));
+
+    public static ManualPage Read(string name) => new(name, File.ReadAllText(Path.Combine(Root, name)));
+
+    public IEnumerable<string> Blocks(string language) => Block().Matches(Text)
+        .Where(block => block.Groups["language"].Value == language)
+        .Select(static block => block.Groups["code"].Value);
+
+    /// <summary>From a heading below the title to the next one.</summary>
+    public ManualPage Section(string heading) => this with
+    {
+        Text = Text.Split("\n##")
+            .Single(part => part.TrimStart('#').StartsWith($" {heading}\n", StringComparison.Ordinal)),
+    };
+
+    private static bool IsTyped(string line) => line.StartsWith(Prompt, StringComparison.Ordinal);
+
+    private static IEnumerable<string> Entries(string code) =>
+        Entry().Matches(code.Replace("\\\n", "", StringComparison.Ordinal)).Select(static match => match.Value);
+
+    private static string FindRoot([CallerFilePath] string file = "") =>
+        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "..", ".."));
+
+    [GeneratedRegex(@"^```(?<language>\w*)[^\n]*\n(?<code>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex Block();
+
+    [GeneratedRegex("`([^`]+)`")]
+    private static partial Regex Span();
+
+    /// <summary>A line, with its here-document if it has one.</summary>
+    [GeneratedRegex(@"^(?:.*<<END\n(?s:.*?)^END$|.+)", RegexOptions.Multiline)]
+    private static partial Regex Entry();
+}
