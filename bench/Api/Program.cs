@@ -33,9 +33,10 @@ Option<int> rounds = new("--rounds")
     Description = "how often everything is measured, each time on a fresh server; the middle round counts",
     DefaultValueFactory = _ => 1,
 };
+Option<bool> withoutOwners = new("--without-owners") { Description = "the pods have no managedFields" };
 RootCommand root = new("api: what requests cost an API server, beside what they may cost")
 {
-    wanted, program, etcd, dataRoot, results, seconds, rounds,
+    wanted, program, etcd, dataRoot, results, seconds, rounds, withoutOwners,
 };
 root.SetAction((line, _) => RunAsync(line));
 try
@@ -69,6 +70,7 @@ async Task<int> RunAsync(ParseResult line)
         using Stage stage = new(path, line.GetRequiredValue(dataRoot))
         {
             CpuSeconds = line.GetValue(seconds),
+            DropsOwners = line.GetValue(withoutOwners),
             Etcd = isOverEtcd ? Path.GetFullPath(below!) : null,
         };
         measured.Add(await MeasureAsync(cases, stage, $"round {measured.Count + 1}: "));
@@ -80,7 +82,8 @@ async Task<int> RunAsync(ParseResult line)
     FigureTable.Show(
         isOverEtcd ? "keelson apiserver and etcd, CPU of both" : "keelson up, CPU of the whole process",
         figures);
-    ResultFile.Append(line.GetRequiredValue(results), isOverEtcd ? "api-over-etcd" : "api", figures);
+    string name = (isOverEtcd ? "api-over-etcd" : "api") + (line.GetValue(withoutOwners) ? "-without-owners" : "");
+    ResultFile.Append(line.GetRequiredValue(results), name, figures);
     return 0;
 }
 

@@ -8,6 +8,13 @@ namespace Keelson.Objects;
 /// <summary>Reads and writes objects as JSON.</summary>
 public static class ObjectJson
 {
+    private enum Source
+    {
+        Foreign,
+        Own,
+        OwnForTable,
+    }
+
     /// <summary>Reads an object. The document's own kind and apiVersion are ignored.</summary>
     /// <param name="kind">The kind to read.</param>
     /// <param name="json">A single document.</param>
@@ -19,10 +26,15 @@ public static class ObjectJson
         KindDescription kind, ReadOnlySpan<byte> json, ICollection<FieldProblem>? problems = null) =>
         Read(json, kind.ReadJson, JsonObjectReader.Options, problems);
 
-    /// <summary>Reads only what table columns show of an object.</summary>
+    /// <summary>Reads an object that <see cref="Write"/> wrote.</summary>
+    /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
+    internal static ApiDocument ReadOwn(KindDescription kind, ReadOnlySpan<byte> json) =>
+        Read(json, kind.ReadJson, JsonObjectReader.Options, source: Source.Own);
+
+    /// <summary>Reads only what table columns show of such an object.</summary>
     /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
     internal static ApiDocument ReadForTable(KindDescription kind, ReadOnlySpan<byte> json) =>
-        Read(json, kind.ReadJson, JsonObjectReader.Options, skipsDetails: true);
+        Read(json, kind.ReadJson, JsonObjectReader.Options, source: Source.OwnForTable);
 
     /// <summary>Reads a list. The documents' own kinds and apiVersions are ignored.</summary>
     /// <param name="kind">The kind of the items.</param>
@@ -69,11 +81,15 @@ public static class ObjectJson
         JsonValueReader<T> readValue,
         JsonReaderOptions options,
         ICollection<FieldProblem>? problems = null,
-        bool skipsDetails = false)
+        Source source = Source.Foreign)
     {
         try
         {
-            var reader = new JsonObjectReader(json, problems, options) { SkipsDetails = skipsDetails };
+            var reader = new JsonObjectReader(json, problems, options)
+            {
+                IsOwn = source != Source.Foreign,
+                SkipsDetails = source == Source.OwnForTable,
+            };
             T value = readValue(ref reader);
             reader.End();
             return value;

@@ -73,6 +73,12 @@ internal static class Pods
             $$$"""{"spec":{"containers":[{"name":"web","image":"registry.example.com/web:1.5.{{{version}}}"}]}}"""),
     };
 
+    public static ApiRequest DropOwners(long number) => new("PATCH", PathOf(number))
+    {
+        ContentType = "application/merge-patch+json",
+        Body = """{"metadata":{"managedFields":[{}]}}"""u8.ToArray(),
+    };
+
     private static string NameOf(long number) => $"web-7d4b9c6f5d-{number:D6}";
 
     private static string PathOf(long number) => $"/api/v1/namespaces/{NamespaceOf(number)}/pods/{NameOf(number)}";

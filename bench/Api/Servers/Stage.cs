@@ -1,3 +1,5 @@
+using Keelson.Bench.Api.Clients;
+
 namespace Keelson.Bench.Api.Servers;
 
 /// <summary>Provides the server for the next case; it is reused as long as it fits.</summary>
@@ -19,12 +21,20 @@ internal sealed class Stage(string program, string root) : IDisposable
     /// </summary>
     public required double CpuSeconds { get; init; }
 
+    /// <summary>The pods lose their managedFields once they are created, and later writes add none.</summary>
+    public bool DropsOwners { get; init; }
+
     public async Task<PodServer> ServeAsync(int pods)
     {
         if (_server?.Pods != pods)
         {
             Dispose();
             _server = await PodServer.StartAsync(program, Etcd, root, pods);
+            if (DropsOwners)
+            {
+                await new RequestLoad(_server.Connections) { InFlight = _server.Connections.Count }.RunAsync(
+                    0, pods, static (connection, number) => connection.SendAsync(Pods.DropOwners(number)));
+            }
         }
 
         return _server;

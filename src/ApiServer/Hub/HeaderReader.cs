@@ -38,15 +38,11 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
             if (reader.ValueTextEquals("metadata"u8))
             {
                 reader.Read();
-                labels = ReadLabels(ref reader);
-            }
-            else if (_fields.Length > 0)
-            {
-                ReadFields(ref reader, found, depth: 0, candidates: ulong.MaxValue);
+                labels = ReadLabels(ref reader, ref json);
             }
             else
             {
-                reader.Skip();
+                ReadFields(ref reader, ref json, found, depth: 0, candidates: ulong.MaxValue);
             }
         }
 
@@ -68,18 +64,19 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
         return found!;
     }
 
-    private LabelSet ReadLabels(ref Utf8JsonReader reader)
+    private LabelSet ReadLabels(scoped ref Utf8JsonReader reader, scoped ref ReadOnlySpan<byte> json)
     {
         LabelSet labels = LabelSet.Empty;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            if (!reader.ValueTextEquals("labels"u8))
+            bool areLabels = reader.ValueTextEquals("labels"u8);
+            reader.Read();
+            if (!areLabels)
             {
-                reader.Skip();
+                JsonExtent.Skip(ref reader, ref json);
                 continue;
             }
 
-            reader.Read();
             _pairs.Clear();
             while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
             {
@@ -96,10 +93,13 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
     /// Called at a property name. Reads the value if the path of a selectable field leads here, and skips it otherwise.
     /// </summary>
     /// <param name="reader">At the property name.</param>
+    /// <param name="json">What it reads.</param>
     /// <param name="found">Receives the fields' values.</param>
     /// <param name="depth">Length of the path so far.</param>
     /// <param name="candidates">A bit for each field whose path begins with the path so far.</param>
-    private void ReadFields(ref Utf8JsonReader reader, string?[] found, int depth, ulong candidates)
+    private void ReadFields(
+        scoped ref Utf8JsonReader reader, scoped ref ReadOnlySpan<byte> json,
+        string?[] found, int depth, ulong candidates)
     {
         ulong matching = 0;
         for (int index = 0; index < _fields.Length; index++)
@@ -111,7 +111,7 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
         reader.Read();
         if (matching == 0 || reader.TokenType == JsonTokenType.StartArray)
         {
-            reader.Skip();
+            JsonExtent.Skip(ref reader, ref json);
         }
         else if (reader.TokenType != JsonTokenType.StartObject)
         {
@@ -121,7 +121,7 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
         {
             while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
             {
-                ReadFields(ref reader, found, depth + 1, matching);
+                ReadFields(ref reader, ref json, found, depth + 1, matching);
             }
         }
     }

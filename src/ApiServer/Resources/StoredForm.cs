@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using Keelson.ApiServer.Requests;
 using Keelson.Etcd;
 using Keelson.Objects.Json;
@@ -117,7 +116,7 @@ internal class StoredForm
         }
 
         KubernetesObject value = stored.StartsWith(_storedHead)
-            ? (KubernetesObject)ObjectJson.Read(_kind, stored)
+            ? (KubernetesObject)ObjectJson.ReadOwn(_kind, stored)
             : ReadForeign(stored);
         value.Metadata.ResourceVersion = Text(revision);
         return value;
@@ -165,12 +164,10 @@ internal class StoredForm
 
         // The last brace of the head opens the metadata.
         int start = _storedHead.AsSpan().LastIndexOf((byte)'{');
-        var metadata = new Utf8JsonReader(stored[start..], JsonObjectReader.Options);
-        metadata.Read();
-        metadata.Skip();
+        int end = start + JsonExtent.LengthOf(stored[start..]);
         json.BeginObject();
         WriteVersion(json, revision);
-        json.Raw(stored[_storedHead.Length..(start + (int)metadata.BytesConsumed)]);
+        json.Raw(stored[_storedHead.Length..end]);
     }
 
     /// <summary>An object of which at least the metadata is right.</summary>

@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.Objects.Json;
+using Keelson.Objects.Owners;
 using Keelson.Objects.Patches;
 
 namespace Keelson.ApiServer.Verbs;
@@ -23,15 +24,29 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
 
     private bool IsChecked => Validation != "Ignore";
 
+    /// <summary>A JSON patch can test and copy what it does not name, and an escape can hide a name.</summary>
+    private bool MayConcernOwners => format == PatchFormat.Json
+        || patch.Span.IndexOf("managedFields"u8) >= 0 || patch.Span.IndexOf("\\u"u8) >= 0;
+
     /// <summary>Returns the patched object; an <see cref="ObjectChange"/>.</summary>
     public ApiResult<KubernetesObject> Apply(KubernetesObject before)
+    {
+        // The owners of fields are often half of an object, and a result without them keeps the stored ones. But an
+        // error may quote the whole object.
+        return before.Metadata.ManagedFields is not null && !MayConcernOwners
+            && Apply(before, JsonValues.WriteFields) is { IsOK: true } patched
+            ? patched
+            : Apply(before, ObjectJson.Write);
+    }
+
+    private ApiResult<KubernetesObject> Apply(KubernetesObject before, Action<JsonWriter, KubernetesObject> write)
     {
         Warnings = [];
         List<string> problems = [];
         var content = new PooledBuffer();
         try
         {
-            ObjectJson.Write(new JsonWriter(content), before);
+            write(new JsonWriter(content), before);
             DocumentNode current = DocumentNode.Parse(content.Written);
             DocumentNode changes = Read(problems);
             DocumentNode patched = Apply(current, changes, before.Kind, problems);

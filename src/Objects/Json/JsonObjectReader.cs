@@ -29,6 +29,9 @@ public ref struct JsonObjectReader
     private readonly ReadOnlySpan<byte> _document;
     private readonly ICollection<FieldProblem>? _problems;
     private Utf8JsonReader _json;
+
+    /// <summary>The part of the document that <see cref="_json"/> began with.</summary>
+    private ReadOnlySpan<byte> _rest;
     private long _nameOffset;
 
     /// <param name="document">One JSON value.</param>
@@ -42,7 +45,7 @@ public ref struct JsonObjectReader
     internal JsonObjectReader(
         ReadOnlySpan<byte> document, ICollection<FieldProblem>? problems, JsonReaderOptions options)
     {
-        _document = document;
+        _document = _rest = document;
         _json = new Utf8JsonReader(document, options);
         _problems = problems;
         _json.Read();
@@ -50,6 +53,9 @@ public ref struct JsonObjectReader
 
     /// <summary>Fields that no table column shows are passed over, which takes a third of the time.</summary>
     internal bool SkipsDetails { get; init; }
+
+    /// <summary>A <see cref="JsonWriter"/> wrote the document, so what is skipped or copied is not checked.</summary>
+    internal bool IsOwn { get; init; }
 
     public readonly bool IsNull => _json.TokenType == JsonTokenType.Null;
 
@@ -65,7 +71,7 @@ public ref struct JsonObjectReader
     public ReadOnlySpan<byte> Name { get; private set; }
 
     /// <summary>Where the current token begins.</summary>
-    public readonly long Offset => _json.TokenStartIndex;
+    public readonly long Offset => _document.Length - _rest.Length + _json.TokenStartIndex;
 
     /// <summary>Enters an object; false for null.</summary>
     public bool BeginObject() => Begin(JsonTokenType.StartObject, "an object");
@@ -82,7 +88,7 @@ public ref struct JsonObjectReader
             return false;
         }
 
-        _nameOffset = _json.TokenStartIndex;
+        _nameOffset = Offset;
         Name = _json.ValueIsEscaped ? Unescape() : _json.ValueSpan;
         _json.Read();
         return true;
@@ -135,7 +141,17 @@ public ref struct JsonObjectReader
 
     public readonly void NoteDuplicate() => _problems?.Add(new FieldProblem(IsDuplicate: true, _nameOffset));
 
-    public void Skip() => _json.Skip();
+    public void Skip()
+    {
+        if (IsOwn)
+        {
+            JsonExtent.Skip(ref _json, ref _rest);
+        }
+        else
+        {
+            _json.Skip();
+        }
+    }
 
     /// <summary>Skips the property's value and records the field as unknown.</summary>
     internal void SkipUnknown()
@@ -204,7 +220,7 @@ public ref struct JsonObjectReader
         // The value may be a secret with a typing error, so the message does not show it.
         return _json.TokenType != JsonTokenType.String ? throw Mismatch("a string in base64")
             : _json.TryGetBytesFromBase64(out byte[]? value) ? value
-            : throw new ObjectFormatException("the string is not in base64", _json.TokenStartIndex);
+            : throw new ObjectFormatException("the string is not in base64", Offset);
     }
 
     /// <summary>An RFC 3339 time with any number of fractional digits.</summary>
@@ -237,10 +253,11 @@ public ref struct JsonObjectReader
     public void CopyTo(JsonWriter writer)
     {
         Utf8JsonReader beginning = _json;
-        _json.Skip();
-        ReadOnlySpan<byte> value = _document[(int)beginning.TokenStartIndex..(int)_json.BytesConsumed];
+        int start = (int)Offset;
+        Skip();
+        ReadOnlySpan<byte> value = _document[start..^(_rest.Length - (int)_json.BytesConsumed)];
         writer.Separate();
-        if (IsCanonical(value))
+        if (IsOwn || IsCanonical(value))
         {
             writer.Raw(value);
             return;
@@ -347,6 +364,6 @@ public ref struct JsonObjectReader
             JsonTokenType.StartArray => "an array",
             _ => "an object",
         };
-        return new ObjectFormatException($"expected {expected}, found {found}", _json.TokenStartIndex);
+        return new ObjectFormatException($"expected {expected}, found {found}", Offset);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class Owner(OwnerName name, string apiVersion, RawJson? text = n
     /// <exception cref="ObjectFormatException">The entry's text is no set of fields.</exception>
     public FieldSet Fields
     {
-        get => _fields ??= FieldsV1.Read(_text!.Utf8.Span);
+        get => _fields ??= RecentFields.Read(_text!);
         set => (_text, _fields) = (ReferenceEquals(value, _fields) ? _text : null, value);
     }
 
