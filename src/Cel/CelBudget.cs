@@ -13,6 +13,9 @@ internal sealed class CelBudget(long cost)
     /// <summary>Enough for the whole cost, spent in the usual way. See <see cref="Meter"/>.</summary>
     public long WorkLeft { get; private set; } = CelProgram.WorkMax + 16 * cost;
 
+    /// <summary>The part of the work so far that was memory.</summary>
+    public long Allocated { get; set; }
+
     /// <summary>The last evaluation took more than was left.</summary>
     public bool IsExceeded => CostLeft < 0 || WorkLeft < 0;
 

@@ -61,8 +61,13 @@ internal sealed class CelProgram(Expr root, int slotCount, string[] variables)
         {
             result = new CelResult(new CelError(stop.Message), meter.Cost, stop.Question is null, stop.Question);
         }
+        finally
+        {
+            meter.End();
+        }
 
         budget.Spend(result.Question is null ? result.Cost : 0, work - meter.WorkLeft);
+        budget.Allocated += meter.Allocated;
         return result;
     }
 }

@@ -15,7 +15,11 @@ internal sealed class CelVariables(
 {
     public const string TypeName = "kubernetes.variables";
 
+    /// <summary>For all together, 64 MB: their values stay until the policy has decided.</summary>
+    private const long AllocatedMax = CelProgram.WorkMax / 2;
+
     private readonly Dictionary<string, CelValue> _known = new(StringComparer.Ordinal);
+    private long _allocated;
 
     public override int Count => programs.Count;
 
@@ -33,10 +37,13 @@ internal sealed class CelVariables(
             return known;
         }
 
-        CelResult result = budget.IsExceeded
+        long others = budget.Allocated - _allocated;
+        CelResult result = budget.IsExceeded || _allocated > AllocatedMax
             ? throw new EvaluationStoppedException()
             : program.Evaluate(bindings, budget);
-        return _known[name] = result.Question is not null ? throw new EvaluationStoppedException(result.Question)
+        _allocated = budget.Allocated - others;
+        return _known[name] = result.Question is not null || _allocated > AllocatedMax
+            ? throw new EvaluationStoppedException(result.Question)
             : result.Error is { } error ? new CelError($"composited variable \"{name}\" fails to evaluate: {error}")
             : result.Value;
     }

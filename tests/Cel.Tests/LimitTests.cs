@@ -95,6 +95,40 @@ public sealed class LimitTests
         Assert.That((budget.IsExceeded, budget.CostLeft > 0), Is.EqualTo((true, true)));
     }
 
+    [Test]
+    public async Task Evaluations_ThatAllocateMuch_RunOneAtATime()
+    {
+        const long Characters = 10_000_000;
+        using var second = new ManualResetEventSlim();
+        var first = new Meter(long.MaxValue, CelProgram.WorkMax);
+        first.AllocateText(Characters);
+        Task other = Task.Run(() =>
+        {
+            var meter = new Meter(long.MaxValue, CelProgram.WorkMax);
+            meter.AllocateText(Characters);
+            second.Set();
+            meter.End();
+        });
+        bool hasRunBeside = second.Wait(TimeSpan.FromMilliseconds(100));
+        first.End();
+        await other;
+
+        Assert.That((hasRunBeside, second.IsSet), Is.EqualTo((false, true)));
+    }
+
+    [Test]
+    public void Variables_ThatTogetherKeepTooMuch_StopTheEvaluation()
+    {
+        CelProgram large = Sample.Compile($"'{Repeat("a", 2000)}'.replace('', s + '{Repeat("a", 2000)}')");
+        var budget = new CelBudget(CelBudget.ForRules);
+        var variables = new CelVariables(
+            Enumerable.Range(0, 10).ToDictionary(static index => $"v{index}", _ => large), Sample.Bindings(), budget);
+
+        Assert.That(variables.Find(new CelString("v0")), Is.InstanceOf<CelString>());
+        Assert.Throws<EvaluationStoppedException>(() => _ = variables.Keys.Select(variables.Find).ToList());
+        Assert.That(budget.IsExceeded, Is.False);
+    }
+
     private static string Repeat(string text, int count) => string.Concat(Enumerable.Repeat(text, count));
 
     /// <summary>The threads of the pool have at least as much.</summary>

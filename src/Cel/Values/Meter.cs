@@ -11,6 +11,15 @@ internal sealed class Meter(long costMax, long workMax)
 {
     private const int CharactersPerUnit = 32;
 
+    /// <summary>Eight megabytes; rules that people write need kilobytes.</summary>
+    private const long HeavyUnits = 2 << 20;
+
+    /// <summary>Evaluations that allocate much run one at a time, or their memory would add up without bound.</summary>
+    private static readonly Lock Heavy = new();
+
+    /// <summary>The part of the work that was memory.</summary>
+    public long Allocated { get; private set; }
+
     public long Cost { get; private set; }
 
     public long WorkLeft { get; private set; } = workMax;
@@ -38,14 +47,34 @@ internal sealed class Meter(long costMax, long workMax)
     public void Read(long characters) => Work(characters / CharactersPerUnit);
 
     /// <summary>Before a text is made.</summary>
-    public void AllocateText(long characters) => Work(characters / 2);
+    public void AllocateText(long characters) => Allocate(characters / 2);
 
     /// <summary>Before a list is made of values that exist.</summary>
-    public void AllocateItems(long count) => Work(count * 2);
+    public void AllocateItems(long count) => Allocate(count * 2);
 
     /// <summary>Before a list is made of new values.</summary>
-    public void AllocateValues(long count) => Work(Math.Min(count, int.MaxValue) * 16);
+    public void AllocateValues(long count) => Allocate(Math.Min(count, int.MaxValue) * 16);
 
     /// <summary>Before a part of a value is visited by recursion.</summary>
     public void Descend() => Work(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? 4 : long.MaxValue / 2);
+
+    /// <summary>Must follow an evaluation that may allocate much, on its thread.</summary>
+    public void End()
+    {
+        if (Allocated > HeavyUnits)
+        {
+            Heavy.Exit();
+        }
+    }
+
+    private void Allocate(long units)
+    {
+        Work(units);
+        if (Allocated <= HeavyUnits && Allocated + units > HeavyUnits)
+        {
+            Heavy.Enter();
+        }
+
+        Allocated += units;
+    }
 }
