@@ -48,13 +48,18 @@ waits() {
             what, all[int(NR / 2)], all[int(NR * 0.99)], all[NR] }'
 }
 
+start() {
+    : >"$work/up.log"
+    "$program" up --data-dir "$work" --api-port 0 --token-auth-file "$work/tokens.csv" "$@" >"$work/up.log" 2>&1 &
+    server=$!
+    until grep -q 'Ctrl+C' "$work/up.log"; do
+        kill -0 "$server" 2>/dev/null || fail "keelson up has ended: $(cat "$work/up.log")"
+        sleep 0.2
+    done
+}
+
 echo 'bench,bench,1,"system:masters"' >"$work/tokens.csv"
-"$program" up --data-dir "$work" --api-port 0 --token-auth-file "$work/tokens.csv" "${@:2}" >"$work/up.log" 2>&1 &
-server=$!
-until grep -q 'Ctrl+C' "$work/up.log"; do
-    kill -0 "$server" 2>/dev/null || fail "keelson up has ended: $(cat "$work/up.log")"
-    sleep 0.2
-done
+start "${@:2}"
 
 address=$(kubectl config view -o 'jsonpath={.clusters[0].cluster.server}')
 definitions >"$work/definitions.json"
@@ -72,3 +77,8 @@ echo "memory: $before MB before, $(memory) MB after"
 
 TIMEFORMAT="kubectl's discovery without a cache: %R s"
 time kubectl --cache-dir "$work/cache" api-resources >/dev/null
+
+# Any writes of this size fill the buffers of recent events and values, which have a limit. A start empties them.
+kill "$server" && wait "$server"
+start "${@:2}"
+echo "memory after a new start: $(memory) MB"

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using Keelson.ApiServer.Logging;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
@@ -28,7 +27,9 @@ internal sealed class EventHub : IAsyncDisposable
     private readonly RevisionWaiters _waiters;
     private readonly LateObjects _late;
     private readonly CancellationTokenSource _stopping = new();
-    private FrozenDictionary<string, KindFeed> _feeds;
+
+    /// <summary>Replaced, never changed. A frozen one would take milliseconds to make, for each new kind.</summary>
+    private volatile Dictionary<string, KindFeed> _feeds;
     private Task _running = Task.CompletedTask;
     private long _keptBytes;
     private long _reached;
@@ -41,7 +42,7 @@ internal sealed class EventHub : IAsyncDisposable
         _waiters = new RevisionWaiters(time);
         _logger = logger;
         _late = new LateObjects(storage, _taking, (feed, happened) => Follower!.Apply(feed.Kind, happened), time);
-        _feeds = kinds.GroupBy(kind => ObjectKeys.PrefixOf(kind.Description)).ToFrozenDictionary(
+        _feeds = kinds.GroupBy(kind => ObjectKeys.PrefixOf(kind.Description)).ToDictionary(
             group => group.Key,
             group => new KindFeed(group.First(), new EventLog(group.Key, default), storage));
     }
@@ -83,7 +84,7 @@ internal sealed class EventHub : IAsyncDisposable
         {
             ILookup<string, ServedKind> served =
                 kinds.All.ToLookup(static kind => ObjectKeys.PrefixOf(kind.Description));
-            _feeds = _feeds.Where(pair => served.Contains(pair.Key)).ToFrozenDictionary();
+            _feeds = _feeds.Where(pair => served.Contains(pair.Key)).ToDictionary();
             foreach ((string prefix, KindFeed feed) in _feeds.Where(static pair => pair.Value.Kind.IsWithdrawn))
             {
                 feed.Kind = served[prefix].First();
@@ -204,7 +205,7 @@ internal sealed class EventHub : IAsyncDisposable
             feed = new KindFeed(kind, new EventLog(prefix, Reached), _storage);
             if (!kind.IsWithdrawn)
             {
-                _feeds = _feeds.Append(new(prefix, feed)).ToFrozenDictionary();
+                _feeds = new(_feeds) { [prefix] = feed };
             }
 
             return feed;
