@@ -48,6 +48,27 @@ public sealed class ConversionTests
         Assert.That(await watch, Is.EqualTo(new[] { """ADDED a {"new":"3"}""", """DELETED a {"new":"3"}""" }));
     }
 
+    [Test]
+    public async Task Apply_InAnotherVersion_MeetsTheOwnerOfTheRenamedField()
+    {
+        await InstallAsync("applied", static _ => { });
+        await ApplyAsync(201, "v1", "fieldManager=first", """{"old":"1"}""");
+        JsonNode conflict = await ApplyAsync(409, "v2", "fieldManager=second", """{"new":"2"}""");
+        Assert.That((string?)conflict["message"], Does.EndWith("conflict with \"first\": .spec.old"));
+
+        // With equal values both own the field, and it stays until the last one gives it up.
+        await ApplyAsync(200, "v2", "fieldManager=second", """{"new":"1"}""");
+        JsonNode kept = await ApplyAsync(200, "v1", "fieldManager=first", "{}");
+        Assert.That(kept["spec"]!.ToJsonString(), Is.EqualTo("""{"old":"1"}"""));
+
+        JsonNode forced = await ApplyAsync(200, "v1", "fieldManager=first&force=true", """{"old":"3"}""");
+        Assert.That(
+            forced["metadata"]!["managedFields"]!.AsArray().Select(static one => $"{one!["manager"]}"),
+            Is.EqualTo(new[] { "first" }));
+        JsonNode read = await _server.GetAsync($"{Widgets("applied", "v2")}/a");
+        Assert.That((string?)read["spec"]!["new"], Is.EqualTo("3"));
+    }
+
     [TestCase("uid", "failed: expected response.uid=")]
     [TestCase("failure", "failed: no way")]
     [TestCase("none", "returned 0 objects, expected 1")]
@@ -117,10 +138,20 @@ public sealed class ConversionTests
     private static JsonNode Convert(JsonNode? value, string apiVersion)
     {
         JsonNode converted = value!.DeepClone();
-        JsonNode? text = value["spec"]!["old"] ?? value["spec"]!["new"];
+        JsonNode? text = value["spec"]?["old"] ?? value["spec"]?["new"];
         converted["apiVersion"] = apiVersion;
         converted["spec"] = new JsonObject { [apiVersion.EndsWith('1') ? "old" : "new"] = text?.DeepClone() };
         return converted;
+    }
+
+    private async Task<JsonNode> ApplyAsync(int code, string version, string query, string spec)
+    {
+        using var body = new StringContent(Widget("applied", "a", spec, version), null, "application/apply-patch+yaml");
+        using HttpResponseMessage response =
+            await _server.Admin.PatchAsync($"{Widgets("applied", version)}/a?{query}", body);
+        JsonNode answer = await TestApiServer.ReadAsync(response);
+        Assert.That((int)response.StatusCode, Is.EqualTo(code), answer.ToJsonString());
+        return answer;
     }
 
     private async Task InstallAsync(string group, Action<JsonNode> spoil)
