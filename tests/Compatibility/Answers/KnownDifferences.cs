@@ -8,11 +8,8 @@ namespace Keelson.Compatibility.Answers;
 /// </summary>
 internal sealed class KnownDifferences
 {
-    /// <summary>
-    /// Differences below these headings do not count: parts of the API that are not served yet, and answers that no
-    /// other server could give.
-    /// </summary>
-    private static readonly string[] NotCounted = ["# not served yet:", "# cannot be equal:"];
+    /// <summary>Differences below this heading do not count: no other server could give these answers.</summary>
+    private const string NotCounted = "# cannot be equal:";
 
     /// <summary>Answers below this heading differ in some runs only.</summary>
     private const string Race = "# cannot be equal: a race";
@@ -32,7 +29,7 @@ internal sealed class KnownDifferences
             string[] words = line.Split(' ', 2);
             if (line.StartsWith('#'))
             {
-                counts = !NotCounted.Any(heading => line.StartsWith(heading, StringComparison.Ordinal));
+                counts = !line.StartsWith(NotCounted, StringComparison.Ordinal);
                 isRace = line.StartsWith(Race, StringComparison.Ordinal);
             }
             else if (words[0] == recording)
