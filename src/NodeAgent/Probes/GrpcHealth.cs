@@ -20,7 +20,7 @@ internal static class GrpcHealth
     {
         string address = ProbeFaults.AddressOf(target.Address, grpc.Port);
         // A proxy in the agent's environment is not the way to a pod.
-        using var handler = new SocketsHttpHandler { UseProxy = false };
+        using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
         using GrpcChannel channel = GrpcChannel.ForAddress($"http://{address}", new() { HttpHandler = handler });
         try
         {
