@@ -17,6 +17,9 @@ internal sealed class FlowTurns(int threads)
     private Queue<TaskCompletionSource<FlowTurn>>? _waiting;
     private int _taken;
 
+    /// <summary>Several steps wait for a turn.</summary>
+    public bool IsCrowded => _waiting?.Count > 1;
+
     /// <summary>The caller must not await anything before it disposes of the turn.</summary>
     public ValueTask<FlowTurn> TakeAsync()
     {
@@ -50,6 +53,9 @@ internal sealed class FlowTurns(int threads)
 
         return await running;
     }
+
+    /// <summary>What follows the await runs in a turn, which ends when it next has to wait.</summary>
+    public TurnAwaiter ResumeAsync() => new(this);
 
     public void GiveBack()
     {

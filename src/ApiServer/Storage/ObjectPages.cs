@@ -12,6 +12,9 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     /// <summary>Aimed at for each page, from the size of the last one.</summary>
     private const int PageBytes = 1 << 20;
 
+    /// <summary>Many lists of one flow get smaller pages: these add up, and others wait meanwhile.</summary>
+    private const int CrowdedDivisor = 8;
+
     private const int FirstKeys = 32;
     private const int KeysMax = 1000;
     private const int GrowthMax = 8;
@@ -31,6 +34,9 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     /// <summary>How many keys the caller needs at most.</summary>
     public long Wanted { get; set; } = long.MaxValue;
 
+    /// <summary>Of the flow that reads.</summary>
+    public FlowTurns Turns { get; init; } = FlowTurns.Unlimited;
+
     /// <summary>False after the last page.</summary>
     public bool HasMore { get; private set; } = true;
 
@@ -45,7 +51,7 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     {
         var query = new RangeCommand(new KeyBounds(_next, _end))
         {
-            Limit = Math.Min(_keys, Wanted),
+            Limit = Math.Min(Turns.IsCrowded ? (_keys / CrowdedDivisor) + 1 : _keys, Wanted),
             Revision = Revision,
             Serializable = MayBeOld && Revision.Value == 0,
         };

@@ -11,6 +11,9 @@ namespace Keelson.ApiServer.Verbs;
 /// <summary>A parsed and authorized request, with the form of its response.</summary>
 internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User, Representation Representation)
 {
+    /// <summary>A larger body takes a millisecond and more to decode, check and store.</summary>
+    private const int SmallBodyBytes = 32 << 10;
+
     /// <summary>Cancelled when the client disconnects, the request times out or the server stops.</summary>
     public required CancellationToken Cancellation { get; init; }
 
@@ -28,6 +31,18 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
 
     /// <summary>A query parameter; empty if missing.</summary>
     public string Query(string name) => Http.Request.Parameter(name);
+
+    /// <summary>A large body comes after the first turn has ended, so the caller goes on in another.</summary>
+    public async ValueTask<ApiResult<PooledBuffer>> ReadBodyAsync()
+    {
+        ApiResult<PooledBuffer> body = await RequestBody.ReadAsync(Http, Cancellation);
+        if (body is { IsOK: true, Value.Length: > SmallBodyBytes })
+        {
+            await Turns.ResumeAsync();
+        }
+
+        return body;
+    }
 
     /// <summary>Reads a numeric query parameter, 0 if missing. Returns an error if it is invalid.</summary>
     public StatusError? ReadNumber(string name, out long value) =>

@@ -84,6 +84,7 @@ internal sealed class ListVerb(ObjectStorage storage, EventHub hub) : IResourceV
         var pages = new ObjectPages(storage, prefix)
         {
             Cancellation = call.Cancellation,
+            Turns = call.Turns,
             MayBeOld = parameters.MayBeOld,
             Revision = parameters.IsExact ? parameters.Version : default,
             Wanted = parameters.Limit > 0 && parameters.Selection.IsEmpty ? parameters.Limit : long.MaxValue,

@@ -14,7 +14,7 @@ internal static class ObjectBody
 
     public static async ValueTask<ApiResult<KubernetesObject>> ReadAsync(ApiCall call, KindDescription kind)
     {
-        ApiResult<PooledBuffer> body = await RequestBody.ReadAsync(call.Http, call.Cancellation);
+        ApiResult<PooledBuffer> body = await call.ReadBodyAsync();
         if (!body.IsOK)
         {
             return body.Error;

@@ -27,7 +27,7 @@ internal sealed class PatchVerb(ObjectWriter writer) : IResourceVerb
             return request.Error;
         }
 
-        ApiResult<PooledBuffer> body = await RequestBody.ReadAsync(call.Http, call.Cancellation);
+        ApiResult<PooledBuffer> body = await call.ReadBodyAsync();
         if (!body.IsOK)
         {
             return body.Error;

@@ -47,7 +47,7 @@ internal sealed class WatchSource(
     public Revision Position { get; set; }
 
     /// <summary>Reads all existing objects in pages; afterwards the watch continues at the pages' revision.</summary>
-    public ObjectPages ReadExisting() => new(storage, Prefix) { Cancellation = call.Cancellation };
+    public ObjectPages ReadExisting() => new(storage, Prefix) { Cancellation = call.Cancellation, Turns = call.Turns };
 
     /// <summary>Reads the next events. Returns an error if the watch cannot continue.</summary>
     public async ValueTask<StatusError?> ReadAsync()

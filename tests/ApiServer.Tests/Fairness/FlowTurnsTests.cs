@@ -16,6 +16,27 @@ public sealed class FlowTurnsTests
     }
 
     [Test]
+    public async Task Caller_ThatResumes_HasTheTurnUntilItWaitsAgain()
+    {
+        var turns = new FlowTurns(1);
+        var store = new TaskCompletionSource();
+        Task<FlowTurn>? other = null;
+        bool wasFree = true;
+        async Task WriteAsync()
+        {
+            await turns.ResumeAsync();
+            other = turns.TakeAsync().AsTask();
+            wasFree = other.IsCompleted;
+            await store.Task;
+        }
+
+        Task write = WriteAsync();
+        Assert.That((wasFree, other?.IsCompleted, write.IsCompleted), Is.EqualTo((false, (bool?)true, false)));
+        store.SetResult();
+        await write;
+    }
+
+    [Test]
     public async Task Step_ThatWaitsOrThrows_HasGivenItsTurnBack()
     {
         var turns = new FlowTurns(1);
