@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Keelson.Raft.Log;
+using static Keelson.Raft.Tests.Cluster.Complaint;
 
 namespace Keelson.Raft.Tests.Cluster;
 
@@ -55,9 +56,9 @@ internal sealed class ForwardChecker
 
         var id = new EntryId(entry.Index, entry.Term);
         _appended.TryAdd(number, id);
-        Assert.That(_appended[number], Is.EqualTo(id), $"{number} is in the log once");
-        Assert.That(entry.Term, Is.EqualTo(_made[number]), $"{number} has the term in which it was made");
-        Assert.That(_refused, Does.Not.Contain(number), $"{number} was refused");
+        Require(_appended[number] == id, $"{number} is in the log as {_appended[number]} and as {id}");
+        Require(entry.Term == _made[number], $"{number} was made in term {_made[number]}, but has {entry.Term}");
+        Require(!_refused.Contains(number), $"{number} was refused, but is in a log");
     }
 
     /// <summary>Called when the first member applies an entry.</summary>

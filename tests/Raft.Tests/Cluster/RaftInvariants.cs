@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Keelson.Raft.Log;
 
 namespace Keelson.Raft.Tests.Cluster;
@@ -119,11 +120,12 @@ internal static class RaftInvariants
     private static EntryId Name(MemberView member, LogIndex index) =>
         new(index, member.Log[(int)index.Value - 1]);
 
-    private static void Require(bool holds, string invariant, string what)
+    private static void Require(
+        bool holds, string invariant, [InterpolatedStringHandlerArgument(nameof(holds))] ref Complaint what)
     {
         if (!holds)
         {
-            throw new BrokenInvariantException(invariant, what);
+            throw new BrokenInvariantException(invariant, what.Finish());
         }
     }
 }

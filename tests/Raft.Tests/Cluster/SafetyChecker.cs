@@ -1,5 +1,6 @@
 using Keelson.Raft.Log;
 using Keelson.Raft.Messages;
+using static Keelson.Raft.Tests.Cluster.Complaint;
 
 namespace Keelson.Raft.Tests.Cluster;
 
@@ -26,16 +27,15 @@ internal sealed class SafetyChecker
     /// <summary>Called when a member applies an entry, which must be the same on all members.</summary>
     public void Applied(TestMember member, Entry entry)
     {
-        Assert.That(entry.Index, Is.EqualTo(member.State.Last.Index.Next), $"{member.Id} applies entries without gaps");
+        Require(entry.Index == member.State.Last.Index.Next, $"{member.Id} applies {entry.Index} out of turn");
         int position = checked((int)entry.Index.Value) - 1;
         if (position < _committed.Count)
         {
-            Assert.That(
-                Same(_committed[position], entry), Is.True, $"{member.Id} applies another entry at {entry.Index}");
+            Require(Same(_committed[position], entry), $"{member.Id} applies another entry at {entry.Index}");
             return;
         }
 
-        Assert.That(position, Is.EqualTo(_committed.Count), "entries are committed in order");
+        Require(position == _committed.Count, $"{entry.Index} is committed after {_committed.Count}");
         _committed.Add(entry);
         // The entry was committed in a term that this member knows, which is at most its own.
         _committedIn.Add((entry.Term, member.Core.Term));
@@ -53,20 +53,19 @@ internal sealed class SafetyChecker
         bool commits = false;
         if (_seen.TryGetValue(member.Id, out (Term Term, LogIndex Committed) seen))
         {
-            Assert.That(core.Term, Is.GreaterThanOrEqualTo(seen.Term), $"the term of {member.Id} never decreases");
-            Assert.That(
-                core.Committed,
-                Is.GreaterThanOrEqualTo(seen.Committed),
-                $"the commit index of {member.Id} never decreases");
+            Require(core.Term >= seen.Term, $"the term of {member.Id} falls from {seen.Term} to {core.Term}");
+            Require(
+                core.Committed >= seen.Committed,
+                $"the commit index of {member.Id} falls from {seen.Committed} to {core.Committed}");
             commits = core.Role == RaftRole.Leader && core.Term == seen.Term && core.Committed > seen.Committed;
         }
 
         _seen[member.Id] = (core.Term, core.Committed);
-        Assert.That(core.Committed, Is.LessThanOrEqualTo(core.Last.Index));
+        Require(core.Committed <= core.Last.Index, $"{member.Id} commits {core.Committed} beyond {core.Last}");
         if (core.Role == RaftRole.Leader)
         {
             _leaders.TryAdd(core.Term, member.Id);
-            Assert.That(_leaders[core.Term], Is.EqualTo(member.Id), $"term {core.Term} has one leader");
+            Require(_leaders[core.Term] == member.Id, $"{member.Id} and {_leaders[core.Term]} lead term {core.Term}");
         }
 
         CheckInvariants(member, commits);
@@ -83,8 +82,7 @@ internal sealed class SafetyChecker
         if (message is { Kind: MessageKind.VoteResponse, Rejected: false })
         {
             _votes.TryAdd((message.Term, message.From), message.To);
-            Assert.That(
-                _votes[(message.Term, message.From)], Is.EqualTo(message.To), $"{message.From} votes once per term");
+            Require(_votes[(message.Term, message.From)] == message.To, $"{message.From} votes twice in a term");
         }
 
         if (message.Kind == MessageKind.Append)
@@ -101,8 +99,8 @@ internal sealed class SafetyChecker
             byte[] payload = entry.Payload.ToArray();
             var id = new EntryId(entry.Index, entry.Term);
             _entries.TryAdd(id, (before, payload));
-            Assert.That(_entries[id].Before, Is.EqualTo(before), $"logs with {id} have the same entries before it");
-            Assert.That(_entries[id].Payload, Is.EqualTo(payload), $"logs with {id} have the same payload");
+            Require(_entries[id].Before == before, $"logs with {id} differ before it");
+            Require(_entries[id].Payload.AsSpan().SequenceEqual(payload), $"logs with {id} differ in its payload");
             before = entry.Term;
             Forwards.Appended(entry);
         }

@@ -205,7 +205,7 @@ internal sealed class TestCluster
     {
         for (int tick = 0; !condition(); tick++)
         {
-            Assert.That(tick, Is.LessThan(ticksMax), $"not reached in {ticksMax} ticks\n{this}");
+            Complaint.Require(tick < ticksMax, $"not reached in {ticksMax} ticks\n{this}");
             Members.ForEach(Tick);
             Settle();
         }
