@@ -15,7 +15,7 @@ internal abstract class FuzzTarget
     /// <summary>Valid inputs, all of which must be accepted.</summary>
     public IReadOnlyList<FuzzInput> Corpus => _corpus.Value;
 
-    /// <summary>Number of inputs in the smoke test, which take two to five seconds on one core.</summary>
+    /// <summary>Number of inputs in the smoke test, which take under a second on one core.</summary>
     public abstract int SmokeInputs { get; }
 
     /// <summary>Limit of managed memory that may be allocated for an input.</summary>

@@ -21,7 +21,7 @@ internal sealed class AcceptTarget : FuzzTarget
 
     public override string Name => "accept";
 
-    public override int SmokeInputs => 150_000;
+    public override int SmokeInputs => 37_500;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

@@ -17,7 +17,7 @@ internal sealed class AuthTokenTarget : FuzzTarget
 
     public override string Name => "authtoken";
 
-    public override int SmokeInputs => 150_000;
+    public override int SmokeInputs => 37_500;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

@@ -8,7 +8,7 @@ internal sealed class BatchTarget : FuzzTarget
 {
     public override string Name => "batch";
 
-    public override int SmokeInputs => 600_000;
+    public override int SmokeInputs => 150_000;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

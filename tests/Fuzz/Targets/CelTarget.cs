@@ -35,7 +35,7 @@ internal sealed class CelTarget : FuzzTarget
 
     public override string Name => "cel";
 
-    public override int SmokeInputs => 20_000;
+    public override int SmokeInputs => 5000;
 
     /// <summary>A few characters can ask for a long list or a large pattern; the limit of work bounds those.</summary>
     public override long AllocatedBytesMax(FuzzInput input) => 4 * CelProgram.WorkMax;

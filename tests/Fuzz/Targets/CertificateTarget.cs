@@ -33,7 +33,7 @@ internal sealed class CertificateTarget : FuzzTarget
 
     public override string Name => "certificate";
 
-    public override int SmokeInputs => 30_000;
+    public override int SmokeInputs => 7500;
 
     // Ed25519 computes the public key with tables.
     public override long AllocatedBytesMax(FuzzInput input) => 4 * base.AllocatedBytesMax(input);

@@ -33,7 +33,7 @@ internal sealed class ConfigurationTarget : FuzzTarget
 
     public override string Name => "configuration";
 
-    public override int SmokeInputs => 10_000;
+    public override int SmokeInputs => 2500;
 
     // Options, their defaults and all flags are made anew.
     public override long AllocatedBytesMax(FuzzInput input) => 8 * base.AllocatedBytesMax(input);

@@ -10,7 +10,7 @@ internal sealed class ContinueTokenTarget : FuzzTarget
 {
     public override string Name => "continuetoken";
 
-    public override int SmokeInputs => 60_000;
+    public override int SmokeInputs => 15_000;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

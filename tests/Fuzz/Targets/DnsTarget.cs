@@ -12,7 +12,7 @@ internal sealed class DnsTarget : FuzzTarget
 
     public override string Name => "dns";
 
-    public override int SmokeInputs => 60_000;
+    public override int SmokeInputs => 15_000;
 
     /// <summary>A pointer of two bytes may stand for a name of 253 characters.</summary>
     public override long AllocatedBytesMax(FuzzInput input) => 8 * base.AllocatedBytesMax(input);

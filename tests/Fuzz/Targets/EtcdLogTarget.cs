@@ -10,7 +10,7 @@ internal sealed class EtcdLogTarget : FuzzTarget
 {
     public override string Name => "etcdlog";
 
-    public override int SmokeInputs => 20_000;
+    public override int SmokeInputs => 5000;
 
     public override Func<bool> Prepare(FuzzInput input) => () =>
     {

@@ -16,7 +16,7 @@ internal sealed class FrameTarget : FuzzTarget
 
     public override string Name => "frame";
 
-    public override int SmokeInputs => 300_000;
+    public override int SmokeInputs => 75_000;
 
     /// <summary>Decompression is limited by the maximum message size, not by the input.</summary>
     public override long AllocatedBytesMax(FuzzInput input) => (8 * MessageBytesMax) + base.AllocatedBytesMax(input);

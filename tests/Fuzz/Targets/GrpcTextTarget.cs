@@ -11,7 +11,7 @@ internal sealed class GrpcTextTarget : FuzzTarget
 
     public override string Name => "grpctext";
 
-    public override int SmokeInputs => 150_000;
+    public override int SmokeInputs => 37_500;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

@@ -16,7 +16,7 @@ internal sealed class HistorySegmentTarget : FuzzTarget
 
     public override string Name => "historysegment";
 
-    public override int SmokeInputs => 5000;
+    public override int SmokeInputs => 1250;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

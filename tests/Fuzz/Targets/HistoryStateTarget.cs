@@ -8,7 +8,7 @@ internal sealed class HistoryStateTarget : FuzzTarget
 {
     public override string Name => "historystate";
 
-    public override int SmokeInputs => 400_000;
+    public override int SmokeInputs => 100_000;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

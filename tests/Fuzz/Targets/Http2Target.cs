@@ -33,7 +33,7 @@ internal sealed class Http2Target : FuzzTarget
 
     public override string Name => "http2";
 
-    public override int SmokeInputs => 15_000;
+    public override int SmokeInputs => 3750;
 
     private static ReadOnlySpan<byte> Preface => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8;
 

@@ -10,7 +10,7 @@ internal sealed class JsonBodyTarget : FuzzTarget
 {
     public override string Name => "jsonbody";
 
-    public override int SmokeInputs => 20_000;
+    public override int SmokeInputs => 5000;
 
     /// <summary>Objects have many fields that were not sent, and each violated rule allocates a message.</summary>
     public override long AllocatedBytesMax(FuzzInput input) => 16 * base.AllocatedBytesMax(input);

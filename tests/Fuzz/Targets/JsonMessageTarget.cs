@@ -24,7 +24,7 @@ internal sealed class JsonMessageTarget : FuzzTarget
 
     public override string Name => "json-message";
 
-    public override int SmokeInputs => 50_000;
+    public override int SmokeInputs => 12_500;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

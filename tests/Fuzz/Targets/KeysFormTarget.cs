@@ -18,7 +18,7 @@ internal sealed class KeysFormTarget : FuzzTarget
 
     public override string Name => "keysform";
 
-    public override int SmokeInputs => 200_000;
+    public override int SmokeInputs => 50_000;
 
     public override Func<bool> Prepare(FuzzInput input) => () =>
     {

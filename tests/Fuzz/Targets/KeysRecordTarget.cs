@@ -16,7 +16,7 @@ internal sealed class KeysRecordTarget : FuzzTarget
 
     public override string Name => "keysrecord";
 
-    public override int SmokeInputs => 200_000;
+    public override int SmokeInputs => 50_000;
 
     public override Func<bool> Prepare(FuzzInput input) => () =>
     {

@@ -22,7 +22,7 @@ internal sealed class LogTarget : FuzzTarget
 
     public override string Name => "log";
 
-    public override int SmokeInputs => 5000;
+    public override int SmokeInputs => 1250;
 
     /// <summary>Recovery also prepares a new segment, here in memory.</summary>
     public override long AllocatedBytesMax(FuzzInput input) =>

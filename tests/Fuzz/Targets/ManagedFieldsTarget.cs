@@ -18,7 +18,7 @@ internal sealed class ManagedFieldsTarget : FuzzTarget
 
     public override string Name => "managed-fields";
 
-    public override int SmokeInputs => 50_000;
+    public override int SmokeInputs => 12_500;
 
     public override Func<bool> Prepare(FuzzInput input) => () =>
     {

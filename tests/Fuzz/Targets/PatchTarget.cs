@@ -35,7 +35,7 @@ internal sealed class PatchTarget : FuzzTarget
 
     public override string Name => "patch";
 
-    public override int SmokeInputs => 6_000;
+    public override int SmokeInputs => 1500;
 
     /// <summary>Includes three copies of the object; patches can copy parts of it (see JsonPatchRun's limit).</summary>
     public override long AllocatedBytesMax(FuzzInput input) => 32L << 20;

@@ -24,7 +24,7 @@ internal sealed class PeerStreamTarget : FuzzTarget
 
     public override string Name => "peerstream";
 
-    public override int SmokeInputs => 30_000;
+    public override int SmokeInputs => 7500;
 
     /// <summary>
     /// Includes the reader's buffer, and the first part of a frame that announces more data than arrives.

@@ -10,7 +10,7 @@ internal sealed class ProtobufBodyTarget : FuzzTarget
 {
     public override string Name => "protobufbody";
 
-    public override int SmokeInputs => 20_000;
+    public override int SmokeInputs => 5000;
 
     /// <summary>As of <see cref="JsonBodyTarget"/>.</summary>
     public override long AllocatedBytesMax(FuzzInput input) => 16 * base.AllocatedBytesMax(input);

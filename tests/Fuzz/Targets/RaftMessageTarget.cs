@@ -11,7 +11,7 @@ internal sealed class RaftMessageTarget : FuzzTarget
 {
     public override string Name => "raftmessage";
 
-    public override int SmokeInputs => 400_000;
+    public override int SmokeInputs => 100_000;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

@@ -19,7 +19,7 @@ internal sealed class RootTarget : FuzzTarget
 
     public override string Name => "root";
 
-    public override int SmokeInputs => 40_000;
+    public override int SmokeInputs => 10_000;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

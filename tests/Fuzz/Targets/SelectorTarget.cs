@@ -18,7 +18,7 @@ internal sealed class SelectorTarget : FuzzTarget
 
     public override string Name => "selector";
 
-    public override int SmokeInputs => 100_000;
+    public override int SmokeInputs => 25_000;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

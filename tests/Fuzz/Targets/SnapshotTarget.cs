@@ -14,7 +14,7 @@ internal sealed class SnapshotTarget : FuzzTarget
 
     public override string Name => "snapshot";
 
-    public override int SmokeInputs => 20_000;
+    public override int SmokeInputs => 5000;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

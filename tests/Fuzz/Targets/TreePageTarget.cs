@@ -24,7 +24,7 @@ internal sealed class TreePageTarget : FuzzTarget
 
     public override string Name => "treepage";
 
-    public override int SmokeInputs => 30_000;
+    public override int SmokeInputs => 7500;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

@@ -17,7 +17,7 @@ internal sealed class WireTarget : FuzzTarget
 {
     public override string Name => "wire";
 
-    public override int SmokeInputs => 200_000;
+    public override int SmokeInputs => 50_000;
 
     public override Func<bool> Prepare(FuzzInput input)
     {

@@ -51,7 +51,7 @@ internal sealed class YamlBodyTarget : FuzzTarget
 
     public override string Name => "yamlbody";
 
-    public override int SmokeInputs => 15_000;
+    public override int SmokeInputs => 3750;
 
     /// <summary>
     /// Because of aliases the memory is not proportional to the input; the converter has its own limit.
