@@ -1,6 +1,5 @@
-using System.Net;
-using System.Net.Sockets;
 using Keelson.Compatibility.Processes;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility;
 
@@ -66,12 +65,7 @@ public sealed class ConfigurationFileTests
         Assert.That(NameServedBy(text, PeerPrograms.Keelson("store")), Is.EqualTo("upper"));
     }
 
-    private static string FreeUrl()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return $"http://{listener.LocalEndpoint}";
-    }
+    private static string FreeUrl() => $"http://127.0.0.1:{LoopbackPort.FindFree()}";
 
     private string NameServedBy(string text, params string[] program)
     {

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using System.Threading.Channels;
@@ -7,6 +5,7 @@ using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
+using Keelson.Wire;
 
 namespace Keelson.Cli.Tests.Connections;
 
@@ -14,6 +13,7 @@ namespace Keelson.Cli.Tests.Connections;
 /// Goal: more connections than allowed open files do no harm. Some clients wait, all others are served, the log and
 /// checkpoints get the files that they need, and no acknowledged write is lost.
 /// </summary>
+[Category("Long")]
 internal sealed class DescriptorLimitTests
 {
     private const int FilesLimit = 600;
@@ -83,12 +83,7 @@ internal sealed class DescriptorLimitTests
         Assert.That(process.Text, Does.Contain("file descriptor limit").And.Contain("set it to"));
     }
 
-    private static string FreeUrl()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return $"http://{listener.LocalEndpoint}";
-    }
+    private static string FreeUrl() => $"http://127.0.0.1:{LoopbackPort.FindFree()}";
 
     private static async Task<Uri> ReadyAsync(KeelsonProcess process)
     {

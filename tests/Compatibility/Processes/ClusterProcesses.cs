@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Keelson.Wire;
 
@@ -10,9 +9,6 @@ namespace Keelson.Compatibility.Processes;
 internal sealed partial class ClusterProcesses : IDisposable
 {
     private const string ReadyLine = "ready to serve client requests";
-
-    /// <summary>Test processes that run at the same time begin at different ports.</summary>
-    private static int _lastPort = 10_000 + (Environment.ProcessId % 200 * 100);
 
     private readonly string _directory =
         Directory.CreateTempSubdirectory("keelson-cluster-").FullName;
@@ -48,28 +44,7 @@ internal sealed partial class ClusterProcesses : IDisposable
 
     /// <summary>Free peer URLs for a new cluster.</summary>
     public static string[] FreeEndpoints(int count) =>
-        [.. Enumerable.Range(0, count).Select(static _ => $"{IPAddress.Loopback}:{FreePort()}")];
-
-    /// <summary>
-    /// Below the ports that the kernel gives to connections (ip_local_port_range): one of those could be taken before
-    /// the member starts.
-    /// </summary>
-    private static int FreePort()
-    {
-        while (true)
-        {
-            using var listener = new TcpListener(IPAddress.Loopback, Interlocked.Increment(ref _lastPort));
-            try
-            {
-                listener.Start();
-                return ((IPEndPoint)listener.LocalEndpoint).Port;
-            }
-            catch (SocketException)
-            {
-                // In use.
-            }
-        }
-    }
+        [.. Enumerable.Range(0, count).Select(static _ => $"{IPAddress.Loopback}:{LoopbackPort.FindFree()}")];
 
     public static ClusterProcesses StartKeelson(IReadOnlyList<string> peers) => StartKeelson(peers, []);
 

@@ -1,5 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility.Processes;
 
@@ -93,10 +92,5 @@ internal abstract class ServerProcess : IDisposable
     private static string CreateDirectory() =>
         System.IO.Directory.CreateTempSubdirectory("keelson-compatibility-").FullName;
 
-    private static string FreeEndpoint()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return listener.LocalEndpoint.ToString() ?? throw new InvalidOperationException("no endpoint");
-    }
+    private static string FreeEndpoint() => $"127.0.0.1:{LoopbackPort.FindFree()}";
 }

@@ -2,7 +2,7 @@ using Keelson.Client.Tests;
 using Keelson.Cluster;
 using Keelson.Extensions;
 using Keelson.Store;
-using Keelson.StoreServer.Tests;
+using Keelson.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -133,6 +133,7 @@ public sealed class ClusterStoreTests : IDisposable
     }
 
     [Test]
+    [Category("Long")]
     public async Task Member_WithoutAMajority_SaysForWhomItWaits()
     {
         using var lines = new RecordingLoggers();

@@ -1,11 +1,12 @@
 using Keelson.Cluster;
 using Keelson.Store;
-using Keelson.StoreServer.Tests;
+using Keelson.Wire;
 
 namespace Keelson.Embedding.Tests.Cluster;
 
 /// <summary>Goal: programs come to a cluster and leave it, and none brings it into danger.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class MembershipTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("keelson-test-").FullName;

@@ -1,10 +1,11 @@
 using Keelson.Cluster;
-using Keelson.StoreServer.Tests;
+using Keelson.Wire;
 
 namespace Keelson.Embedding.Tests.Cluster;
 
 /// <summary>Goal: only who has a certificate is a member or a client.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class SecureClusterTests : IDisposable
 {
     private static readonly string[] Names = ["a", "b", "c"];

@@ -1,10 +1,11 @@
 using System.Diagnostics;
-using Keelson.StoreServer.Tests;
+using Keelson.Wire;
 
 namespace Keelson.Embedding.Tests.Plugins;
 
 /// <summary>Goal: the samples work, as programs of their own.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class SampleTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("keelson-test-").FullName;

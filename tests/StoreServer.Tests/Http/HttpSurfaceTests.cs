@@ -1,9 +1,9 @@
 using System.Net;
-using System.Net.Sockets;
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.StoreServer.Tests.Metrics;
+using Keelson.Wire;
 
 namespace Keelson.StoreServer.Tests.Http;
 
@@ -192,10 +192,7 @@ internal sealed class HttpSurfaceTests
     [TestCase("PUT", "/config/local/quota")]
     public async Task MetricsUrl_ForRequestsAboutData_DoesNotAnswer(string method, string path)
     {
-        using var free = new TcpListener(IPAddress.Loopback, 0);
-        free.Start();
-        var url = new Uri($"http://{free.LocalEndpoint}");
-        free.Stop();
+        var url = new Uri($"http://127.0.0.1:{LoopbackPort.FindFree()}");
         await using TestNode node = await TestNode.StartAsync(
             "--enable-v2", "--listen-metrics-urls", url.OriginalString);
         using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(url, path));

@@ -1,6 +1,7 @@
 using System.Net;
 using Keelson.StoreServer.Proxies;
 using Keelson.StoreServer.Tests.Discovery;
+using Keelson.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.StoreServer.Tests.Proxies;

@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Keelson.Wire;
+
+/// <summary>
+/// Ports for flags that need one before the server listens. Nothing may take such a port before that, or while its
+/// server restarts: so it lies outside the range of outgoing connections, and is reserved among all test processes.
+/// </summary>
+public static class LoopbackPort
+{
+    // Linux gives ports from 32768 to outgoing connections, and the load generators choose from 20000.
+    private const int First = 10_000;
+    private const int Count = 10_000;
+
+    /// <summary>Unix sockets with abstract names: only one can have a name, and it ends with this process.</summary>
+    private static readonly ConcurrentBag<Socket> Reservations = [];
+
+    /// <summary>Chooses again while the port is in use or reserved.</summary>
+    public static int FindFree()
+    {
+        for (int tries = 0; tries < Count; tries++)
+        {
+            int port = First + Random.Shared.Next(Count);
+            if (TryReserve(port))
+            {
+                return port;
+            }
+        }
+
+        throw new InvalidOperationException($"expected a free port among {Count} from {First}, found none");
+    }
+
+    /// <summary>False if a program listens there, or a test has reserved it.</summary>
+    public static bool TryReserve(int port)
+    {
+        var reservation = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            reservation.Bind(new UnixDomainSocketEndPoint($"\0keelson-test-port-{port}"));
+            // It does not listen: a process being started holds a copy for a moment, which would block the port.
+            using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            Reservations.Add(reservation);
+            return true;
+        }
+        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            reservation.Dispose();
+            return false;
+        }
+    }
+}
