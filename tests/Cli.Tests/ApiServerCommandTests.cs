@@ -63,6 +63,7 @@ internal sealed class ApiServerCommandTests
     [TestCase(0)]
     [TestCase(300)]
     [TestCase(2000)]
+    [Category("Long")]
     public async Task Server_WhoseStoreAnswersNoMore_EndsWhenItIsAskedTo(int milliseconds)
     {
         using KeelsonProcess store = KeelsonProcess.Start(

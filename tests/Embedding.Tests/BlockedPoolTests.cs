@@ -7,6 +7,7 @@ namespace Keelson.Embedding.Tests;
 /// Goal: code that waits for the results of asynchronous calls on all threads of the pool goes on, although the pool
 /// adds a thread or two a second.
 /// </summary>
+[Category("Long")]
 public sealed class BlockedPoolTests : StoreFixture
 {
     private const int FurtherThreads = 200;

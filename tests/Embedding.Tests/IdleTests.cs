@@ -3,6 +3,7 @@ using Keelson.Store;
 namespace Keelson.Embedding.Tests;
 
 /// <summary>What stores need that nobody uses at the moment.</summary>
+[Category("Long")]
 public sealed class IdleTests
 {
     private static readonly TimeSpan RestMax = TimeSpan.FromSeconds(30);

@@ -7,6 +7,7 @@ namespace Keelson.Cli.Tests.Backups;
 
 /// <summary>Goal: a cluster that is lost comes back on another machine, and nothing of the old one gets in.</summary>
 [Parallelizable(ParallelScope.All)]
+[Category("Long")]
 internal sealed class BackupCommandTests
 {
     [Test]

@@ -4,6 +4,7 @@ namespace Keelson.Cli.Tests.Checkup;
 
 /// <summary>Goal: <c>keelson status</c> finds out what is the matter with real processes, however they fail.</summary>
 [Parallelizable(ParallelScope.All)]
+[Category("Long")]
 internal sealed class StatusCommandTests
 {
     [Test]

@@ -11,6 +11,7 @@ namespace Keelson.Cli.Tests.Connections;
 /// Goal: the server stops quickly with exit code 0 while clients write and watch. Every call is answered or ends with a
 /// status that clients retry, and acknowledged writes survive.
 /// </summary>
+[Category("Long")]
 internal sealed class TerminationTests
 {
     private const int Writers = 4;

@@ -7,6 +7,7 @@ namespace Keelson.Cli.Tests.Machines;
 
 /// <summary>Goal: a node joins with one line, starts again without its token, and leaves within its budgets.</summary>
 [NonParallelizable]
+[Category("Long")]
 internal sealed class JoinedNodeTests
 {
     [Test]

@@ -9,6 +9,7 @@ namespace Keelson.Cli.Tests.Network;
 /// Goal: a node with nothing but containerd and a node's credentials gives containers the whole network.
 /// </summary>
 [NonParallelizable]
+[Category("Long")]
 internal sealed class ContainerNetworkTests
 {
     private PacketCluster _cluster = null!;

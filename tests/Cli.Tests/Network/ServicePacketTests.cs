@@ -13,6 +13,7 @@ namespace Keelson.Cli.Tests.Network;
 /// is behind a router.
 /// </summary>
 [NonParallelizable]
+[Category("Long")]
 internal sealed class ServicePacketTests
 {
     private const string Stranger = PacketCluster.RouterAddress;

@@ -14,6 +14,7 @@ namespace Keelson.Cli.Tests.Nodes;
 /// line to its data at each start.
 /// </summary>
 [NonParallelizable]
+[Category("Long")]
 internal sealed class DatabaseTests
 {
     private const string Script = "set -e; mkdir -p $PGDATA; chmod 0700 $PGDATA; cd $PGDATA; "

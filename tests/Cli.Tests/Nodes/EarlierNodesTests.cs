@@ -5,6 +5,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>Goal: nodes that only an earlier start ran get no pods.</summary>
+[Category("Long")]
 internal sealed class EarlierNodesTests
 {
     private string _directory = null!;

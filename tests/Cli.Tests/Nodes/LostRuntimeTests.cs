@@ -4,6 +4,7 @@ namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>When a machine goes down, its container runtime may end first.</summary>
 [NonParallelizable]
+[Category("Long")]
 internal sealed class LostRuntimeTests
 {
     [Test]

@@ -10,6 +10,7 @@ namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>Goal: a node in a process of its own does what one in the API server's process does.</summary>
 [NonParallelizable]
+[Category("Long")]
 internal sealed class NodeCommandTests
 {
     private string _directory = null!;

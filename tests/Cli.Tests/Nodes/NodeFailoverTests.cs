@@ -5,6 +5,7 @@ using Keelson.NodeAgent.Tests.Containers;
 namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>Goal: a node that joined by a token needs neither the token nor that master again.</summary>
+[Category("Long")]
 internal sealed class NodeFailoverTests
 {
     [Test]

@@ -9,6 +9,7 @@ namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>Goal: collectors of metrics can ask the node of <c>keelson up</c> as they ask a kubelet.</summary>
 [NonParallelizable]
+[Category("Long")]
 internal sealed class UpNodeTests
 {
     private string _directory = null!;

@@ -82,6 +82,7 @@ internal sealed class InstallCommandTests : IDisposable
     }
 
     [Test]
+    [Category("Long")]
     public async Task Join_JoinsFirst_KeepsNoSecret_AndIsRemoved()
     {
         using var machines = new LoopbackMachines();

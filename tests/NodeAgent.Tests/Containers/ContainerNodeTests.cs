@@ -12,6 +12,7 @@ namespace Keelson.NodeAgent.Tests.Containers;
 [TestFixture(false)]
 [TestFixture(true)]
 [NonParallelizable]
+[Category("Long")]
 public sealed partial class ContainerNodeTests(bool isLaterRelease)
 {
     private const string Node = "quay";

@@ -6,6 +6,7 @@ namespace Keelson.NodeAgent.Tests.Containers;
 
 /// <summary>Goal: a node that is short of memory or disk saves itself, and says what it did.</summary>
 [NonParallelizable]
+[Category("Long")]
 public sealed class ShortageTests
 {
     private const string Node = "shoal";

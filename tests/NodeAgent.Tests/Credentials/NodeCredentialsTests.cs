@@ -15,6 +15,7 @@ namespace Keelson.NodeAgent.Tests.Credentials;
 /// Goal: a node gets and keeps a certificate that a real API server accepts, or says what to do. Method: the test
 /// decides on each request in the controllers' place.
 /// </summary>
+[Category("Long")]
 internal sealed class NodeCredentialsTests
 {
     private static readonly TimeSpan Life = TimeSpan.FromDays(100);

@@ -7,6 +7,7 @@ namespace Keelson.NodeAgent.Tests.Planning;
 /// Goal: whatever happens to a pod, its plans come to an end, nothing runs twice, and nothing is left of it. Method:
 /// random lives; the seed repeats one.
 /// </summary>
+[Category("Long")]
 public sealed class RandomLifeTests
 {
     private const int Lives = 3000;

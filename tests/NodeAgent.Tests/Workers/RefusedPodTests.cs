@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.NodeAgent.Tests.Workers;
 
 /// <summary>Goal: pods that do not fit are refused whichever way they come, and said so at the API server.</summary>
+[Category("Long")]
 public sealed class RefusedPodTests
 {
     private const string Name = "skerry";

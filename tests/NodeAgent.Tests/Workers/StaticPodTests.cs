@@ -5,6 +5,7 @@ using Keelson.NodeAgent.Simulated;
 namespace Keelson.NodeAgent.Tests.Workers;
 
 /// <summary>Goal: pods run by files on the node, and can be seen at the API server.</summary>
+[Category("Long")]
 public sealed class StaticPodTests
 {
     private const string Name = "islet";

@@ -96,6 +96,7 @@ public sealed class HistoryCheckpointTests
     }
 
     [Test]
+    [Category("Long")]
     public void Issue14143_PowerCutAtEveryCallOfACheckpoint_BothRootsStartAndReplayHeals()
     {
         // etcd issue 14143: the marker existed, but the file that it names did not. Whichever disk call the power

@@ -108,6 +108,7 @@ public sealed class HistoryReclaimTests
     }
 
     [Test]
+    [Category("Long")]
     public void Reclaim_PowerCutAtEveryCall_BothRootsStart()
     {
         const ulong Seed = 11;

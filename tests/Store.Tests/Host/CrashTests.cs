@@ -7,10 +7,11 @@ namespace Keelson.Store.Tests.Host;
 
 /// <summary>
 /// Runs the whole store on a disk whose n-th call fails, for every n. Every acknowledged write must exist afterwards,
-/// nothing may exist in part, and a power failure must never prevent a start. Two run at a time, since the threads of a
-/// store mostly wait for each other.
+/// nothing may exist in part, and a power failure must never prevent a start. Several run at a time, since the threads
+/// of a store mostly wait for each other.
 /// </summary>
 [Parallelizable(ParallelScope.Children)]
+[Category("Long")]
 public sealed class CrashTests
 {
     private const int OperationCount = 60;

@@ -4,6 +4,7 @@ using Keelson.Simulation.Disk;
 namespace Keelson.Store.Tests.Host;
 
 /// <summary>More writes of a program at a time than the store has room for.</summary>
+[Category("Long")]
 public sealed class CrowdTests
 {
     [Test]

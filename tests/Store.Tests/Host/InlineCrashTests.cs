@@ -8,6 +8,7 @@ namespace Keelson.Store.Tests.Host;
 /// Runs the parts of a store in one thread on a disk whose n-th call fails, for every n, including checkpoints and
 /// their clean-up. Seed and number reproduce a failure.
 /// </summary>
+[Category("Long")]
 public sealed class InlineCrashTests
 {
     [Test]

@@ -3,6 +3,7 @@ using Keelson.Store.Host.Threads;
 namespace Keelson.Store.Tests.Host;
 
 /// <summary>A loop on the thread pool loses no wake-up, and its steps never overlap.</summary>
+[Category("Long")]
 public sealed class RestingLoopTests
 {
     private int _asked;

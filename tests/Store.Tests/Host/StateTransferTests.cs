@@ -20,6 +20,7 @@ namespace Keelson.Store.Tests.Host;
 /// Sends the state of a store in pieces, and installs it in place of another one. The result is equal in everything
 /// that a client can read, and is installed completely or not at all.
 /// </summary>
+[Category("Long")]
 public sealed class StateTransferTests
 {
     private const int SegmentBytes = 2 << 20;

@@ -26,6 +26,7 @@ public sealed class VerificationComparisonTests
 
     [TestCase(false)]
     [TestCase(true)]
+    [Category("Long")]
     public async Task Verify_OfASoundStore_ComparesEverything(bool reclaimed)
     {
         await FillAsync(reclaimed);

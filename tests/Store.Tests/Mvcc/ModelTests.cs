@@ -36,6 +36,7 @@ public sealed class ModelTests
     }
 
     [Test]
+    [Category("Long")]
     public void Issue18667_ApplyWithoutResponsesAndWithOtherPages_GivesTheSameState([Range(101, 104)] int seed)
     {
         // etcd issue 18667: a member that only applied a request left out what the responding member had refused, and

@@ -10,6 +10,7 @@ namespace Keelson.StoreServer.Tests.Access;
 /// Random requests by users with random roles, judged by the server and by a model that knows of each key whether it
 /// may be read and written.
 /// </summary>
+[Category("Long")]
 internal sealed class KeyRulesModelTests
 {
     private const int Users = 2_000;

@@ -23,6 +23,7 @@ namespace Keelson.StoreServer.Tests.CatchUp;
 /// Goal: a member that was away for longer than the others keep their logs becomes a normal member again, whatever
 /// happens meanwhile.
 /// </summary>
+[Category("Long")]
 public sealed class CatchUpTests
 {
     private const int ValueBytes = 100_000;

@@ -43,6 +43,7 @@ internal sealed class BadInputTests
     }
 
     [TestCaseSource(nameof(MethodsThatEnd))]
+    [Category("Long")]
     public async Task Message_OfRandomBytes_EndsWithAStatus(string method)
     {
         var random = new Random(20261121);

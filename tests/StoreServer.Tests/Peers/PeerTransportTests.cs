@@ -223,6 +223,7 @@ public sealed class PeerTransportTests
 
     /// <summary>A change of the members at this moment must not connect to any of them.</summary>
     [Test]
+    [Category("Long")]
     public async Task Stop_WhilePeersAreSet_LeavesNone()
     {
         await using PeerNode one = PeerNode.Start(1);
