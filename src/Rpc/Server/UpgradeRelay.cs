@@ -88,8 +88,9 @@ public static class UpgradeRelay
             {
                 await server.WriteAsync(block.AsMemory(0, count), cancellation);
             }
-            catch (IOException)
+            catch (Exception exception) when (exception is IOException or ObjectDisposedException)
             {
+                // The runtime disposes of an upgraded connection when a read finds its end.
                 server = Stream.Null;
             }
         }
