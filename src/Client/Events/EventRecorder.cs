@@ -141,7 +141,7 @@ public sealed class EventRecorder : IAsyncDisposable
                 await Task.Delay(Pause, _time, cancellation);
             }
         }
-        catch (ApiException exception) when (exception.IsNamespaceTerminating)
+        catch (ApiException exception) when (exception.IsNamespaceTerminating || exception.IsNotFound)
         {
             // Each pod of a namespace that is deleted has last events, and nobody is left to read them.
         }

@@ -108,10 +108,13 @@ public sealed class EventRecorderTests
     });
 
     [TestCase("NamespaceTerminating", 0)]
+    [TestCase("NotFound", 0)]
     [TestCase("Other", 1)]
     public void Refusal_IsLogged_UnlessTheNamespaceIsDeleted(string cause, int lines) => VirtualThread.Run(async time =>
     {
-        ApiException refusal = StoredObjects.Refusal(403, "Forbidden");
+        ApiException refusal = cause == "NotFound"
+            ? StoredObjects.Refusal(404, cause)
+            : StoredObjects.Refusal(403, "Forbidden");
         refusal.Status.Details = new() { Causes = [new() { Reason = cause }] };
         var server = new StoredObjects { OnRequest = (_, _) => throw refusal };
         using var logs = new RecordingLoggers();
