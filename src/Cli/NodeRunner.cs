@@ -1,7 +1,6 @@
 using Keelson.StoreServer;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli;
 
@@ -16,7 +15,7 @@ internal static class NodeRunner
     /// <exception cref="IOException">A log file cannot be written.</exception>
     public static async Task<int> RunAsync(
         OptionsReading.Serve serve,
-        Func<StoreNode, ILogger, Task<IAsyncDisposable>>? begin = null,
+        Func<StoreNode, JsonLineLogger, Task<IAsyncDisposable>>? begin = null,
         Action<StoreNode>? opened = null)
     {
         var signals = new StopSignals();

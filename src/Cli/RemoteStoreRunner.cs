@@ -3,7 +3,6 @@ using Keelson.Cli.Tools;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.StoreServer.Logging;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli;
 
@@ -30,7 +29,7 @@ internal static class RemoteStoreRunner
         ParseResult flags,
         string level,
         StopSignals signals,
-        Func<IKeyValueStore, ILogger, Task<IAsyncDisposable>> begin)
+        Func<IKeyValueStore, JsonLineLogger, Task<IAsyncDisposable>> begin)
     {
         using var heap = new HeapTrimmer();
         await using var output = LogTargets.Open(["stderr"], null, TimeProvider.System);

@@ -11,8 +11,8 @@ using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.NodeAgent.Runtime;
 using Keelson.StoreServer;
+using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.Commands;
 
@@ -174,9 +174,9 @@ internal sealed class UpRun(UpSettings settings)
     }.WithFlowControl(Flags).WithServiceRanges(Flags).WithTls(Flags);
 
     private async Task<IAsyncDisposable> StartAsync(
-        ApiServerOptions api, IKeyValueStore store, IReadOnlyList<string> storeAddresses, ILogger logger)
+        ApiServerOptions api, IKeyValueStore store, IReadOnlyList<string> storeAddresses, JsonLineLogger logger)
     {
-        ApiServerNode server = await ApiServerNode.StartAsync(api, store, logger);
+        ApiServerNode server = await ApiServerNode.StartAsync(api, store, logger.For("ApiServer"));
         ControlPlaneOptions plane = settings.ControlPlane with
         {
             DataDirectory = Directory,

@@ -14,6 +14,7 @@ using Keelson.NodeAgent.Simulated;
 using Keelson.Objects.CoreV1;
 using Keelson.Scheduler;
 using Keelson.Store.Host;
+using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.ControlPlane;
@@ -25,24 +26,30 @@ namespace Keelson.Cli.ControlPlane;
 internal sealed class LocalControlPlane : IAsyncDisposable
 {
     private readonly ApiServerNode _server;
-    private readonly ILogger _logger;
+
+    // Their lines name the callers that the single commands have.
+    private readonly ILogger _ofControllers;
+    private readonly ILogger _ofScheduler;
+    private readonly ILogger _ofNodes;
     private readonly SharedInformers _informers;
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _running = [];
     private readonly List<IAsyncDisposable> _nodes = [];
 
-    private LocalControlPlane(ApiServerNode server, ILogger logger)
+    private LocalControlPlane(ApiServerNode server, JsonLineLogger logger)
     {
         _server = server;
-        _logger = logger;
+        _ofControllers = logger.For("Controllers");
+        _ofScheduler = logger.For("Scheduler");
+        _ofNodes = logger.For("Node");
         // Caches serve all controllers, and no controller may read everything.
-        _informers = OwnPrograms.CreateCaches(Admin, logger);
+        _informers = OwnPrograms.CreateCaches(Admin, logger.For("Caches"));
     }
 
     private ApiClient Admin => ClientOf("system:apiserver", "system:masters");
 
     public static async Task<LocalControlPlane> StartAsync(
-        ApiServerNode server, ControlPlaneOptions options, ILogger logger)
+        ApiServerNode server, ControlPlaneOptions options, JsonLineLogger logger)
     {
         var plane = new LocalControlPlane(server, logger);
         await EarlierNodes.RetireAsync(plane.Admin, options);
@@ -82,8 +89,8 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         _server.CreateHandler(user, groups), new Uri(_server.Address), $"keelson/{user}", TimeProvider.System));
 
     /// <summary>Null where there is nobody to compete with.</summary>
-    private LeaderElector? ElectorOf(string lease, ControlPlaneOptions options) => options.HoldsElections
-        ? new(ClientOf($"system:{lease}"), Elections.AmongMasters(lease, options.Name), TimeProvider.System, _logger)
+    private LeaderElector? ElectorOf(string lease, ControlPlaneOptions options, ILogger logger) => options.HoldsElections
+        ? new(ClientOf($"system:{lease}"), Elections.AmongMasters(lease, options.Name), TimeProvider.System, logger)
         : null;
 
     private void Start(LeaderElector? elector, Func<CancellationToken, Task> work) =>
@@ -105,15 +112,15 @@ internal sealed class LocalControlPlane : IAsyncDisposable
 
     private void StartControllers(ControlPlaneOptions options)
     {
-        LeaderElector? elector = ElectorOf(Elections.OfControllers, options);
+        LeaderElector? elector = ElectorOf(Elections.OfControllers, options, _ofControllers);
         Start(elector, term => ControlAsync(options, elector, term));
     }
 
     private async Task ControlAsync(ControlPlaneOptions options, LeaderElector? elector, CancellationToken term)
     {
         // Others may have led before, and old caches may not show yet what they have written: each term has its own.
-        await using SharedInformers? ofTerm = elector is null ? null : OwnPrograms.CreateCaches(Admin, _logger);
-        await using LocalCloud? cloud = options.CloudConfig is { } file ? new LocalCloud(file, _logger) : null;
+        await using SharedInformers? ofTerm = elector is null ? null : OwnPrograms.CreateCaches(Admin, _ofControllers);
+        await using LocalCloud? cloud = options.CloudConfig is { } file ? new LocalCloud(file, _ofControllers) : null;
         using RSA? tokenKey = options.Certificates?.LoadTokenKey();
         X509Certificate2? clients = options.Certificates?.Clients.Certificate;
         await using var controllers = new ControllerHost(new ControllerHostOptions
@@ -135,20 +142,20 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             Autoscalers = options.Autoscalers,
             BalancerPool = options.BalancerPool,
             HasProvisioner = options.HasProvisioner,
-            Logger = _logger,
+            Logger = _ofControllers,
         });
         await controllers.RunAsync(term);
     }
 
     private void StartScheduler(ControlPlaneOptions options)
     {
-        LeaderElector? elector = ElectorOf(Elections.OfScheduler, options);
+        LeaderElector? elector = ElectorOf(Elections.OfScheduler, options, _ofScheduler);
         var scheduler = new PodScheduler(new SchedulerOptions
         {
             Client = WriterOf("system:kube-scheduler", OwnPrograms.Scheduler, elector),
             Informers = _informers,
             Random = new SystemRandom(),
-            Logger = _logger,
+            Logger = _ofScheduler,
         });
         Start(elector, scheduler.RunAsync);
     }
@@ -169,7 +176,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             Server = options.NodeServer,
             EndsPods = options.EndsPods,
         };
-        MachineNode node = await MachineNode.StartAsync(machine, ClientOfNode(options.Name), _logger);
+        MachineNode node = await MachineNode.StartAsync(machine, ClientOfNode(options.Name), _ofNodes);
         _nodes.Add(node);
         if (options.Address is not null)
         {
@@ -196,7 +203,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             {
                 string name = $"simulated-{index}";
                 NodeAgentHost node =
-                    await SimulatedNode.StartAsync(index, ClientOfNode(name), pods, TimeProvider.System, _logger);
+                    await SimulatedNode.StartAsync(index, ClientOfNode(name), pods, TimeProvider.System, _ofNodes);
                 _nodes.Add(node);
                 _server.AddNode(name, () => SimulatedNode.SummaryOf(node));
             }

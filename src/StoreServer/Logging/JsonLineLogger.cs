@@ -64,6 +64,18 @@ public sealed class JsonLineLogger : ILogger, IDisposable
         EventId eventId,
         TState state,
         Exception? exception,
+        Func<TState, Exception?, string> formatter) => Write(_caller, logLevel, state, exception, formatter);
+
+    /// <summary>For another part of the program, whose lines go into the same log.</summary>
+    public ILogger For(string caller) => new Part(this, caller);
+
+    public void Dispose() => _json.Dispose();
+
+    private void Write<TState>(
+        string caller,
+        LogLevel logLevel,
+        TState state,
+        Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
         if (!IsEnabled(logLevel))
@@ -80,7 +92,7 @@ public sealed class JsonLineLogger : ILogger, IDisposable
             string time = _time.GetUtcNow().UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
             if (IsConsole)
             {
-                string text = $"{time}\t{LogLevels.NameOf(logLevel)}\t{_caller}\t{message.ReplaceLineEndings(" ")}\t";
+                string text = $"{time}\t{LogLevels.NameOf(logLevel)}\t{caller}\t{message.ReplaceLineEndings(" ")}\t";
                 Encoding.UTF8.GetBytes(text, _line);
             }
 
@@ -89,7 +101,7 @@ public sealed class JsonLineLogger : ILogger, IDisposable
             {
                 _json.WriteString("level", LogLevels.NameOf(logLevel));
                 _json.WriteString("ts", time);
-                _json.WriteString("caller", _caller);
+                _json.WriteString("caller", caller);
                 _json.WriteString("msg", message);
             }
 
@@ -102,8 +114,6 @@ public sealed class JsonLineLogger : ILogger, IDisposable
             _output.Flush();
         }
     }
-
-    public void Dispose() => _json.Dispose();
 
     private static string MessageOf(IEnumerable<KeyValuePair<string, object?>> facts) =>
         facts.FirstOrDefault(static fact => fact.Key == TemplateKey).Value?.ToString() ?? "";
@@ -187,5 +197,20 @@ public sealed class JsonLineLogger : ILogger, IDisposable
         }
 
         return kebab.ToString();
+    }
+
+    private sealed class Part(JsonLineLogger whole, string caller) : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => whole.IsEnabled(logLevel);
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter) => whole.Write(caller, logLevel, state, exception, formatter);
     }
 }
