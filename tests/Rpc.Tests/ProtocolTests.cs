@@ -217,6 +217,23 @@ public sealed class ProtocolTests
     }
 
     [Test]
+    public async Task UnixSocket_ServerStops_RemovesItsOwnFile_AndNotItsSuccessors()
+    {
+        string path = NewSocketPath();
+        TestServer first = await StartUnixAsync(path);
+        File.Delete(path);
+        await using (TestServer second = await StartUnixAsync(path))
+        {
+            await first.DisposeAsync();
+            Assert.That(File.Exists(path), Is.True);
+            using EtcdChannel channel = TestClient.Channel(new Uri($"unix://{path}"));
+            Assert.That((await channel.CallAsync("Echo", 9)).Value!.ID, Is.EqualTo(9));
+        }
+
+        Assert.That(File.Exists(path), Is.False);
+    }
+
+    [Test]
     public async Task UnixSocket_PathIsOrdinaryFile_IsNotDeleted()
     {
         string path = NewSocketPath();

@@ -10,22 +10,62 @@ internal static class UnixSocket
     /// <summary>
     /// Binds a socket. The file mode is set before the server listens, so that nobody else can connect in between.
     /// </summary>
-    public static Socket CreateBound(EndPoint endPoint)
+    /// <returns>The socket, and what closes it.</returns>
+    public static (Socket Socket, Action Close) CreateBound(EndPoint endPoint)
     {
-        if (endPoint is not UnixDomainSocketEndPoint)
+        if (endPoint is not UnixDomainSocketEndPoint unix)
         {
-            return SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint);
+            Socket other = SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint);
+            return (other, other.Dispose);
         }
 
         string path = endPoint.ToString()!;
         RemoveStale(path, endPoint);
-        Socket socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint);
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            socket.Bind(new LastingEndPoint(unix));
+            DateTime mark = Claim(path);
+            return (socket, () => Close(socket, path, mark));
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Returns what tells this file from later ones: a time finer than the kernel's ticks.</summary>
+    private static DateTime Claim(string path)
+    {
         if (!OperatingSystem.IsWindows())
         {
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            File.SetLastWriteTimeUtc(path, DateTime.UtcNow);
         }
 
-        return socket;
+        return File.GetLastWriteTimeUtc(path);
+    }
+
+    /// <summary>
+    /// The file goes first: once nothing answers on it, a successor may put its own there. So may one that has found
+    /// the directory cleared.
+    /// </summary>
+    private static void Close(Socket socket, string path, DateTime mark)
+    {
+        try
+        {
+            if (File.GetLastWriteTimeUtc(path) == mark)
+            {
+                File.Delete(path);
+            }
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The next server removes it.
+        }
+
+        socket.Dispose();
     }
 
     /// <summary>A killed process leaves its socket file behind. It is removed if nothing answers on it.</summary>
@@ -61,5 +101,18 @@ internal static class UnixSocket
         {
             return false;
         }
+    }
+
+    /// <summary>
+    /// After closing a socket that was bound to a <see cref="UnixDomainSocketEndPoint"/> itself, .NET deletes whatever
+    /// has its path by then (10.0, Socket.Dispose).
+    /// </summary>
+    private sealed class LastingEndPoint(UnixDomainSocketEndPoint path) : EndPoint
+    {
+        public override AddressFamily AddressFamily => AddressFamily.Unix;
+
+        public override SocketAddress Serialize() => path.Serialize();
+
+        public override EndPoint Create(SocketAddress socketAddress) => path.Create(socketAddress);
     }
 }

@@ -31,12 +31,12 @@ internal sealed class BoundedListenerFactory : IConnectionListenerFactory, IDisp
     public ValueTask<IConnectionListener> BindAsync(
         EndPoint endpoint, CancellationToken cancellationToken = default)
     {
-        Socket socket = Bind(endpoint);
+        (Socket socket, Action close) = Bind(endpoint);
         socket.Listen(Backlog);
         return ValueTask.FromResult<IConnectionListener>(
             new BoundedListener(
                 token => AcceptAsync(socket, token),
-                socket.Dispose,
+                close,
                 _gate,
                 Failed,
                 _options.Time)
@@ -51,7 +51,7 @@ internal sealed class BoundedListenerFactory : IConnectionListenerFactory, IDisp
         _blocks.Dispose();
     }
 
-    private static Socket Bind(EndPoint endpoint)
+    private static (Socket Socket, Action Close) Bind(EndPoint endpoint)
     {
         try
         {
