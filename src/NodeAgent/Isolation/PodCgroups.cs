@@ -52,6 +52,7 @@ internal sealed class PodCgroups(
     }
 
     /// <summary>Runtimes remove the groups of containers, and leave the one around them in every hierarchy.</summary>
+    /// <exception cref="IOException">A process is still in it.</exception>
     public void Remove(string podUid)
     {
         if (!SetsLimits)
@@ -66,11 +67,18 @@ internal sealed class PodCgroups(
                 static _ => (string[])["", Burstable, BestEffort],
                 (hierarchy, quality) => Path.Join(hierarchy, root, quality, $"pod{podUid}")).Where(Directory.Exists))
             {
-                Directory.Delete(folder);
+                RemoveTree(folder);
             }
 
             WeighClass(Burstable);
         }
+    }
+
+    /// <summary>A start that was cut short leaves its container's group too. A group's files go with it.</summary>
+    private static void RemoveTree(string group)
+    {
+        Array.ForEach(Directory.GetDirectories(group), RemoveTree);
+        Directory.Delete(group);
     }
 
     private static string ClassOf(Pod pod) => pod.Status.QosClass switch

@@ -64,7 +64,8 @@ internal sealed class ContainerStart(
             id = await agent.Runtime.CreateContainerAsync(ready.Id, config, sandbox, cancellation);
             agent.Events.Normal(now.Pod, container.Name, "Created", $"Created container: {container.Name}");
             reason = "RunContainerError";
-            await agent.Runtime.StartContainerAsync(id, cancellation);
+            using var late = new LateCancellation(agent.Time, cancellation);
+            await agent.Runtime.StartContainerAsync(id, late.Token);
             agent.Events.Normal(now.Pod, container.Name, "Started", $"Started container {container.Name}");
             Link(now.Pod, config, id);
             reason = HookFailed;

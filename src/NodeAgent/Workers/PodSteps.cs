@@ -64,8 +64,9 @@ internal sealed class PodSteps
                 return true;
             case PodStep.RemoveVolumes:
                 _logs.Remove(now.Pod.Metadata.Uid);
-                await _volumes.RemoveAsync(now.Pod, cancellation);
+                // First: as long as the pod has its folder, this step is planned again, also by the next agent.
                 _agent.Cgroups.Remove(now.Pod.Metadata.Uid);
+                await _volumes.RemoveAsync(now.Pod, cancellation);
                 return true;
             case PodStep.RunSandbox run:
                 return await _sandbox.RunAsync(now.Pod, run.Attempt, cancellation);

@@ -33,7 +33,8 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
             WarnOfNames(pod, _inputs.NodeDns);
             limits.Forget();
             limits.Follow(pod);
-            await agent.Runtime.RunPodSandboxAsync(config, cancellation);
+            using var late = new LateCancellation(agent.Time, cancellation);
+            await agent.Runtime.RunPodSandboxAsync(config, late.Token);
         }
         catch (Exception exception) when (exception is RuntimeException or ConfigException)
         {

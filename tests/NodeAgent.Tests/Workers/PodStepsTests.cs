@@ -1,3 +1,4 @@
+using Keelson.Client.Tests.World;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Planning;
@@ -10,8 +11,8 @@ using Keelson.Objects.NodeV1;
 namespace Keelson.NodeAgent.Tests.Workers;
 
 /// <summary>
-/// Goal: what was found or set for a pod's sandbox is not looked up or written again for each container. Method: a
-/// simulated runtime, and plain folders for control groups.
+/// Goal: what was found or set for a pod's sandbox is not looked up or written again for each container, and no
+/// control group outlives its pod. Method: a simulated runtime, and plain folders for control groups.
 /// </summary>
 public sealed class PodStepsTests
 {
@@ -79,6 +80,45 @@ public sealed class PodStepsTests
         Assert.That((await RuntimePod.ReadAsync(_agent.Runtime, pod.Metadata.Uid, default)).Sandboxes, Is.Empty);
     }
 
+    [Test]
+    public async Task Group_ThatIsBusy_IsTriedAgain_AndGoesWithThoseThatTheRuntimeLeftInIt()
+    {
+        string group = Path.GetDirectoryName(MemoryLimitFile)!;
+        // A file keeps a folder as a process keeps a group.
+        string process = Path.Combine(Directory.CreateDirectory(Path.Combine(group, "container")).FullName, "process");
+        await File.WriteAllTextAsync(process, "");
+        await Assert.ThatAsync(
+            () => RunAsync(Limited(1000), new PodStep.RemoveVolumes()), Throws.InstanceOf<IOException>());
+        Assert.That(_memory.Volumes?.AreRemoved, Is.Not.True, "or else the next plan is the end");
+
+        File.Delete(process);
+        await RunAsync(Limited(1000), new PodStep.RemoveVolumes());
+        Assert.That(group, Does.Not.Exist);
+    }
+
+    [TestCase(nameof(IContainerRuntime.RunPodSandboxAsync))]
+    [TestCase(nameof(IContainerRuntime.StartContainerAsync))]
+    public async Task Start_ThatIsCalledOff_WaitsForTheRuntime_ButNotForEver(string call)
+    {
+        var time = new VirtualTime();
+        (IContainerRuntime runtime, Task<CancellationToken> asked) = StalledRuntime.Over(_agent.Runtime, call);
+        _steps = new PodSteps(_agent with { Runtime = runtime, Time = time }, change => _memory = change(_memory));
+        using var deletion = new CancellationTokenSource();
+        async Task StartPodAsync()
+        {
+            await RunAsync(Limited(1000), new PodStep.RunSandbox(0), deletion.Token);
+            await RunAsync(Limited(1000), new PodStep.StartContainer("main", 0, default), deletion.Token);
+        }
+
+        Task starting = StartPodAsync();
+        CancellationToken ofCall = await asked;
+        Assert.That(time.FireNext(), Is.False, "a start that is wanted has all the time");
+        await deletion.CancelAsync();
+        Assert.That(ofCall.IsCancellationRequested, Is.False, "the runtime would make groups after their removal");
+        Assert.That(time.FireNext(), Is.True);
+        await Assert.ThatAsync(() => starting, Throws.InstanceOf<OperationCanceledException>());
+    }
+
     private static Pod Limited(int bytes) =>
         TestPods.Of($"'containers':[{{'name':'main','image':'x','resources':{{'limits':{{'memory':'{bytes}'}}}}}}]");
 
@@ -88,7 +128,7 @@ public sealed class PodStepsTests
         Assert.That(_memory["main"].Fault, Is.Null);
     }
 
-    private async Task RunAsync(Pod pod, PodStep step)
+    private async Task RunAsync(Pod pod, PodStep step, CancellationToken cancellation = default)
     {
         var now = new PodSituation
         {
@@ -98,6 +138,6 @@ public sealed class PodStepsTests
             Now = _agent.Clock.Now,
             WallTime = TestPods.Start,
         };
-        await _steps.RunAsync(now, [step], default);
+        await _steps.RunAsync(now, [step], cancellation);
     }
 }

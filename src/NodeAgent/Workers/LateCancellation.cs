@@ -1,0 +1,30 @@
+namespace Keelson.NodeAgent.Workers;
+
+/// <summary>
+/// For calls that start a sandbox or a container. A runtime whose caller hangs up goes on for a while, and makes
+/// control groups after the pod's were removed. The kubelet does not call these off at all (kubernetes,
+/// pkg/kubelet/kubelet.go: SyncPod); here they get some seconds more.
+/// </summary>
+internal sealed class LateCancellation : IDisposable
+{
+    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(10);
+
+    private readonly CancellationTokenSource _late;
+    private readonly CancellationTokenRegistration _registration;
+
+    /// <exception cref="OperationCanceledException">It is called off already.</exception>
+    public LateCancellation(TimeProvider time, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        _late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        _registration = cancellation.Register(() => _late.CancelAfter(Delay));
+    }
+
+    public CancellationToken Token => _late.Token;
+
+    public void Dispose()
+    {
+        _registration.Dispose();
+        _late.Dispose();
+    }
+}
