@@ -14,4 +14,9 @@ internal enum FaultKind
 
     /// <summary>They hear the others, which do not hear them.</summary>
     Mute,
+
+    /// <summary>
+    /// For nodes: agent, runtime and containers end at once, and nobody is told. Only what is on the disk comes back.
+    /// </summary>
+    PowerLoss,
 }

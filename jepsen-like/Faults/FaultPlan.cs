@@ -11,12 +11,19 @@ internal static class FaultPlan
     /// <param name="options">Seed, time, kinds, and how many members there are.</param>
     /// <param name="canCut">Otherwise members are only killed and paused.</param>
     /// <param name="stretch">Says for each fault how many times as long as usual its times are.</param>
+    /// <param name="areNodes">Only those lose their power.</param>
     public static IReadOnlyList<Fault> Make(
-        ChaosOptions options, bool canCut, Func<Random, (double Wait, double Length)>? stretch = null)
+        ChaosOptions options,
+        bool canCut,
+        Func<Random, (double Wait, double Length)>? stretch = null,
+        bool areNodes = false)
     {
         var random = new Random(options.Seed);
         FaultKind[] kinds =
-            [.. options.Faults.Where(kind => canCut || kind is FaultKind.Kill or FaultKind.Pause)];
+        [
+            .. options.Faults.Where(kind =>
+                kind == FaultKind.PowerLoss ? areNodes : canCut || kind is FaultKind.Kill or FaultKind.Pause),
+        ];
         List<Fault> faults = [];
         var left = options.Duration;
         while (kinds.Length > 0 && left > TimeSpan.Zero)

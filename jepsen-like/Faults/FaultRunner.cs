@@ -10,6 +10,9 @@ internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNe
 {
     private readonly List<FaultSpan> _spans = [];
 
+    /// <summary>Needed for <see cref="FaultKind.PowerLoss"/>.</summary>
+    public IPowerSwitch? Power { get; init; }
+
     /// <summary>To be read when the faults are over.</summary>
     public IReadOnlyList<FaultSpan> Spans => _spans;
 
@@ -28,7 +31,7 @@ internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNe
             Begin(fault);
             // Whoever stops the run gets a whole cluster too.
             await Task.Delay(fault.Length, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            End(fault);
+            await EndAsync(fault);
             _spans.AddRange(
                 fault.Members.Select(member => new FaultSpan(fault.Kind, servers[member].Name, began, clock.Now)));
         }
@@ -46,13 +49,16 @@ internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNe
                 case FaultKind.Pause:
                     servers[member].Pause();
                     break;
+                case FaultKind.PowerLoss:
+                    Power!.TurnOff(member);
+                    break;
             }
         }
 
         Links(fault).ForEach(link => network.Cut(link.From, link.To));
     }
 
-    public void End(Fault fault)
+    public async Task EndAsync(Fault fault)
     {
         Links(fault).ForEach(link => network.Heal(link.From, link.To));
         foreach (int member in fault.Members)
@@ -64,6 +70,9 @@ internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNe
                     break;
                 case FaultKind.Pause:
                     servers[member].Resume();
+                    break;
+                case FaultKind.PowerLoss:
+                    await Power!.TurnOnAsync(member);
                     break;
             }
         }

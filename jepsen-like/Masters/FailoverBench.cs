@@ -70,7 +70,7 @@ internal sealed class FailoverBench(MachinePark park, RunClock clock)
             static time => time?.ToString("0.00 s", CultureInfo.InvariantCulture) ?? "failed");
         clock.Say($"{kind} {leader.Name}, asking {other.Name}: "
             + string.Join(", ", figures.Zip(texts, static (figure, text) => $"{figure} {text}")));
-        _faults.End(fault);
+        await _faults.EndAsync(fault);
         began = clock.Now;
         await park.WaitForMastersAsync();
         _samples.Add(($"{kind}: from its end until all serve", (clock.Now - began).TotalSeconds));

@@ -15,7 +15,7 @@ internal sealed class MastersRun(ChaosOptions options, MachinePark park, RunCloc
     private readonly WorkloadUser _workloads = new(park.Masters, options);
     private readonly RuntimeObserver _runtimes = new(park.Runtimes, clock);
     private readonly FaultRunner _ofMasters = new(park.Servers, park.Network, clock);
-    private readonly FaultRunner _ofNodes = new(park.Servers, park.Network, clock);
+    private readonly FaultRunner _ofNodes = new(park.Servers, park.Network, clock) { Power = park };
     private readonly List<string> _unsettled = [];
 
     /// <summary>
@@ -29,7 +29,8 @@ internal sealed class MastersRun(ChaosOptions options, MachinePark park, RunCloc
         IEnumerable<Fault> ofNodes = nodes == 0 ? [] : FaultPlan.Make(
             options with { Members = nodes, Seed = options.Seed + 1 },
             canCut: true,
-            static random => (Wait: 4, Length: random.Next(5) == 0 ? 20 : 2));
+            static random => (Wait: 4, Length: random.Next(5) == 0 ? 20 : 2),
+            areNodes: true);
         return (
             [.. ofMasters],
             [

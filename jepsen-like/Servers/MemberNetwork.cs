@@ -67,6 +67,27 @@ internal sealed class MemberNetwork : IDisposable
 
     public void Heal(int from, int to) => CountCut(from, to, -1);
 
+    public void Unplug(int member) => Tool.Run("ip", "link", "set", RoomOf(member), "down");
+
+    /// <summary>
+    /// Gives a member the network of a machine that has just started: no bridges, rules or connections. What is cut
+    /// stays so.
+    /// </summary>
+    public void Renew(int member)
+    {
+        lock (_cuts)
+        {
+            Tool.Run("ip", "link", "delete", RoomOf(member));
+            Tool.Run("ip", "netns", "delete", RoomOf(member));
+            MakeRoom(member);
+            AddGateway(member);
+            foreach ((int from, int to) in _cuts.Keys.Where(link => link.From == member && _cuts[link] > 0).ToArray())
+            {
+                CountCut(from, to, 0);
+            }
+        }
+    }
+
     public void Dispose()
     {
         for (int member = 0; CanCut && member < Members.Count; member++)
@@ -131,7 +152,8 @@ internal sealed class MemberNetwork : IDisposable
         Tool.Run("ip", "link", "add", room, "type", "veth", "peer", "name", "eth0", "netns", room);
         Tool.Run("ip", "link", "set", room, "master", _bridge, "up");
         Tool.Run("ip", "-n", room, "address", "add", $"{Members[member].Client.Address}/24", "dev", "eth0");
-        Tool.Run("ip", "-n", room, "link", "set", "eth0", "up");
+        // As a card keeps its address, so that others find it again at once.
+        Tool.Run("ip", "-n", room, "link", "set", "eth0", "address", $"02:00:00:00:01:{member:x2}", "up");
         Tool.Run("ip", "-n", room, "link", "set", "lo", "up");
     }
 }

@@ -49,6 +49,8 @@ internal sealed class MastersRunTests
             Assert.That(ofMasters.SelectMany(static one => one.Members).Distinct(), Is.EquivalentTo([0, 1, 2]));
             Assert.That(ofNodes.SelectMany(static one => one.Members).Distinct(), Is.EquivalentTo([3, 4]));
             Assert.That(ofNodes.Max(static one => one.Length), Is.GreaterThan(TimeSpan.FromMinutes(1)));
+            Assert.That(ofNodes.Select(static one => one.Kind), Has.Some.EqualTo(FaultKind.PowerLoss));
+            Assert.That(ofMasters.Select(static one => one.Kind), Has.None.EqualTo(FaultKind.PowerLoss));
         });
     }
 }

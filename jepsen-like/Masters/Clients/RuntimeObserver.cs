@@ -50,7 +50,9 @@ internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunCl
                 && await runtime.Cri.PodSandboxStatusAsync(listed.SandboxId, late) is { Pod: var pod })
             {
                 TimeSpan from = span?.From ?? TimeOf(start);
-                TimeSpan to = status.FinishedAt is { } end ? TimeOf(end) : from;
+                // A runtime that comes back after a loss of power says that its containers have ended just now.
+                bool wasLost = start < runtime.LostAt && !(status.FinishedAt < runtime.LostAt);
+                TimeSpan to = !wasLost && status.FinishedAt is { } end ? TimeOf(end) : span?.To ?? from;
                 _spans[listed.Id] = span = new ContainerSpan(runtime.Name, pod.Name, pod.Uid, from, to);
             }
 

@@ -9,7 +9,7 @@ namespace Keelson.Chaos.Masters.Machines;
 /// <param name="program">keelson, with the words before its command.</param>
 /// <param name="nodes">How many run containers. With none, the first master simulates three.</param>
 /// <param name="clock">Tells of each machine that has joined.</param>
-internal sealed class MachinePark(IReadOnlyList<string> program, int nodes, RunClock clock) : IDisposable
+internal sealed class MachinePark(IReadOnlyList<string> program, int nodes, RunClock clock) : IPowerSwitch, IDisposable
 {
     public const int MasterCount = 3;
 
@@ -58,6 +58,20 @@ internal sealed class MachinePark(IReadOnlyList<string> program, int nodes, RunC
         }
     }
 
+    /// <summary>The link goes first, so that no connection is closed in order.</summary>
+    public void TurnOff(int member)
+    {
+        Network.Unplug(member);
+        _runtimes[member - MasterCount].LosePower(_servers[member]);
+    }
+
+    public async Task TurnOnAsync(int member)
+    {
+        Network.Renew(member);
+        await _runtimes[member - MasterCount].BootAsync();
+        _servers[member].Start();
+    }
+
     public void Dispose()
     {
         _masters.ForEach(static master => master.Dispose());
@@ -83,13 +97,13 @@ internal sealed class MachinePark(IReadOnlyList<string> program, int nodes, RunC
             CultureInfo.InvariantCulture, $"{name} has joined as a {role} in {_joinTimes[name].TotalSeconds:0.0} s"));
     }
 
-    private ServerProcess Launch(string name, string[] entry, string[] words)
+    private ServerProcess Launch(string name, Func<string[]> entry, string[] words)
     {
         string folder = Path.Combine(Enclosure.Folder, name);
         var server = new ServerProcess(
             name,
             $"{folder}.log",
-            () => [.. entry, .. program, .. words, $"--data-dir={folder}", $"--hostname-override={name}"]);
+            () => [.. entry(), .. program, .. words, $"--data-dir={folder}", $"--hostname-override={name}"]);
         Network.AddGateway(_servers.Count);
         _servers.Add(server);
         server.Start();
@@ -99,7 +113,7 @@ internal sealed class MachinePark(IReadOnlyList<string> program, int nodes, RunC
     private async Task AddMasterAsync(string[] words)
     {
         int number = _masters.Count;
-        ServerProcess server = Launch($"m{number + 1}", Network.EntryOf(number), words);
+        ServerProcess server = Launch($"m{number + 1}", () => Network.EntryOf(number), words);
         await Patience.UntilAsync($"{server.Name} is ready", _ =>
         {
             server.RequireRunning();
@@ -112,7 +126,7 @@ internal sealed class MachinePark(IReadOnlyList<string> program, int nodes, RunC
     private Task AddNodeAsync(NodeRuntime runtime, string[] line)
     {
         // How full the machine's disk is must not end pods or remove images.
-        ServerProcess agent = Launch(runtime.Name, runtime.Entry,
+        ServerProcess agent = Launch(runtime.Name, () => runtime.Entry,
         [
             .. line, $"--container-runtime-endpoint={runtime.Socket}", "--resolv-conf=/dev/null",
             "--eviction-hard", "", "--image-gc-high-threshold=0",

@@ -16,6 +16,7 @@ internal sealed class NodeRuntime : IDisposable
 
     private readonly ServerProcess _daemon;
     private readonly string _folder;
+    private long _lostAt;
 
     /// <param name="name">The node's.</param>
     /// <param name="network">The file of its network namespace.</param>
@@ -25,7 +26,9 @@ internal sealed class NodeRuntime : IDisposable
         _folder = Directory.CreateDirectory(Path.Combine(Enclosure.Folder, $"{name}-containerd")).FullName;
         string script = $"""
             set -e; mount --make-rshared /; hostname {name}
-            for own in /var/log /var/lib/cni /run/containerd; do mkdir -p $own; mount -t tmpfs none $own; done
+            for own in /var/log /var/lib/cni /run/containerd /run/netns; do
+                mkdir -p $own; mount -t tmpfs none $own
+            done
             exec containerd -c {_folder}/config.toml
             """;
         _daemon = new ServerProcess(
@@ -44,6 +47,9 @@ internal sealed class NodeRuntime : IDisposable
     public string Socket => Path.Combine(_folder, "c.sock");
 
     public CriRuntime Cri { get; }
+
+    /// <summary>When it last lost its power.</summary>
+    public DateTimeOffset LostAt => new(Interlocked.Read(ref _lostAt), TimeSpan.Zero);
 
     /// <summary>What stands before a command, so that it runs on this node.</summary>
     public string[] Entry => ["nsenter", $"--target={_daemon.Id}", "--net", "--mount", "--uts"];
@@ -65,14 +71,33 @@ internal sealed class NodeRuntime : IDisposable
             [plugins."io.containerd.internal.v1.opt"]
               path = "{_folder}/opt"
             """);
+        await BootAsync();
+        Import(Pause, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
+        Import(Image, "/bin/sh");
+    }
+
+    /// <summary>Its mounts are new, and with them all that is not on the disk.</summary>
+    public Task BootAsync()
+    {
         _daemon.Start();
-        await Patience.UntilAsync($"{_daemon.Name} answers", async cancellation =>
+        return Patience.UntilAsync($"{_daemon.Name} answers", async cancellation =>
         {
             _daemon.RequireRunning();
             return await Cri.StatusAsync(cancellation) is not null;
         });
-        Import(Pause, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
-        Import(Image, "/bin/sh");
+    }
+
+    /// <summary>All processes of the node stand still before the first ends, so that none sees another go.</summary>
+    /// <exception cref="MemberEndedException">The agent or the runtime had ended by itself.</exception>
+    public void LosePower(ServerProcess agent)
+    {
+        agent.RequireRunning();
+        _daemon.RequireRunning();
+        string[] all = MachineProcesses.Freeze(_daemon.Id);
+        Interlocked.Exchange(ref _lostAt, DateTimeOffset.UtcNow.UtcTicks);
+        agent.Kill();
+        _daemon.Kill();
+        Tool.TryRun("kill", ["-KILL", .. all]);
     }
 
     public void Dispose()

@@ -1,0 +1,9 @@
+namespace Keelson.Chaos.Faults;
+
+/// <summary>Turns whole machines off and on.</summary>
+internal interface IPowerSwitch
+{
+    void TurnOff(int member);
+
+    Task TurnOnAsync(int member);
+}
