@@ -37,6 +37,7 @@ internal static partial class AbsolutePaths
     {
         "log-outputs" => string.Join(
             ',', value.Split(',').Select(one => LogTargets.IsFile(one) ? Path.GetFullPath(one, from) : one)),
+        "audit-log-path" when value == "-" => value,
         "container-runtime-endpoint" => Path.GetFullPath(ContainerRuntimes.PathOf(value), from),
         _ => Path.GetFullPath(value, from),
     };
