@@ -15,6 +15,7 @@ internal static class RestorePlan
     public static IReadOnlyList<KeyRange> OfOldMasters { get; } =
     [
         KeyRange.Prefix(StoreContact.ServersPrefix),
+        KeyRange.Prefix(RuleComparison.Prefix),
         KeyRange.Prefix("/registry/masterleases/"),
         KeyRange.Single($"/registry/leases/kube-system/{Elections.OfControllers}"),
         KeyRange.Single($"/registry/leases/kube-system/{Elections.OfScheduler}"),

@@ -19,6 +19,9 @@ internal sealed record MachineFacts
 
     public IReadOnlyList<ServerFacts> Servers { get; init; } = [];
 
+    /// <summary>In the <see cref="RuleFlags"/> of the masters that run.</summary>
+    public IReadOnlyList<string> Differences { get; init; } = [];
+
     /// <summary>Null on a node.</summary>
     public StoreFacts? Store { get; init; }
 

@@ -143,7 +143,12 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
             .Concat(survey.Hosts.Except(living.Select(HostOf)).Select(host => host + own[own.LastIndexOf(':')..]))
             .Except([own]).Order(StringComparer.Ordinal);
         ServerFacts[] rest = await AskAllAsync(others, facts);
-        return facts with { Store = store, Servers = [await asking with { IsOwn = true }, .. rest] };
+        return facts with
+        {
+            Store = store,
+            Servers = [await asking with { IsOwn = true }, .. rest],
+            Differences = survey.Differences,
+        };
     }
 
     [GeneratedRegex(@"server: *https://(\S+:\d+)")]

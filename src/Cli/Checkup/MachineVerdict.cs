@@ -1,3 +1,4 @@
+using Keelson.Cli.Machines;
 using Keelson.Cli.Tools;
 
 namespace Keelson.Cli.Checkup;
@@ -21,6 +22,7 @@ internal static class MachineVerdict
         .. OfMachine(facts),
         .. facts.Store is { } store ? StoreVerdict.Of(store, facts) : [],
         .. OfServers(facts),
+        .. facts.Differences.Select(static text => Finding.Fault("rules", text, RuleComparison.Advice)),
         .. facts.Unknown is { } reason
             ? [Finding.Warn("nodes", $"not known: {reason}", "mend the other faults, and ask again")]
             : facts.Leases.Select(lease => OfLease(lease, facts.Now)).Concat(OfNodes(facts)),

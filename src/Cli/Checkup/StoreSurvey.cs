@@ -19,6 +19,9 @@ internal sealed class StoreSurvey(
     /// <summary>The API servers that the store knows of, as ADDRESS:PORT.</summary>
     public IReadOnlyList<string> Servers { get; private set; } = [];
 
+    /// <inheritdoc cref="MachineFacts.Differences"/>
+    public IReadOnlyList<string> Differences { get; private set; } = [];
+
     /// <summary>The addresses of the masters that have a member.</summary>
     public IReadOnlyList<string> Hosts { get; private set; } = [];
 
@@ -100,11 +103,19 @@ internal sealed class StoreSurvey(
             list.Members.Where(one => one.ID == status?.Leader).Select(NameOf).FirstOrDefault());
     }
 
-    private async Task ReadServersAsync(StoreContact contact) => Servers =
-    [
-        .. from key in (await contact.ListKeysAsync(StoreContact.ServersPrefix, needsMajority: false)).Value?.Kvs ?? []
-           select key.Key.ToStringUtf8()[StoreContact.ServersPrefix.Length..],
-    ];
+    private async Task ReadServersAsync(StoreContact contact)
+    {
+        RpcResult<RangeResponse>[] answers = await Task.WhenAll(
+            contact.ListKeysAsync(StoreContact.ServersPrefix, needsMajority: false),
+            contact.ListKeysAsync(RuleComparison.Prefix, needsMajority: false, hasValues: true));
+        Servers =
+        [
+            .. from key in answers[0].Value?.Kvs ?? []
+               select key.Key.ToStringUtf8()[StoreContact.ServersPrefix.Length..],
+        ];
+        Differences = RuleComparison.FindDifferences(
+            RuleComparison.Read(from one in answers[1].Value?.Kvs ?? [] select (one.Key.Memory, one.Value.Memory)));
+    }
 
     /// <summary>
     /// A member that is down or waits for a majority has no socket. Its directory says where the others are, and they

@@ -52,12 +52,16 @@ internal static class JoinCommand
         Arity = ArgumentArity.Zero,
     };
 
+    private static readonly Option<string[]> Without = FlagLists.Create(
+        InheritedFlags.Without,
+        "For a master: flags of the cluster that it gives up, as oidc-issuer-url,oidc-client-id.");
+
     /// <param name="run">Runs another command line of this program, and returns its exit code.</param>
     public static Command Create(Func<string[], Task<int>> run)
     {
         var command = new Command("join", "This machine as a node or a master of a cluster that runs elsewhere.")
         {
-            Words, Token, Hash, AsMaster, Key, DataDirectory, OnlyPrepares,
+            Words, Token, Hash, AsMaster, Key, DataDirectory, OnlyPrepares, Without,
         };
         command.SetAction(async (flags, _) =>
         {
@@ -105,7 +109,22 @@ internal static class JoinCommand
             machine = Joining.Renew(directory, machine, servers, flags.GetValue(Token));
         }
 
-        return machine.IsMaster ? LineOfMaster(directory, machine, given) : LineOfNode(directory, machine, given);
+        return machine.IsMaster
+            ? PrepareMaster(directory, machine, given, flags.ReadList(Without))
+            : LineOfNode(directory, machine, given);
+    }
+
+    private static string[] PrepareMaster(string directory, MachineFile machine, string[] given, string[] dropped)
+    {
+        if (dropped.Length > 0)
+        {
+            machine = InheritedFlags.Drop(machine, dropped);
+            machine.Write(directory);
+        }
+
+        string[] line = LineOfMaster(directory, machine, given);
+        InheritedFlags.RequireFiles(directory, machine, line);
+        return line;
     }
 
     /// <summary>A directory belongs to one cluster, in one role, until it leaves.</summary>

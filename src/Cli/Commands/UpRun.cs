@@ -185,8 +185,11 @@ internal sealed class UpRun(UpSettings settings)
                 new IPEndPoint(address, PortOfNode(address)),
                 NodeCertificates.Of(api.Certificates, address, TimeProvider.System)),
         };
-        Remember(new Uri(server.Address));
-        var whole = new RunningServer(server, await LocalControlPlane.StartAsync(server, plane, logger));
+        var own = new Uri(server.Address);
+        Remember(own);
+        RuleComparison? rules = plane.HoldsElections ? new(Directory, SharedFlags.Read(Flags)) : null;
+        var whole = new RunningServer(server, await LocalControlPlane.StartAsync(server, plane, logger), rules);
+        rules?.Start(store, $"{plane.Name}@{own.Host}:{own.Port}", logger.For("ApiServer"));
         _isReady = true;
         await Console.Out.WriteLineAsync(UpWelcome.Of(server, settings, storeAddresses));
         return whole;
@@ -216,10 +219,12 @@ internal sealed class UpRun(UpSettings settings)
     }
 
     /// <summary>What uses the API server ends before it.</summary>
-    private sealed class RunningServer(ApiServerNode server, LocalControlPlane controlPlane) : IAsyncDisposable
+    private sealed class RunningServer(ApiServerNode server, LocalControlPlane controlPlane, RuleComparison? rules)
+        : IAsyncDisposable
     {
         public async ValueTask DisposeAsync()
         {
+            await (rules?.DisposeAsync() ?? ValueTask.CompletedTask);
             await controlPlane.DisposeAsync();
             await server.DisposeAsync();
         }

@@ -89,7 +89,8 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         _server.CreateHandler(user, groups), new Uri(_server.Address), $"keelson/{user}", TimeProvider.System));
 
     /// <summary>Null where there is nobody to compete with.</summary>
-    private LeaderElector? ElectorOf(string lease, ControlPlaneOptions options, ILogger logger) => options.HoldsElections
+    private LeaderElector? ElectorOf(string lease, ControlPlaneOptions options, ILogger logger) =>
+        options.HoldsElections
         ? new(ClientOf($"system:{lease}"), Elections.AmongMasters(lease, options.Name), TimeProvider.System, logger)
         : null;
 

@@ -38,6 +38,13 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
                 string reason = exception is HttpRequestException ? exception.GetBaseException().Message : "no answer";
                 faults.Add($"{server}: {reason}. Does a master listen there (keelson up --bind-address 0.0.0.0)?");
             }
+            catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
+            {
+                faults.Add($"{server} lets no client in without credentials, and the token is sent only to a master "
+                    + "that is proved: allow anonymous clients the path "
+                    + $"/api/v1/namespaces/{ClusterInfo.Space}/configmaps/{ClusterInfo.Name} in "
+                    + "--authentication-config");
+            }
             catch (Exception exception) when (exception is ApiException or FormatException or CryptographicException
                 or ObjectFormatException or InvalidDataException)
             {

@@ -52,7 +52,12 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
         }
         else
         {
-            machine = machine with { Flags = secrets.Install(directory), Introducers = secrets.Members };
+            machine = machine with
+            {
+                Flags = secrets.Install(directory),
+                Introducers = secrets.Members,
+                Digests = secrets.Digests,
+            };
         }
 
         // Last: with this file the directory counts as joined.

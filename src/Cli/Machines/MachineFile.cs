@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Machines;
@@ -26,6 +27,12 @@ internal sealed record MachineFile
 
     /// <summary>Those that all machines have in common, as NAME=VALUE.</summary>
     public required IReadOnlyList<string> Flags { get; init; }
+
+    /// <summary>
+    /// Of the <see cref="RuleFlags"/> at the master that made the token; null once this one has run, and on nodes.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string>? Digests { get; init; }
 
     public static string PathIn(string directory) => Path.Combine(directory, "machine.json");
 

@@ -20,6 +20,9 @@ internal sealed record MasterSecrets(
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
 
+    /// <summary>See <see cref="MachineFile.Digests"/>.</summary>
+    public Dictionary<string, string>? Digests { get; init; }
+
     public static MasterSecrets Read(string directory, MachineFile machine, IReadOnlyList<string> members)
     {
         var files = CertificateFiles.SharedFiles.ToDictionary(
@@ -32,7 +35,10 @@ internal sealed record MasterSecrets(
             }
         }
 
-        return new MasterSecrets(files, machine.Flags, members);
+        return new MasterSecrets(files, machine.Flags, members)
+        {
+            Digests = RuleFlags.Digest(directory, machine.Flags),
+        };
     }
 
     /// <exception cref="IOException">The key is another one.</exception>

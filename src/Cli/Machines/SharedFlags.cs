@@ -7,8 +7,18 @@ namespace Keelson.Cli.Machines;
 /// <summary>The flags of the first master that count for the whole cluster. Who joins gets them.</summary>
 internal static class SharedFlags
 {
+    private const string AuditLog = "--audit-log-path";
+
     /// <summary>Their values are paths, and the files go with them.</summary>
     public static readonly string[] OfFiles = ["--etcd-cafile", "--etcd-certfile", "--etcd-keyfile"];
+
+    /// <summary>They say how an API server treats requests.</summary>
+    public static readonly string[] OfRequests =
+    [
+        .. RuleFlags.All, AuditLog, "--audit-log-maxsize", "--audit-log-maxage", "--audit-log-maxbackup",
+        "--audit-log-compress", "--audit-webhook-batch-max-wait",
+        "--max-requests-inflight", "--max-mutating-requests-inflight", "--enable-priority-and-fairness",
+    ];
 
     private static readonly string[] OfNodes =
         ["--cluster-domain", "--cluster-dns", "--dns", "--pod-network", "--network-policy", "--service-proxy"];
@@ -20,22 +30,19 @@ internal static class SharedFlags
         "--disable-controllers", "--disable-scheduler", "--disable-provisioner",
         "--horizontal-pod-autoscaler-sync-period", "--horizontal-pod-autoscaler-downscale-stabilization",
         "--horizontal-pod-autoscaler-tolerance", "--tls-san", "--kubelet-insecure-tls",
-        // The keys do not go with the path, into the store or a backup. A master that lacks them does not start,
-        // instead of writing in clear.
-        EncryptionFlags.FileFlag, EncryptionFlags.ReloadFlag,
+        .. OfRequests,
     ];
 
-    /// <summary>Those that were given, as NAME=VALUE.</summary>
+    /// <summary>Those that were given, as NAME=VALUE; one that may be repeated, as often as it was.</summary>
     public static IReadOnlyList<string> Read(ParseResult flags) =>
     [
         .. from given in flags.CommandResult.Children.OfType<OptionResult>()
            let name = given.Option.Name
            where !given.Implicit && OfMasters.Contains(name)
-           let value = given.Tokens.Count == 0 ? "true"
-               : given.Option is Option<string[]> ? string.Join(',', given.Tokens.Select(static one => one.Value))
-               : given.Tokens[^1].Value
+           from value in given.Tokens.Select(static one => one.Value).DefaultIfEmpty("true")
+               .TakeLast(given.Option is Option<string[]> ? int.MaxValue : 1)
            where value.Length > 0
-           let isPath = OfFiles.Contains(name) || name == EncryptionFlags.FileFlag
+           let isPath = OfFiles.Contains(name) || RuleFlags.OfFiles.Contains(name) || (name == AuditLog && value != "-")
            select $"{name}={(isPath ? Path.GetFullPath(value) : value)}",
     ];
 
@@ -49,9 +56,14 @@ internal static class SharedFlags
 
     /// <summary>The value of a flag among the words of a command line; null if it is not there.</summary>
     public static string? Find(IReadOnlyList<string> words, string name) =>
-        words.Select((word, index) => word == name ? words.ElementAtOrDefault(index + 1)
+        FindAll(words, name) is [.., var last] ? last : null;
+
+    public static IReadOnlyList<string> FindAll(IReadOnlyList<string> words, string name) =>
+    [
+        .. words.Select((word, index) => word == name ? words.ElementAtOrDefault(index + 1)
             : NameOf(word) == name ? word[(name.Length + 1)..]
-            : null).LastOrDefault(static value => value is not null);
+            : null).OfType<string>(),
+    ];
 
     public static string NameOf(string flag) => flag.Split('=', 2)[0];
 }

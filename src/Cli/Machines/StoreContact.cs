@@ -65,14 +65,15 @@ internal sealed class StoreContact : IDisposable
 
     /// <param name="prefix">Of the keys.</param>
     /// <param name="needsMajority">Otherwise the member answers what it knows.</param>
-    public Task<RpcResult<RangeResponse>> ListKeysAsync(string prefix, bool needsMajority)
+    /// <param name="hasValues">Otherwise only keys are sent.</param>
+    public Task<RpcResult<RangeResponse>> ListKeysAsync(string prefix, bool needsMajority, bool hasValues = false)
     {
         var keys = KeyBounds.Prefix(Encoding.UTF8.GetBytes(prefix));
         var request = new RangeRequest
         {
             Key = ByteString.CopyFrom(keys.Key.Span),
             RangeEnd = ByteString.CopyFrom(keys.RangeEnd.Span),
-            KeysOnly = true,
+            KeysOnly = !hasValues,
             Serializable = !needsMajority,
         };
         return CallAsync("KV/Range", request, RangeResponse.Parser);

@@ -111,7 +111,9 @@ internal sealed class RoleLine(Command root)
             ContainerRuntimes.UsualSockets.Where(Path.Exists).Take(1).Select(static path => $"{RuntimeFlag}={path}"),
             words);
         bool isMaster = join.GetValue<bool>("--master") || MachineFile.Find(directory)?.IsMaster == true;
-        return new UnitPlan("join", [$"--data-dir={directory}", .. running])
+        IEnumerable<string> dropped = (join.GetValue<string[]>(InheritedFlags.Without) ?? [])
+            .Select(static names => $"{InheritedFlags.Without}={names}");
+        return new UnitPlan("join", [$"--data-dir={directory}", .. dropped, .. running])
         {
             Directory = directory,
             Runtime = FindRuntime(Parse([isMaster ? "up" : "node", .. running])),

@@ -67,15 +67,20 @@ internal sealed class MasterTests
     }
 
     [Test]
-    public async Task MastersOverAStoreElsewhere_ShareItAndElectOneLeader()
+    public async Task MastersOverAStoreElsewhere_ShareItAndTheirRules_AndElectOneLeader()
     {
         using var machines = new LoopbackMachines();
         string store = $"http://{machines.AddressOf(9)}:22379";
         machines.Start(9, "store", "--listen-client-urls", store, "--advertise-client-urls", store);
-        await machines.UpAsync(1, "--store-endpoints", store);
+        string tokens = $"{machines.DirectoryOf(1)}.csv";
+        await File.WriteAllTextAsync(tokens, "sesame,ada,1\n");
+        await machines.UpAsync(
+            1, "--store-endpoints", store, "--token-auth-file", tokens, "--api-audiences=harbour", "--log-level=info");
         await machines.UntilAsync("the first election", async () => await FindLeaderAsync(machines, 1) == "m1");
-        await machines.JoinAsync(2, await machines.CreateLineAsync(1, "--master"));
+        await JoinWithOtherRulesAsync(machines, tokens);
         await WriteAsync(machines, 1, "shared");
+        await machines[1].WaitForLineAsync("\"caller\":\"Controllers\"");
+        await machines[1].WaitForLineAsync("\"caller\":\"Scheduler\"");
         await machines[1].KillAsync();
         await machines.UntilAsync("the second election", async () => await FindLeaderAsync(machines, 2) == "m2");
         Assert.That(await ReadAsync(machines, 2), Is.EqualTo(["shared"]));
@@ -108,6 +113,23 @@ internal sealed class MasterTests
             Does.Contain(line[3][..6]).And.Not.Contain(line[3][7..]));
         await machines.RunAsync(1, "token", "delete", line[3]);
         await RefusesAsync(line, "does not know this token");
+    }
+
+    /// <summary>The second master is refused with other tokens, and noticed when it lacks a flag.</summary>
+    private static async Task JoinWithOtherRulesAsync(LoopbackMachines machines, string tokens)
+    {
+        string[] line = await machines.CreateLineAsync(1, "--master");
+        File.Move(tokens, $"{tokens}.copy");
+        await File.WriteAllTextAsync(tokens, "sesame,eve,1\n");
+        Assert.That(
+            (await machines.RunAsync(2, [.. line, .. machines.FlagsOf(2)])).Text,
+            Does.Contain($"{tokens} here is not what theirs was"));
+
+        await machines.JoinAsync(2, [.. line, $"--token-auth-file={tokens}.copy", "--without=api-audiences"]);
+        string complaint = await machines[2].WaitForLineAsync("masters answer by different rules");
+        Assert.That(complaint, Does.Match("--api-audiences is one way on m1@.*; missing on m2@"));
+        Assert.That(complaint, Does.Not.Contain("--token-auth-file"));
+        await machines.ExpectStatusAsync(1, 1, "FAULT  rules         --api-audiences is one way");
     }
 
     private static async Task<string?> FindLeaderAsync(LoopbackMachines machines, int master) =>

@@ -5,7 +5,7 @@ using Keelson.Cli.Tools;
 
 namespace Keelson.Cli.Tests.Machines;
 
-/// <summary>Goal: a master that joins cannot forget to encrypt, and the keys do not travel.</summary>
+/// <summary>Goal: a master that joins gets the rules of the others, and the keys do not travel.</summary>
 internal sealed class SharedFlagsTests
 {
     [Test]
@@ -19,6 +19,51 @@ internal sealed class SharedFlagsTests
                 [$"{EncryptionFlags.FileFlag}={Path.GetFullPath("keys.yaml")}", $"{EncryptionFlags.ReloadFlag}=true"]));
         Assert.That(SharedFlags.ForNodes(shared), Is.Empty);
         Assert.That(SharedFlags.OfFiles, Does.Not.Contain(EncryptionFlags.FileFlag));
+    }
+
+    /// <summary>A flag that is added later must not be forgotten.</summary>
+    [Test]
+    public void EveryFlagOfRequests_IsShared()
+    {
+        var command = new Command("up") { RoleOptions.TokenFile(), AdmissionFlags.Disabled };
+        Array.ForEach<Action<Command>>(
+            [AccessFlags.AddTo, AuditFlags.AddTo, EncryptionFlags.AddTo, FlowFlags.AddTo], add => add(command));
+        Assert.That(SharedFlags.OfRequests, Is.EquivalentTo(command.Options.Select(static one => one.Name)));
+    }
+
+    [TestCase("--service-account-issuer=https://new --service-account-issuer=https://old")]
+    [TestCase("--audit-policy-file=/policy.yaml --audit-log-path=- --anonymous-auth=false")]
+    public void Rules_ArePassedAsTheyWereGiven(string line) =>
+        Assert.That(SharedFlags.Read(Parse(line)), Is.EqualTo(line.Split(' ')));
+
+    [TestCase("--a=1\n--b=2", "--b=2\n--a=1", "--a=1\n--b=2")]
+    [TestCase("", "", "")]
+    [TestCase("--a=1", "--a=2", "--a=1", "--a is one way on m1, m3; another on m2")]
+    [TestCase("", "--a=1", "--a=1", "--a is one way on m2, m3; missing on m1")]
+    public void Differences_NameFlagsAndMasters(string first, string second, string third, params string[] expected) =>
+        Assert.That(
+            RuleComparison.FindDifferences(
+                new Dictionary<string, string> { ["m3"] = third, ["m1"] = first, ["m2"] = second }),
+            Is.EqualTo(expected));
+
+    [Test]
+    public void Master_NeedsTheFilesOfTheCluster_UntilItGivesThemUp()
+    {
+        var master = new MachineFile
+        {
+            IsMaster = true,
+            HasJoined = true,
+            Name = "m2",
+            Address = "10.0.0.2",
+            Servers = [],
+            Introducers = [],
+            Flags = ["--api-port=1", "--audit-policy-file=/no/such"],
+        };
+        Assert.That(
+            () => InheritedFlags.RequireFiles("", master, master.Flags),
+            Throws.TypeOf<IOException>().With.Message.Contains("finds no file /no/such"));
+        Assert.That(InheritedFlags.Drop(master, ["audit-policy-file"]).Flags, Is.EqualTo(["--api-port=1"]));
+        Assert.That(() => InheritedFlags.Drop(master, ["api-port"]), Throws.TypeOf<IOException>());
     }
 
     [TestCase("", 1)]

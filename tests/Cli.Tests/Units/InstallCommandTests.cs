@@ -24,6 +24,8 @@ internal sealed class InstallCommandTests : IDisposable
         " up --data-dir @/d --container-runtime-endpoint /run/crio/crio.sock --keep-pods\n",
         "Wants=network-online.target crio.service\nAfter=network-online.target crio.service\n")]
     [TestCase("up --container-runtime-endpoint=/c.sock --keep-pods=false", "=false --data-dir", "containerd.service")]
+    [TestCase("up --audit-policy-file p --audit-log-path -", " @/p --audit-log-path - ")]
+    [TestCase("join --without oidc-ca-file --data-dir /d", " join --data-dir=/d --without=oidc-ca-file")]
     [TestCase("store -name one --log-outputs=stderr,a.log", "=stderr,@/a.log --data-dir=@/one.etcd\n", "on-failure")]
     [TestCase("apiserver --etcd-servers http://127.0.0.1:2379 --data-dir=../d/../e", "/e\n", "Restart=always")]
     [TestCase("controllers --kubeconfig k", " controllers --kubeconfig @/k\n", "NoNewPrivileges=yes")]

@@ -1,0 +1,61 @@
+namespace Keelson.Cli.Machines;
+
+/// <summary>What a master that has joined does with the flags of its cluster.</summary>
+internal static class InheritedFlags
+{
+    public const string Without = "--without";
+
+    /// <summary>Forgets flags for good. The same line starts it again, when they are gone already.</summary>
+    /// <param name="master">As it is.</param>
+    /// <param name="names">Without their dashes.</param>
+    /// <exception cref="IOException">One is not for a single master to give up.</exception>
+    public static MachineFile Drop(MachineFile master, IReadOnlyList<string> names)
+    {
+        string[] flags = [.. names.Select(static name => $"--{name.TrimStart('-')}")];
+        if (Array.Find(flags, static flag => !SharedFlags.OfRequests.Contains(flag)) is { } other)
+        {
+            throw new IOException(
+                $"{Without} takes flags for identity, audit, admission, encryption and limits, such as "
+                + $"oidc-issuer-url, and not {other}");
+        }
+
+        return master with
+        {
+            Flags = [.. master.Flags.Where(flag => !flags.Contains(SharedFlags.NameOf(flag)))],
+            Digests = master.Digests?.Where(one => !flags.Contains(one.Key)).ToDictionary(),
+        };
+    }
+
+    /// <summary>
+    /// Comes before its member is added to the store: a second master that ended after that would take the majority
+    /// with it.
+    /// </summary>
+    /// <param name="directory">The master's.</param>
+    /// <param name="master">What that says.</param>
+    /// <param name="line">The command line that would run it.</param>
+    /// <exception cref="IOException">A file is missing, or at the first start has other contents.</exception>
+    public static void RequireFiles(string directory, MachineFile master, IReadOnlyList<string> line)
+    {
+        string[] faults =
+        [
+            .. from flag in RuleFlags.OfFiles
+               let usual = SharedFlags.FindAll(master.Flags, flag)
+               let own = SharedFlags.FindAll(line, flag)
+               where usual.Count > 0
+               let fault = own.FirstOrDefault(static path => !File.Exists(path)) is { } missing
+                   ? $"this user finds no file {missing}"
+                   : master.Digests?.GetValueOrDefault(flag) is { } digest
+                       && digest != RuleFlags.Digest(directory, [.. own.Select(path => $"{flag}={path}")])[flag]
+                       ? $"{string.Join(", ", own)} here is not what theirs was when the token was made"
+                   : null
+               where fault is not null
+               select $"the masters have {flag}={string.Join(", ", usual)}, and {fault}",
+        ];
+        if (faults.Length > 0)
+        {
+            throw new IOException(
+                $"{string.Join('\n', faults)}\nCopy each from a master, and type this line again. The flag names "
+                + $"another path; `{Without} NAME` gives up that of the cluster");
+        }
+    }
+}

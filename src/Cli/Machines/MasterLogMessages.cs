@@ -1,0 +1,10 @@
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>What a master logs about the others. Templates hold no values: those follow as facts.</summary>
+internal static partial class MasterLogMessages
+{
+    [LoggerMessage(1, LogLevel.Error, "masters answer by different rules")]
+    public static partial void RulesDiffer(this ILogger logger, IReadOnlyList<string> differences, string advice);
+}

@@ -1,0 +1,144 @@
+using System.Text;
+using Keelson.Base.Identity;
+using Keelson.Etcd;
+using Keelson.Rpc;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Cli.Machines;
+
+/// <summary>
+/// Each master that runs keeps the digests of its <see cref="RuleFlags"/> in the store, and complains while those of
+/// others differ. It goes on serving: rules are changed on one master after the other.
+/// </summary>
+internal sealed class RuleComparison : IAsyncDisposable
+{
+    /// <summary>Followed by NAME@ADDRESS:PORT. The value has a line FLAG=DIGEST for each flag.</summary>
+    public const string Prefix = "/registry/masterrules/";
+
+    public const string Advice = "give all masters the same flags and files, and restart those that you change";
+
+    private const int LifeSeconds = 15;
+    private const int RoundsPerComplaint = 12;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly string _directory;
+    private readonly IReadOnlyList<string> _flags;
+    private readonly Dictionary<string, string> _digests;
+    private Task _running = Task.CompletedTask;
+    private LeaseId _lease;
+
+    /// <param name="directory">The master's.</param>
+    /// <param name="flags">With which it starts.</param>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    public RuleComparison(string directory, IReadOnlyList<string> flags) =>
+        (_directory, _flags, _digests) = (directory, flags, RuleFlags.Digest(directory, flags));
+
+    /// <summary>What masters have put into the store, by NAME@ADDRESS:PORT.</summary>
+    public static Dictionary<string, string> Read(
+        IEnumerable<(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value)> stored) => stored.ToDictionary(
+        static one => Encoding.UTF8.GetString(one.Key.Span[Prefix.Length..]),
+        static one => Encoding.UTF8.GetString(one.Value.Span));
+
+    /// <summary>A sentence for each flag in which masters differ.</summary>
+    public static IReadOnlyList<string> FindDifferences(IReadOnlyDictionary<string, string> masters) =>
+    [
+        .. from flag in masters.Values.SelectMany(static text => text.Split('\n'))
+               .Where(static line => line.Length > 0).Select(SharedFlags.NameOf).Distinct()
+               .Order(StringComparer.Ordinal)
+           let camps = masters.OrderBy(static one => one.Key, StringComparer.Ordinal)
+               .GroupBy(one => SharedFlags.Find(one.Value.Split('\n'), flag), static one => one.Key).ToList()
+           where camps.Count > 1
+           select $"{flag} is " + string.Join("; ", camps.OrderBy(static camp => camp.Key is null).Select(
+               static (camp, index) => $"{(camp.Key is null ? "missing" : index == 0 ? "one way" : "another")} on "
+                   + string.Join(", ", camp))),
+    ];
+
+    /// <param name="store">The cluster's.</param>
+    /// <param name="master">NAME@ADDRESS:PORT.</param>
+    /// <param name="logger">Gets the complaints.</param>
+    public void Start(IKeyValueStore store, string master, ILogger logger) =>
+        _running = RunAsync(store, master, logger);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _running;
+        _stop.Dispose();
+    }
+
+    private async Task RunAsync(IKeyValueStore store, string master, ILogger logger)
+    {
+        IReadOnlyList<string> known = [];
+        try
+        {
+            for (long round = 0; ; round++)
+            {
+                // A store that does not answer is reported elsewhere.
+                if (await ExchangeAsync(store, master) is { } masters)
+                {
+                    IReadOnlyList<string> found = FindDifferences(masters);
+                    if (found.Count > 0 && (round % RoundsPerComplaint == 0 || !found.SequenceEqual(known)))
+                    {
+                        logger.RulesDiffer(found, Advice);
+                    }
+
+                    known = found;
+                }
+
+                await Task.Delay(Pause, _stop.Token);
+            }
+        }
+        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        {
+            // The key ends with its lease.
+        }
+    }
+
+    /// <summary>Writes only if something has changed; renewing a lease makes no revision.</summary>
+    private async Task<Dictionary<string, string>?> ExchangeAsync(IKeyValueStore store, string master)
+    {
+        bool isAlive = _lease != default
+            && await store.LeaseKeepAliveAsync(_lease, _stop.Token) is not { IsOK: true, Value.TtlSeconds: <= 0 };
+        RpcResult<RangeReply> read =
+            await store.RangeAsync(new RangeCommand(KeyBounds.Prefix(Encoding.UTF8.GetBytes(Prefix))), _stop.Token);
+        if (!read.IsOK)
+        {
+            return null;
+        }
+
+        using RangeReply all = read.Value;
+        Dictionary<string, string> masters = Read(all.Values.Select(static one => (one.Key, one.Value)));
+        string own = Describe();
+        if ((!isAlive || masters.GetValueOrDefault(master) != own)
+            && await store.LeaseGrantAsync(default, LifeSeconds, _stop.Token) is { IsOK: true } granted)
+        {
+            _lease = granted.Value.Lease;
+            await store.PutAsync(
+                new PutCommand(Encoding.UTF8.GetBytes(Prefix + master), Encoding.UTF8.GetBytes(own)) { Lease = _lease },
+                _stop.Token);
+        }
+
+        masters[master] = own;
+        return masters;
+    }
+
+    private string Describe()
+    {
+        try
+        {
+            foreach ((string flag, string digest) in RuleFlags.Digest(
+                _directory, [.. _flags.Where(flag => RuleFlags.IsReloaded(SharedFlags.NameOf(flag), _flags))]))
+            {
+                _digests[flag] = digest;
+            }
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The server keeps the rules that it has read, too.
+        }
+
+        return string.Join('\n', _digests.Select(static one => $"{one.Key}={one.Value}"));
+    }
+}
