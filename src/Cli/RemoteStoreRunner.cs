@@ -3,6 +3,7 @@ using Keelson.Cli.Tools;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.StoreServer.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli;
 
@@ -23,13 +24,15 @@ internal static class RemoteStoreRunner
     /// <param name="flags">The values.</param>
     /// <param name="level">Of the log.</param>
     /// <param name="signals">End it.</param>
-    /// <param name="begin">Called once the store answers; returns what is stopped at the end.</param>
+    /// <param name="begin">
+    /// Called once the store answers, with the log of each part by its name; returns what is stopped at the end.
+    /// </param>
     public static async Task RunAsync(
         RemoteStoreFlags store,
         ParseResult flags,
         string level,
         StopSignals signals,
-        Func<IKeyValueStore, JsonLineLogger, Task<IAsyncDisposable>> begin)
+        Func<IKeyValueStore, Func<string, ILogger>, Task<IAsyncDisposable>> begin)
     {
         using var heap = new HeapTrimmer();
         await using var output = LogTargets.Open(["stderr"], null, TimeProvider.System);
@@ -40,7 +43,7 @@ internal static class RemoteStoreRunner
             return;
         }
 
-        Task<IAsyncDisposable> starting = begin(new EtcdClient(channel, StoreCalls), logger);
+        Task<IAsyncDisposable> starting = begin(new EtcdClient(channel, StoreCalls), logger.For);
         // Before the server has started there is nothing to stop in order; a silent store would only delay the exit.
         if (await Task.WhenAny(starting, signals.Received) == starting)
         {

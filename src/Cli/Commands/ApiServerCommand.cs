@@ -24,10 +24,10 @@ internal static class ApiServerCommand
         {
             using var certificates = new CertificateFiles(ApiServerFlags.ReadDirectory(flags), TimeProvider.System);
             await RemoteStoreRunner.RunAsync(
-                ApiServerFlags.Store, flags, ApiServerFlags.ReadLevel(flags), signals, async (store, logger) =>
+                ApiServerFlags.Store, flags, ApiServerFlags.ReadLevel(flags), signals, async (store, logOf) =>
                 {
-                    ApiServerNode server =
-                        await ApiServerNode.StartAsync(ApiServerFlags.ReadOptions(flags, certificates), store, logger);
+                    ApiServerNode server = await ApiServerNode.StartAsync(
+                        ApiServerFlags.ReadOptions(flags, certificates), store, logOf("ApiServer"));
                     await WelcomeAsync(server, flags);
                     return server;
                 });

@@ -11,8 +11,8 @@ using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.NodeAgent.Runtime;
 using Keelson.StoreServer;
-using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.Commands;
 
@@ -69,7 +69,7 @@ internal sealed class UpRun(UpSettings settings)
             Flags,
             settings.LogLevel,
             signals,
-            (store, logger) => StartAsync(api, store, servers, logger));
+            (store, logOf) => StartAsync(api, store, servers, logOf));
         return ExitCode.Success;
     }
 
@@ -100,7 +100,7 @@ internal sealed class UpRun(UpSettings settings)
             {
                 await AnnounceAddressAsync(store);
                 ApiServerOptions api = ApiOptions(certificates) with { UnsentAnswers = node.UnsentAnswers };
-                return await StartAsync(api, node.KeyValues!, node.Addresses, logger);
+                return await StartAsync(api, node.KeyValues!, node.Addresses, logger.For);
             },
             opened: node => _store = node);
         await ExplainEndAsync(code);
@@ -174,9 +174,9 @@ internal sealed class UpRun(UpSettings settings)
     }.WithFlowControl(Flags).WithServiceRanges(Flags).WithTls(Flags);
 
     private async Task<IAsyncDisposable> StartAsync(
-        ApiServerOptions api, IKeyValueStore store, IReadOnlyList<string> storeAddresses, JsonLineLogger logger)
+        ApiServerOptions api, IKeyValueStore store, IReadOnlyList<string> storeAddresses, Func<string, ILogger> logOf)
     {
-        ApiServerNode server = await ApiServerNode.StartAsync(api, store, logger.For("ApiServer"));
+        ApiServerNode server = await ApiServerNode.StartAsync(api, store, logOf("ApiServer"));
         ControlPlaneOptions plane = settings.ControlPlane with
         {
             DataDirectory = Directory,
@@ -188,8 +188,8 @@ internal sealed class UpRun(UpSettings settings)
         var own = new Uri(server.Address);
         Remember(own);
         RuleComparison? rules = plane.HoldsElections ? new(Directory, SharedFlags.Read(Flags)) : null;
-        var whole = new RunningServer(server, await LocalControlPlane.StartAsync(server, plane, logger), rules);
-        rules?.Start(store, $"{plane.Name}@{own.Host}:{own.Port}", logger.For("ApiServer"));
+        var whole = new RunningServer(server, await LocalControlPlane.StartAsync(server, plane, logOf), rules);
+        rules?.Start(store, $"{plane.Name}@{own.Host}:{own.Port}", logOf("ApiServer"));
         _isReady = true;
         await Console.Out.WriteLineAsync(UpWelcome.Of(server, settings, storeAddresses));
         return whole;

@@ -14,7 +14,6 @@ using Keelson.NodeAgent.Simulated;
 using Keelson.Objects.CoreV1;
 using Keelson.Scheduler;
 using Keelson.Store.Host;
-using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.ControlPlane;
@@ -36,22 +35,22 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     private readonly List<Task> _running = [];
     private readonly List<IAsyncDisposable> _nodes = [];
 
-    private LocalControlPlane(ApiServerNode server, JsonLineLogger logger)
+    private LocalControlPlane(ApiServerNode server, Func<string, ILogger> logOf)
     {
         _server = server;
-        _ofControllers = logger.For("Controllers");
-        _ofScheduler = logger.For("Scheduler");
-        _ofNodes = logger.For("Node");
+        _ofControllers = logOf("Controllers");
+        _ofScheduler = logOf("Scheduler");
+        _ofNodes = logOf("Node");
         // Caches serve all controllers, and no controller may read everything.
-        _informers = OwnPrograms.CreateCaches(Admin, logger.For("Caches"));
+        _informers = OwnPrograms.CreateCaches(Admin, logOf("Caches"));
     }
 
     private ApiClient Admin => ClientOf("system:apiserver", "system:masters");
 
     public static async Task<LocalControlPlane> StartAsync(
-        ApiServerNode server, ControlPlaneOptions options, JsonLineLogger logger)
+        ApiServerNode server, ControlPlaneOptions options, Func<string, ILogger> logOf)
     {
-        var plane = new LocalControlPlane(server, logger);
+        var plane = new LocalControlPlane(server, logOf);
         await EarlierNodes.RetireAsync(plane.Admin, options);
         if (options.HasControllers)
         {
