@@ -75,8 +75,8 @@ internal sealed class RuleComparison : IAsyncDisposable
         {
             for (long round = 0; ; round++)
             {
-                // A store that does not answer is reported elsewhere.
-                if (await ExchangeAsync(store, master) is { } masters)
+                // A store that does not answer is reported elsewhere, and must not keep this master from stopping.
+                if (await ExchangeAsync(store, master).WaitAsync(_stop.Token) is { } masters)
                 {
                     IReadOnlyList<string> found = FindDifferences(masters);
                     if (found.Count > 0 && (round % RoundsPerComplaint == 0 || !found.SequenceEqual(known)))
