@@ -26,8 +26,8 @@ internal sealed class SharedLease
     }
 
     /// <summary>
-    /// Who keeps his thread does not wait for others, who may need it, and nobody waits for him: a replicated store may
-    /// take seconds.
+    /// A blocking caller asks for a lease itself. It does not wait for a shared grant, which may need its thread, and
+    /// no other caller waits for this one: a replicated store may take seconds.
     /// </summary>
     private Task<LeaseGrant> GrantHere(CacheCaller caller, TimeSpan timeToLive)
     {

@@ -5,8 +5,8 @@ using Keelson.Store.Host.Threads;
 namespace Keelson.Store;
 
 /// <summary>
-/// Who waits to change which key. Of many who try at once all but one lose, and each attempt is a write: those of one
-/// program take turns instead.
+/// A queue for each key that callers of this program are updating. Of concurrent compare-and-swap attempts only one
+/// succeeds, and each costs a write, so they take turns instead.
 /// </summary>
 internal static class ChangeLines
 {
@@ -35,7 +35,7 @@ internal static class ChangeLines
             _place.Dispose();
             if (line.IsEmpty)
             {
-                // Whoever joins it just now does not see those in the next one, and may have to try twice.
+                // A caller that joins this queue right now is not ordered with those in a new one, and may retry.
                 lines.TryRemove(key, out _);
             }
         }

@@ -31,7 +31,7 @@ public static partial class KeelsonStoreExtensions
                 yield return found;
             }
 
-            // For the next page: the caller had each key in a context of his own.
+            // After a yield this runs in the caller's synchronization context again: leave it before the next page.
             CallerContext.Leave();
         }
     }

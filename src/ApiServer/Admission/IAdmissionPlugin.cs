@@ -7,6 +7,18 @@ namespace Keelson.ApiServer.Admission;
 /// Inspects every write of every kind before it is stored (apiserver, pkg/admission). Plugins can be called again for
 /// the same write if a key that they required has changed.
 /// </summary>
+/// <remarks>
+/// What a plugin may rely on:
+/// <list type="bullet">
+/// <item>In an attempt, all plugins mutate before any validates, in the order of the chain. A refusal ends it.</item>
+/// <item>The attempt is stored only if <see cref="AdmissionRequest.Before"/> and all keys given to
+/// <see cref="AdmissionRequest.Require"/> are unchanged, and in one transaction with what
+/// <see cref="AdmissionRequest.Add"/> was given. Anything else that a plugin has read may be outdated by then.</item>
+/// <item>Every attempt that reaches the plugins ends with <see cref="SettleAsync"/> or <see cref="Abandon"/>. After a
+/// failure of the store, an abandoned write may have been stored all the same.</item>
+/// </list>
+/// One instance serves all requests at the same time. Dry runs are admitted too, and must leave nothing behind.
+/// </remarks>
 internal interface IAdmissionPlugin
 {
     /// <summary>

@@ -4,6 +4,23 @@ namespace Keelson.Client.Caches;
 /// A cache of the objects of one kind that stays up to date, and tells handlers what changes. Get one from
 /// <see cref="SharedInformers"/>.
 /// </summary>
+/// <remarks>
+/// What a handler may rely on:
+/// <list type="bullet">
+/// <item>The cache is eventually consistent: it may lag behind the server, also behind the program's own writes
+/// (<see cref="WaitForVersionAsync"/>). Caches of different kinds lag independently.</item>
+/// <item>The cache changes first. During a call, <see cref="Lister"/> has the state that is reported or a later one.
+/// </item>
+/// <item>A handler gets one call at a time. Calls about one object come in order; those about different objects need
+/// not come in the order of their changes.</item>
+/// <item>States may be skipped, but the last one is always reported. An object that was deleted and created again may
+/// appear as an update with another uid, and one that came and went while the watch was broken does not appear.</item>
+/// <item>Nothing is repeated: there is no periodic resync, and a new list reports only what has changed.</item>
+/// <item>Each handler has a backlog of its own, with one entry for each object. A slow handler delays neither the cache
+/// nor other handlers. An exception is logged, and that call is not made again.</item>
+/// </list>
+/// Objects are shared with all readers: clone one before changing it.
+/// </remarks>
 public sealed class SharedInformer<T> : IInformer
     where T : KubernetesObject
 {

@@ -6,6 +6,19 @@ namespace Keelson.Controllers.Loop;
 /// The part of a controller that differs from the others. It says in its constructor which objects concern it
 /// (<see cref="Watches"/>), and then plans for one object at a time; <see cref="ControllerLoop"/> does the rest.
 /// </summary>
+/// <remarks>
+/// What a plan may rely on:
+/// <list type="bullet">
+/// <item>One key is never planned or carried out twice at a time. Different keys are, on several threads.</item>
+/// <item>The caches that it watches show the writes of the previous plan for this key. Those of others may be missing:
+/// a write on an outdated object conflicts, and <see cref="Write.Confirm"/> asks the server.</item>
+/// <item>Writes are made in order and are no transaction. If one fails, or the program ends, the rest is dropped, so
+/// the next plan must be able to go on from every prefix.</item>
+/// <item>After a conflict, a refusal, a broken connection or an exception the key is planned again, after a pause.
+/// </item>
+/// </list>
+/// It is not told what has changed, may be asked when nothing has, and must not change cached objects.
+/// </remarks>
 internal interface IController
 {
     /// <summary>Who its events are from; null for the name of its service account.</summary>

@@ -73,7 +73,7 @@ public static class UpgradeRelay
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException)
         {
-            // Whoever closes first may leave the other in the middle of a read.
+            // The side that closes first may leave the other one in the middle of a read.
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed class EarlyCompares(PageStore pages, HistoryStore history)
     /// <param name="txn">The transaction.</param>
     /// <param name="isCopy">
     /// Whether this method wrote it. Then only keys that have changed since are compared. Otherwise a client may have
-    /// written results of his own, and they are replaced.
+    /// written results of its own, and they are replaced.
     /// </param>
     /// <param name="target">Receives the copy.</param>
     public void Copy(ReadView view, TxnRequest txn, bool isCopy, ProtoBuffer target)

@@ -55,7 +55,7 @@ internal static class AccessRules
         [Maintenance + "Downgrade"] = Root,
         [Maintenance + "Snapshot"] = Root with { IsLocal = static _ => true },
         [Users + "AuthStatus"] = Root,
-        // Whoever has no token yet must be able to get one.
+        // A client without a token must be able to get one.
         [Users + "Authenticate"] = AccessRule.Anybody,
         [Users + "AuthEnable"] = Root,
         [Users + "AuthDisable"] = Root,

@@ -54,7 +54,7 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
                 _judged[watch] = permit.Keys;
             }
 
-            // Either this watch or the others were judged by former users.
+            // If this watch and the others were checked against different versions of the users, check all again.
             _seen = permit.Permit == _seen ? _seen : 0;
         }
     }

@@ -58,7 +58,7 @@ internal sealed class LockHandler(IKeyValueStore store, CancellationToken stoppi
         }
         finally
         {
-            // Whoever goes without the lock must not keep others from it (client/v3/concurrency/mutex.go: Lock).
+            // A caller that leaves without the lock must not block others (client/v3/concurrency/mutex.go: Lock).
             if (hasFailed || waiting.IsAbandoned)
             {
                 await _queue.LeaveAsync(turn, CancellationToken.None);

@@ -37,7 +37,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         }
     }
 
-    /// <summary>Who waits may not be permitted to any more: it has to ask again.</summary>
+    /// <summary>Ends all waits, so that their clients ask again: they may have lost their permission.</summary>
     private void EndAll()
     {
         lock (_lock)

@@ -55,7 +55,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     /// <summary>Called when a peer reports that this member was removed.</summary>
     public required Action Removed { get; init; }
 
-    /// <summary>Null unless somebody may ask for them.</summary>
+    /// <summary>Null unless the v2 API is served, which reports them.</summary>
     public AppendStatistics? Appends { get; init; }
 
     /// <summary>Others will connect, known or not.</summary>

@@ -38,7 +38,7 @@ internal sealed class CallObserver : IRpcObserver
         _slowApply = options.WarningApplyDuration;
     }
 
-    /// <summary>Null unless somebody looks for faults.</summary>
+    /// <summary>Null unless the log level is debug.</summary>
     public CallJournal? Journal { get; init; }
 
     /// <inheritdoc cref="IRpcObserver.Explain"/>

@@ -227,7 +227,7 @@ internal sealed class Replica
         }
     }
 
-    /// <summary>Somebody waits for the commit loop.</summary>
+    /// <summary>Wakes the commit loop for a request whose caller is waiting.</summary>
     private void WakeForRequest()
     {
         _wake();

@@ -1,8 +1,8 @@
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Lets so many requests run at a time, and takes them from the clients that wait in turns: whoever asks for much waits
-/// behind his own requests.
+/// Limits how many requests run at a time, and admits waiting ones round robin by client: a client that sends many
+/// waits behind its own requests.
 /// </summary>
 /// <param name="capacity">How many run.</param>
 /// <param name="waitingMax">

@@ -154,7 +154,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
             Abort();
         }
 
-        // Whoever ended the wait before it began saw none.
+        // An abort or cancellation that came before the wait was registered found no wait to end: end it here.
         if (_hasEnded || _token.IsCancellationRequested)
         {
             EndWait();

@@ -2,7 +2,7 @@ using Keelson.Store.Host.Threads;
 
 namespace Keelson.Store.Host.Proposals;
 
-/// <summary>Who calls a method of the embedding API.</summary>
+/// <summary>How the caller of a method of the embedding API waits for its result.</summary>
 /// <param name="Cancellation">Ends the wait.</param>
 /// <param name="Waits">
 /// Whether the calling thread waits inside the call, which therefore awaits nothing.
@@ -13,7 +13,9 @@ internal readonly record struct Caller(CancellationToken Cancellation, bool Wait
 
     public ContinuesOn ContinuesOn => Waits ? ContinuesOn.WaitingThread : ContinuesOn.OwnThread;
 
-    /// <summary>Await it at the start of a call: see <see cref="CallerThread.LeaveAsync"/>. Who waits stays.</summary>
+    /// <summary>
+    /// Await it at the start of a call: see <see cref="CallerThread.LeaveAsync"/>. A blocking call stays on its thread.
+    /// </summary>
     public CallerThread.Leaving LeaveAsync() =>
         Waits ? new CallerThread.Leaving(stays: true) : CallerThread.LeaveAsync();
 }

@@ -89,12 +89,12 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
         }
     }
 
-    /// <summary>Completes the caller, who goes on here, on a thread of its own.</summary>
+    /// <summary>Completes the call and runs the caller's continuation on this thread.</summary>
     public void Execute()
     {
         if (TryEnd(Volatile.Read(ref _state), Answered))
         {
-            // Not before: whoever gives the caller up at this moment must not become his thread.
+            // Only after TryEnd: had a timeout or cancellation won the race, the caller's code would run on its thread.
             _source.RunContinuationsAsynchronously = false;
             _source.SetResult(Outcome);
         }

@@ -64,7 +64,7 @@ internal sealed class LateAnswers(IEngineThreads threads, StoreReaders readers, 
         }
     }
 
-    /// <summary>Who waits on a thread of his own needs none of the pool, which others may hold.</summary>
+    /// <summary>A caller that blocks its own thread is woken directly: the thread pool may be exhausted.</summary>
     private void Complete(Proposal proposal)
     {
         if (proposal.HasThread)
@@ -80,7 +80,7 @@ internal sealed class LateAnswers(IEngineThreads threads, StoreReaders readers, 
     private void Read(Answer answer)
     {
         Proposal proposal = answer.Proposal;
-        // Who gave up has no use for it.
+        // A caller that timed out or cancelled will not look at the response.
         if (!proposal.IsAbandoned && proposal.Response is { } response)
         {
             using EpochPin pin = readers.Enter();

@@ -6,6 +6,33 @@ namespace Keelson.Store.Host.Threads;
 /// <summary>
 /// The real threads: for loops, for log writes, and the thread pool for callers' continuations.
 /// </summary>
+/// <remarks>
+/// The engine is a set of loops. A loop is a step function that never runs twice at a time, and is called again when
+/// the loop is woken or the sleep that it returned is over. A write passes them like this:
+/// <code>
+///  caller ──► commit ──► log writers ──► commit ──► apply ──┬─► the caller's continuation
+///             makes a    up to four      passes on  changes ├─► answers   long reads for responses
+///             batch      writes at once  the batch  state   └─► watch     events for streams
+///
+///  beside them:  sweep (timeouts, cancellations)    maintenance (checkpoints, log segments, reclaim)
+/// </code>
+/// Which thread runs a step depends on where the store lives:
+/// <code>
+///                     a server (Instance)           inside a program (Resting)
+///  a loop is          a LoopThread                  a RestingLoop
+///  short steps        the loop's own thread         the thread pool, through PooledSteps
+///  long steps         the loop's own thread         LoopWorkers, shared by all stores of the process
+///   (answers, maintenance)
+///  log writes         LogWriterPool, on threads of LoopWorkers
+///  an idle store      keeps its loops' threads      has no thread
+/// </code>
+/// The rest of this folder serves two purposes. <b>Fewer thread switches</b>, each of which costs more than most steps:
+/// a thread that brings work may run the step itself (<see cref="ILoop.StepHere"/>), write the log itself
+/// (<see cref="ILogWriters.TryPerform"/>) and then run the caller's continuation (<see cref="NextOnThread"/>).
+/// <b>Progress while callers block</b> every thread of the pool: a blocking call announces itself to
+/// <see cref="PooledSteps"/>, and <see cref="PoolWatch"/> notices those that do not; steps then move to
+/// <see cref="LoopWorkers"/>.
+/// </remarks>
 internal sealed class EngineThreads : IEngineThreads
 {
     private static readonly TimeSpan WritersLinger = TimeSpan.FromMilliseconds(10);

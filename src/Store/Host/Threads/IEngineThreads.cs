@@ -27,8 +27,8 @@ internal interface IEngineThreads
     ILogWriters CreateLogWriters(IDisk disk, Action<LogWrite, Exception?> completed, IStoreObserver? observer);
 
     /// <summary>
-    /// Whether callers wait for the threads on which others go on. Each is then completed by
-    /// <see cref="QueueNext"/>.
+    /// Whether the thread pool is exhausted, because callers block its threads. Each caller is then completed by a
+    /// <see cref="QueueNext"/> of its own.
     /// </summary>
     bool AreShort => false;
 

@@ -8,7 +8,8 @@ namespace Keelson.Store.Host.Threads;
 /// (<see cref="StepHere"/>), and so may the simulator.
 /// </summary>
 /// <remarks>
-/// Whoever wakes a loop that rests has to see to the next step: it makes the step, or leaves it to the loop's thread.
+/// The thread that finds the loop resting when it wakes it is responsible for the next step: it runs the step itself,
+/// or signals the loop's thread.
 /// </remarks>
 internal sealed class LoopThread : ILoop
 {
@@ -18,11 +19,11 @@ internal sealed class LoopThread : ILoop
     private const int Running = 1;
     private const int Woken = 2;
 
-    /// <summary>Then a thread that only brought work goes back to its own.</summary>
+    /// <summary>After this many steps a borrowed thread hands the loop back to the loop's own thread.</summary>
     private const int BorrowedStepsMax = 4;
 
     /// <summary>
-    /// So much later than it should a step may begin. It saves waking the loop's thread only to let it sleep less.
+    /// How late a timed step may begin. It saves waking the loop's thread only to shorten its sleep.
     /// </summary>
     private static readonly long Lateness = Stopwatch.Frequency / 1000;
 
@@ -108,7 +109,7 @@ internal sealed class LoopThread : ILoop
         }
     }
 
-    /// <summary>False if others see to the next step.</summary>
+    /// <summary>False if the loop is running or already woken: another thread will run the next step.</summary>
     private bool TryWake() => Interlocked.Or(ref _state, Woken) == Resting;
 
     /// <summary>Makes a step, and more while there is work.</summary>
@@ -116,7 +117,7 @@ internal sealed class LoopThread : ILoop
     {
         for (int steps = 1; ; steps++)
         {
-            // A full fence: either this step sees the work of a wake-up, or its end sees the state.
+            // A full fence. Work added before it is seen by this step; a later wake-up sets Woken, checked below.
             Interlocked.Exchange(ref _state, Running);
             TimeSpan sleep = _stopping ? Timeout.InfiniteTimeSpan : StepOnce();
             _due = sleep == Timeout.InfiniteTimeSpan ? long.MaxValue
@@ -176,7 +177,7 @@ internal sealed class LoopThread : ILoop
         }
     }
 
-    /// <summary>Until the next step is due, which somebody else's step may change meanwhile.</summary>
+    /// <summary>The time until the next step is due. A step on another thread may change it meanwhile.</summary>
     private TimeSpan FindSleep()
     {
         long due;

@@ -50,8 +50,8 @@ internal static class LoopWorkers
     }
 
     /// <summary>
-    /// Runs work that takes long. Callers may wait for it on all threads of the pool, so they go on upon the thread
-    /// that did it.
+    /// Runs work that takes long. Callers may block all threads of the pool while they wait for it, so their
+    /// continuations run on the thread that did the work.
     /// </summary>
     public static Task<T> RunAsync<T>(Func<T> work)
     {

@@ -45,8 +45,8 @@ internal sealed class PoolWatch : IThreadPoolWorkItem
         long probed = 0;
         while (Environment.TickCount64 - Volatile.Read(ref _lastUse) < LingeringMilliseconds)
         {
-            // What was there well before a probe has run when the probe has. Each one wakes a thread of the pool, which
-            // then looks for more work for longer than an idle store should cost.
+            // Probe only if a step was queued since shortly before the last probe. Each probe wakes a pool thread,
+            // whose spinning would be most of what an idle store costs.
             if (Volatile.Read(ref _lastUse) + (long)Patience.TotalMilliseconds >= probed)
             {
                 probed = Environment.TickCount64;
@@ -60,7 +60,7 @@ internal sealed class PoolWatch : IThreadPoolWorkItem
         Interlocked.MemoryBarrier();
         if (Environment.TickCount64 - Volatile.Read(ref _lastUse) < LingeringMilliseconds)
         {
-            // Somebody came just before.
+            // A step was queued after the last check, and started no watcher because this one was still running.
             Begin();
         }
     }
@@ -68,7 +68,7 @@ internal sealed class PoolWatch : IThreadPoolWorkItem
     private static void Probe()
     {
         var probe = new PoolWatch();
-        // Behind all that waits already.
+        // The global queue is first in, first out: when the probe runs, all earlier work has started.
         ThreadPool.UnsafeQueueUserWorkItem(probe, preferLocal: false);
         if (!probe._ran.Wait(Patience))
         {

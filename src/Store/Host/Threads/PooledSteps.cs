@@ -16,7 +16,7 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
     {
     }
 
-    /// <summary>The calling thread is about to wait for steps, also for some that are due already.</summary>
+    /// <summary>The calling thread is about to block until steps have run, which may be queued already.</summary>
     public static void BeginWait()
     {
         Interlocked.Increment(ref _waiting);
@@ -28,7 +28,8 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
     public static void Add(RestingLoop loop)
     {
         Due.Enqueue(loop);
-        // Either this sees the caller who waits, or he sees the loop.
+        // BeginWait raises the count and then drains the queue; this fills the queue and then reads the count. With a
+        // fence in the middle of both, at least one of them sees the other's write, so no step is left to a full pool.
         Interlocked.MemoryBarrier();
         if (Volatile.Read(ref _waiting) > 0)
         {

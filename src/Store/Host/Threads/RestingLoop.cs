@@ -43,7 +43,7 @@ internal sealed class RestingLoop : ILoop
 
     public void Wake()
     {
-        // A full fence: either the present step sees the work, or its end sees the state.
+        // A full fence. If a step is running, it finds Woken when it ends, and queues another one.
         if (Interlocked.Exchange(ref _state, Woken) == Resting)
         {
             Queue();

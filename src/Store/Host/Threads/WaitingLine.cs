@@ -30,7 +30,7 @@ internal sealed class WaitingLine
             }
             else
             {
-                // Who gives up does not let others pass those before him.
+                // This caller gave up before its turn. The next one must still wait for those in front.
                 turn.GetAwaiter().OnCompleted(left.SetResult);
             }
         }
