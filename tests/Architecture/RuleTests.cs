@@ -108,6 +108,11 @@ public sealed class RuleTests
     [TestCase("src/Store/Tree/A.cs", "class A { string KeyValue; int b = KeyValue.Length; }", "")]
     [TestCase("src/Store/Bytes.cs", "class Bytes { KeyRange? b; }", "")]
     [TestCase("src/Store/Bytes.cs", "class Bytes { KeyValue? b; }", "floor")]
+    [TestCase("src/Objects/Tables/A.cs", "using Keelson.Objects.Protobuf; class A { }", "")]
+    [TestCase("src/Objects/Tables/A.cs", "using Keelson.Objects.Owners; class A { }", "floor")]
+    [TestCase("src/Objects/Owners/A.cs", "using Keelson.Objects.Selection; class A { }", "floor")]
+    [TestCase("src/Rpc/Framing/A.cs", "using Keelson.Rpc.Server; class A { }", "floor")]
+    [TestCase("src/Raft/Log/A.cs", "using Keelson.Raft.Messages; class A { }", "floor")]
     public void Floor_Sample_IsJudged(string path, string text, string rule)
     {
         SourceFile[] files =

@@ -41,6 +41,26 @@ internal static class FloorLaw
             ["Configs", "Probes", "Status"], ["Admission", "Planning"], ["Context"], ["Inputs", "Logs", "Resources"],
             ["Cri", "Images", "Nodes", "Volumes"], ["Workers"], ["Eviction", "Static"], ["Stats"], ["Serving"],
             [Floors.Top], ["Simulated"]),
+        new("Keelson.Objects",
+            ["CsiNames.cs", "IntOrString.cs", "Names.cs", "NetworkAddress.cs", "NodeDirectories.cs", "Quantity.cs",
+                "QuantityFormat.cs", "QuantityText.cs", "Seconds.cs"],
+            ["ApiextensionsV1", "Codecs", "Columns", "Custom", "Defaults", "Json", "MetricsV1beta1", "Patches",
+                "Protobuf", "Rules", "Schemas", "Tables", Floors.Top],
+            ["AppliedJson.cs", "Credentials", "Owners", "PodResources.cs", "QosClass.cs", "Schedules", "Selection"],
+            ["Quotas"])
+        {
+            // A document knows the description of its kind, which knows how such documents are read, shown and checked.
+            SharedFloorOf = Floors.Top,
+        },
+        new("Keelson.Raft",
+            ["ForwardedProposal.cs"], ["Log", "Membership", "Replication"], ["Forwarding", "Messages"], [Floors.Top]),
+        new("Keelson.Rpc",
+            ["IMessageReader.cs", "IMessageWriter.cs", "RpcCall.cs", "RpcResult.cs", "RpcStatus.cs", "StatusCode.cs"],
+            ["Certificates", "Framing", "Health", "Metrics"], ["Http2", "Server"], [Floors.Top])
+        {
+            // The server starts connections of HTTP/2, which use its options and its memory.
+            SharedFloorOf = "Server",
+        },
         new("Keelson.StoreServer",
             ["Logging"], ["Options", "Replication"], ["CatchUp", "Certificates", "Metrics"], ["Peers"],
             ["Membership"], ["Access", "Discovery"], ["Serving", "Takeover"], ["Gateway"], ["KeysV2"],

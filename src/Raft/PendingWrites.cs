@@ -1,6 +1,6 @@
 using Keelson.Raft.Messages;
 
-namespace Keelson.Raft.Log;
+namespace Keelson.Raft;
 
 /// <summary>The writes that the host has not completed, and the messages that must not be sent before them.</summary>
 internal sealed class PendingWrites
