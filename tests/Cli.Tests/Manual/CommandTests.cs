@@ -1,0 +1,151 @@
+using System.CommandLine;
+using Keelson.Architecture;
+using Keelson.Cli.Commands;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Cli.Tests.Manual;
+
+/// <summary>Goal: the program's own parsers accept the commands, flags and defaults that the pages show.</summary>
+public sealed class CommandTests
+{
+    private const string Start = "keelson ";
+    private const string TableOfDefaults = "| flag | default |";
+
+    private static readonly RootCommand Root = Program.CreateCommands();
+
+    /// <summary>Those of <c>keelson up</c> come first.</summary>
+    private static readonly Option[] Options = [.. OptionsBelow(Root)];
+
+    /// <summary>The store has its own parser. Its help shows each flag as <c>--name 'default'</c>.</summary>
+    private static readonly string StoreHelp = HelpText.Full();
+
+    private static readonly Dictionary<string, string> StoreDefaults = StoreHelp.Split('\n')
+        .Select(static line => line.Split('\'', StringSplitOptions.TrimEntries))
+        .Where(static parts => parts.Length > 2 && IsFlag(parts[0]))
+        .ToDictionary(static parts => parts[0], static parts => parts[1]);
+
+    [Test]
+    public void Commands_InCodeBlocks_AreAccepted() => Assert.That(
+        Faults(static page => page.Commands.Where(IsOurs).Select(static line => Refusal(line, isWhole: true))),
+        Is.Empty);
+
+    [Test]
+    public void Commands_InProse_HaveKnownWordsAndFlags() => Assert.That(
+        Faults(static page => page.Spans.Where(IsOurs).Select(static line => Refusal(line, isWhole: false))),
+        Is.Empty);
+
+    [Test]
+    public void Flags_InProse_BelongToACommand() => Assert.That(
+        Faults(static page => page.Spans.Where(IsFlag).SelectMany(static span => FlagsOf(span.Split(' ')))
+            .Where(static flag => Find(Options, flag) is null
+                && !StoreHelp.Contains($" {flag} ", StringComparison.Ordinal))),
+        Is.Empty);
+
+    [Test]
+    public void Defaults_InTables_AreThoseOfTheProgram()
+    {
+        Assert.That(ManualPage.All.SelectMany(RowsOfDefaults), Is.Not.Empty);
+        Assert.That(Faults(static page => RowsOfDefaults(page).Select(WrongDefault)), Is.Empty);
+    }
+
+    [TestCase("keelson up --api-port 1  # --nonsense", true)]
+    [TestCase("keelson up --api-prot 1", false)]
+    [TestCase("keelson up --api-port many", false)]
+    [TestCase("keelson upp", false)]
+    [TestCase("keelson backup", false)]
+    [TestCase("keelson backup --file", false)]
+    [TestCase("keelson store --name a", true)]
+    [TestCase("keelson store --bind-address 0.0.0.0", false)]
+    [TestCase("keelson store snapshot keep backup.db", false)]
+    [TestCase("keelson install --print store --name a", true)]
+    [TestCase("keelson install up --name a", false)]
+    [TestCase("keelson join a:1 --token … --node-ip 10.0.0.1", true)]
+    [TestCase("keelson join a:1 --token … --etcd-servers a", false)]
+    public void Command_Sample_IsJudged(string line, bool isAccepted) =>
+        Assert.That(Refusal(line, isWhole: true), isAccepted ? Is.Null : Is.Not.Null);
+
+    [TestCase("| `--api-port` | `6443` |", true)]
+    [TestCase("| `--api-port` | `443` |", false)]
+    [TestCase("| `--api-port` | |", false)]
+    [TestCase("| `--max-txn-ops`, `--api-port` | `128` |", false)]
+    [TestCase("| `--election-timeout` | `1000` |", true)]
+    [TestCase("| `--keep-pods` | |", true)]
+    public void Default_Sample_IsJudged(string row, bool isRight) =>
+        Assert.That(WrongDefault(row), isRight ? Is.Null : Is.Not.Null);
+
+    private static List<string> Faults(Func<ManualPage, IEnumerable<string?>> find) =>
+        [.. ManualPage.All.SelectMany(page => find(page).OfType<string>().Select(fault => $"{page.Name}: {fault}"))];
+
+    private static bool IsOurs(string line) =>
+        line.StartsWith(Start, StringComparison.Ordinal) && !line.Contains("COMMAND", StringComparison.Ordinal);
+
+    private static bool IsFlag(string word) => word.StartsWith("--", StringComparison.Ordinal);
+
+    private static IEnumerable<string> FlagsOf(IEnumerable<string> words) =>
+        words.Where(IsFlag).Select(static word => word.Split('=')[0]);
+
+    /// <param name="line">A command line.</param>
+    /// <param name="isWhole">False if it may lack arguments and values.</param>
+    private static string? Refusal(string line, bool isWhole)
+    {
+        string[] words = line.Split(" #")[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..];
+        return Refusals(words, isWhole && !line.Contains('…', StringComparison.Ordinal)).FirstOrDefault() is { } why
+            ? $"{line}: {why}"
+            : null;
+    }
+
+    private static IEnumerable<string> Refusals(string[] words, bool isWhole)
+    {
+        if (StoreCommand.FindFlags("keelson", words) is { } flags)
+        {
+            return OptionsReader.Read(flags, new Dictionary<string, string>(), static _ => "")
+                is OptionsReading.Refuse refuse ? refuse.Faults : [];
+        }
+
+        ParseResult parsed = Root.Parse(words);
+        Command command = parsed.CommandResult.Command;
+        if (command.Name == "install" && parsed.Errors.Count == 0)
+        {
+            string role = parsed.GetRequiredValue<string>("command");
+            return Refusals([role, .. parsed.GetValue<string[]>("flags") ?? []], isWhole);
+        }
+
+        // An unknown flag is no error where it can pass for an argument. `join` hands its arguments on.
+        string[] runs = command.Name != "join" ? [] : words.Contains("--master") ? ["up"] : ["node"];
+        Option[] known =
+        [
+            .. command.Options, .. Root.Options,
+            .. Root.Subcommands.Where(each => runs.Contains(each.Name)).SelectMany(static each => each.Options),
+        ];
+        return FlagsOf(words).Where(flag => Find(known, flag) is null).Concat(parsed.UnmatchedTokens)
+            .Select(static word => $"{word} is unknown")
+            .Concat(isWhole ? parsed.Errors.Select(static error => error.Message) : []);
+    }
+
+    private static IEnumerable<string> RowsOfDefaults(ManualPage page) => page.Prose.Split("\n\n")
+        .Where(static part => part.StartsWith(TableOfDefaults, StringComparison.Ordinal))
+        .SelectMany(static table => table.TrimEnd().Split('\n').Skip(2));
+
+    private static string? WrongDefault(string row)
+    {
+        string[] cells = row.Replace("`", "", StringComparison.Ordinal).Split('|', StringSplitOptions.TrimEntries);
+        return cells[1].Split(", ").Where(flag => DefaultOf(flag) != cells[2])
+            .Select(flag => $"{flag} defaults to '{DefaultOf(flag)}', not to '{cells[2]}'").FirstOrDefault();
+    }
+
+    /// <summary>Empty if the flag has no default or is off; null if there is no such flag.</summary>
+    private static string? DefaultOf(string flag) => Find(Options, flag) is not { } option
+        ? StoreDefaults.GetValueOrDefault(flag)
+        : (option.HasDefaultValue ? option.GetDefaultValue() : null) switch
+        {
+            null or false => "",
+            true => "true",
+            var value => Convert.ToString(value, CultureInfo.InvariantCulture),
+        };
+
+    private static Option? Find(IEnumerable<Option> options, string flag) =>
+        options.FirstOrDefault(option => option.Name == flag || option.Aliases.Contains(flag));
+
+    private static IEnumerable<Option> OptionsBelow(Command command) =>
+        command.Options.Concat(command.Subcommands.SelectMany(OptionsBelow));
+}

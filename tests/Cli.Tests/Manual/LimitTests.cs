@@ -1,0 +1,77 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
+using Keelson.Architecture;
+
+namespace Keelson.Cli.Tests.Manual;
+
+/// <summary>
+/// Goal: a number in a page equals the constant, or the default of the option, that a comment after it names.
+/// </summary>
+public sealed partial class LimitTests
+{
+    private const BindingFlags Any =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
+
+    /// <summary>In bytes, or in seconds.</summary>
+    private static readonly Dictionary<string, long> Units = new()
+    {
+        ["KiB"] = 1 << 10,
+        ["MiB"] = 1 << 20,
+        ["GiB"] = 1 << 30,
+        ["minutes"] = 60,
+        ["hours"] = 3600,
+        ["days"] = 86_400,
+    };
+
+    private static readonly ILookup<string, Type> Types = Directory
+        .EnumerateFiles(AppContext.BaseDirectory, "Keelson.*.dll")
+        .Select(static path => Path.GetFileNameWithoutExtension(path))
+        .Where(static name => !name.StartsWith("Keelson.Samples.", StringComparison.Ordinal))
+        .Select(Assembly.Load).Append(typeof(Program).Assembly)
+        .SelectMany(static assembly => assembly.GetTypes())
+        .ToLookup(static type => type.Name);
+
+    [Test]
+    public void Limits_InPages_AreThoseOfTheCode()
+    {
+        Assert.That(ManualPage.All.SelectMany(static page => Limit().Matches(page.Text)), Is.Not.Empty);
+        Assert.That(
+            ManualPage.All.SelectMany(static page => Faults(page.Text).Select(fault => $"{page.Name}: {fault}")),
+            Is.Empty);
+    }
+
+    [TestCase("64 MiB<!--StoreOptions.WaitingBytesMax-->", true)]
+    [TestCase("64 KiB<!--StoreOptions.WaitingBytesMax-->", false)]
+    [TestCase("64 MiB<!--StoreOptions.Missing-->", false)]
+    [TestCase("a lot<!--StoreOptions.WaitingBytesMax-->", false)]
+    [TestCase("15\ns<!--StoreLockOptions.TimeToLive-->", true)]
+    [TestCase("15 minutes<!--StoreLockOptions.TimeToLive-->", false)]
+    public void Limit_Sample_IsJudged(string text, bool isRight) =>
+        Assert.That(Faults(text), isRight ? Is.Empty : Is.Not.Empty);
+
+    private static IEnumerable<string> Faults(string text) =>
+        from match in Limit().Matches(text)
+        let values = ValuesOf(match.Groups["type"].Value, match.Groups["member"].Value).ToList()
+        where values.Count != 1 || values[0] != Stated(match)
+        select $"{match.Value}, but the code has [{string.Join(", ", values)}]";
+
+    private static double? Stated(Match match) => match.Groups["number"] is { Success: true } number
+        ? double.Parse(number.Value, CultureInfo.InvariantCulture)
+            * Units.GetValueOrDefault(match.Groups["unit"].Value, 1)
+        : null;
+
+    private static IEnumerable<double> ValuesOf(string type, string name) =>
+        Types[type].SelectMany(each => each.GetMember(name, Any)).Select(Read).Select(value => value switch
+        {
+            TimeSpan time => time.TotalSeconds,
+            _ => Convert.ToDouble(value, CultureInfo.InvariantCulture)
+                / (name.Contains("Milliseconds", StringComparison.Ordinal) ? 1000 : 1),
+        });
+
+    private static object? Read(MemberInfo member) => member is FieldInfo field
+        ? field.GetValue(null)
+        : ((PropertyInfo)member).GetValue(Activator.CreateInstance(member.DeclaringType!, nonPublic: true));
+
+    [GeneratedRegex(@"(?:(?<number>\d[\d,]*)(?:\s+(?<unit>\w+))?)?<!--(?<type>\w+)\.(?<member>\w+)-->")]
+    private static partial Regex Limit();
+}
