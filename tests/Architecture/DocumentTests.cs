@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Keelson.Architecture;
@@ -68,6 +69,21 @@ public sealed partial class DocumentTests
         Faults(static page => page.Blocks("sh").Concat(page.Blocks("console"))
             .SelectMany(static block => Shadowed().Matches(block)).Select(static match => match.Groups[1].Value)),
         Is.Empty, "etcdctl refuses that: write ETCDCTL_NAME=VALUE in front of the command");
+
+    [Test]
+    public void Citations_InSources_NamePagesAndDecisionsThatExist()
+    {
+        IEnumerable<string> broken =
+            from folder in CodeFolders
+            from path in Repository.FilesBelow(folder, "*.cs")
+            where !path.EndsWith($"/{nameof(DocumentTests)}.cs", StringComparison.Ordinal)
+            from match in Citation().Matches(Repository.ReadText(path))
+            where match.Groups[1].Success
+                ? int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture) > Records.Length
+                : !Repository.Exists(match.Value)
+            select $"{path}: {match.Value}";
+        Assert.That(broken, Is.Empty, "a page was moved: change the comment too");
+    }
 
     [Test]
     public void Decisions_All_AreNumberedIndexedAndWeighAlternatives()
@@ -166,6 +182,9 @@ public sealed partial class DocumentTests
 
     [GeneratedRegex(@"(?<=[` ])(?:src|tests|eng|bench|samples|docs|jepsen-like)/[\w./-]*\w")]
     private static partial Regex PathInCode();
+
+    [GeneratedRegex(@"docs/[\w/-]+\.md|decision (\d+)")]
+    private static partial Regex Citation();
 
     [GeneratedRegex("<(?:PackageVersion|GlobalPackageReference) Include=\"([^\"]+)\"")]
     private static partial Regex Package();

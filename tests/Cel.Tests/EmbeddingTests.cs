@@ -1,6 +1,6 @@
 namespace Keelson.Cel.Tests;
 
-/// <summary>Goal: what a server does around an evaluation works as docs/cel.md says.</summary>
+/// <summary>Goal: what a server does around an evaluation works: compiling, bindings, budgets, questions.</summary>
 public sealed class EmbeddingTests
 {
     private static readonly CelEnvironment WithAuthorizer = CelEnvironment.ForNew

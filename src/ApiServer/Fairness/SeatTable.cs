@@ -1,7 +1,7 @@
 namespace Keelson.ApiServer.Fairness;
 
 /// <summary>
-/// Decides which requests run, wait or are refused (docs/decisions/0063). A level has its own seats at any time, and
+/// Decides which requests run, wait or are refused (decision 20). A level has its own seats at any time, and
 /// borrows what others leave idle. Within a level, a free seat goes to the flow that has the fewest. Not thread-safe.
 /// </summary>
 /// <param name="threadsOfFlow">How many threads may work for one flow.</param>

@@ -14,7 +14,7 @@ namespace Keelson.Cli.ControlPlane;
 internal static class MachineNetwork
 {
     /// <summary>
-    /// Every node may act as this user, who reads what the network needs (docs/operations/access.md).
+    /// Every node may act as this user, who reads what the network needs (docs/operations/security.md).
     /// </summary>
     public const string User = "system:keelson-network";
 

@@ -9,7 +9,7 @@ namespace Keelson.Rpc.Certificates;
 /// <summary>
 /// A certificate with an Ed25519 key, for TLS. OpenSSL does every handshake and knows such keys, but .NET has no class
 /// for them. So the context is made for a stand-in, and then given the real certificate and key
-/// (docs/decisions/0037-certificates-are-read-at-each-handshake.md).
+/// (decision 11).
 /// </summary>
 internal static partial class EdwardsPair
 {

@@ -7,7 +7,7 @@ namespace Keelson.Store.Mvcc;
 
 /// <summary>
 /// Counts the keys of an interval at an earlier revision, from their current count and the changes since
-/// (docs/decisions/0018).
+/// (decision 5).
 /// </summary>
 /// <remarks>
 /// Example: an interval has 100 keys now. Since the requested revision, 3 keys were created and 1 was deleted, so it

@@ -10,7 +10,7 @@ namespace Keelson.StoreServer.Access;
 
 /// <summary>
 /// Tokens that end when they were not used for a while. Each says whose it is and since when, and is signed with a
-/// secret of the cluster, so that no member must remember it (docs/decisions/0042-users-and-roles.md).
+/// secret of the cluster, so that no member must remember it.
 /// </summary>
 /// <param name="idle">How long a token is valid without being used; members do not tell each other of its use.</param>
 /// <param name="time">The members' clocks may differ by less than that.</param>

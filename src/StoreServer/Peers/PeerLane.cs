@@ -1,7 +1,7 @@
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>
-/// The connections from one member to another, so that a heartbeat never waits behind megabytes (decision 20), and
+/// The connections from one member to another, so that a heartbeat never waits behind megabytes (decision 7), and
 /// those for a single request; the values are on the wire.
 /// </summary>
 internal enum PeerLane

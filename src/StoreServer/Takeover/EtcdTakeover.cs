@@ -18,7 +18,7 @@ namespace Keelson.StoreServer.Takeover;
 
 /// <summary>
 /// Makes a store of a directory that etcd wrote, beside etcd's files, which stay as they are. The member and its
-/// cluster keep their ids (docs/decisions/0052-one-member-takes-over-for-all.md).
+/// cluster keep their ids (decision 10).
 /// </summary>
 /// <param name="disk">The data directory, open.</param>
 /// <param name="directory">Its path.</param>

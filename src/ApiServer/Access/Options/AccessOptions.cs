@@ -2,7 +2,7 @@ using Keelson.ApiServer.Tokens;
 
 namespace Keelson.ApiServer.Access.Options;
 
-/// <summary>Who else vouches for users, and who decides what they may do (docs/operations/identity.md).</summary>
+/// <summary>Who else vouches for users, and who decides what they may do (docs/operations/security.md).</summary>
 public sealed record AccessOptions
 {
     /// <summary>An AuthenticationConfiguration, which is followed while the server runs; null for none.</summary>

@@ -76,7 +76,7 @@ internal sealed class RealDiskFile(string path, int flags, string name, int sect
     }
 
     /// <summary>
-    /// Whole sectors from aligned memory bypass the page cache. That costs less CPU (docs/operations/benchmarks.md),
+    /// Whole sectors from aligned memory bypass the page cache. That costs less CPU,
     /// and a write through the cache dirties a folio of up to 2 MiB.
     /// </summary>
     public void WriteDurable(long offset, ReadOnlySpan<byte> source)
