@@ -50,7 +50,7 @@ internal sealed class CertificateRenewal(CertificateFiles files, string kubeconf
         X509Certificate2 admin = files.LoadAdmin();
         if (admin.SerialNumber != _written)
         {
-            Kubeconfig.Write(kubeconfig, server, files.Servers.Certificate, admin);
+            KubeconfigWriter.Write(kubeconfig, server, files.Servers.Certificate, admin);
             _written = admin.SerialNumber;
         }
     }

@@ -76,13 +76,13 @@ internal static class Program
     {
         // Otherwise it is --help or --version.
         bool runsCommand = result.Action == result.CommandResult.Command.Action;
-        if (runsCommand && PathRules.FindEmpty(result) is { } empty)
+        if (runsCommand && PathChecks.FindEmpty(result) is { } empty)
         {
             await Console.Error.WriteLineAsync(empty);
             return ExitCode.Usage;
         }
 
-        if (runsCommand && PathRules.FindUnusable(result) is { } unusable)
+        if (runsCommand && PathChecks.FindUnusable(result) is { } unusable)
         {
             await Console.Error.WriteLineAsync($"did not start: {unusable}");
             return ExitCode.Failure;

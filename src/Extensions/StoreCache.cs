@@ -12,7 +12,7 @@ namespace Keelson.Extensions;
 /// </summary>
 internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvider time) : IBufferDistributedCache
 {
-    private readonly SharedLeases _leases = new();
+    private readonly CacheLeases _leases = new();
 
     /// <summary>Entries whose deadline is being moved: one of many readers is enough for that.</summary>
     private readonly ConcurrentDictionary<string, bool> _touched = new();

@@ -147,7 +147,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
     {
         PrepareFiles();
         var images = new ImageCleanup(_agent);
-        var eviction = new PodEviction(_agent, _workers, images);
+        var eviction = new PressureEviction(_agent, _workers, images);
         NodeSystemInfo system = _options.Node.System.Clone();
         system.ContainerRuntimeVersion = version.ToString();
         if (_options.Server is { } serving)
@@ -183,7 +183,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             UntilStoppedAsync(FollowRuntimeAsync),
             UntilStoppedAsync(pods.RunAsync),
             UntilStoppedAsync(new PluginWatcher(_agent).RunAsync),
-            UntilStoppedAsync(new LogRotation(_agent, _workers.Find).RunAsync));
+            UntilStoppedAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
     }
 
     private void PrepareFiles()

@@ -29,7 +29,7 @@ public sealed partial class KeyValueStore
         {
             var request = new ProtoBuffer();
             RequestEncoder.Alarm(request, new AlarmRequest(AlarmAction.Deactivate, member, (AlarmKind)alarm));
-            await ProposeAsync(RequestKind.Alarm, request, null, new Caller(cancellationToken));
+            await ProposeAsync(RequestKind.Alarm, request, null, new StoreCaller(cancellationToken));
             disarmed = true;
         }
 

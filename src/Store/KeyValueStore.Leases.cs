@@ -22,14 +22,14 @@ public sealed partial class KeyValueStore
     /// <exception cref="StoreException">LeaseExists, LeaseTtlTooLarge.</exception>
     public ValueTask<LeaseGrant> GrantLeaseAsync(
         TimeSpan timeToLive, LeaseId id = default, CancellationToken cancellationToken = default) =>
-        GrantLeaseForAsync(new Caller(cancellationToken), timeToLive, id);
+        GrantLeaseForAsync(new StoreCaller(cancellationToken), timeToLive, id);
 
     /// <summary>The same on the calling thread, for code that waits anyway.</summary>
     /// <param name="timeToLive">The time to live, which is rounded up to seconds and to the store's minimum.</param>
     /// <param name="id">The id of the lease; 0 to have one chosen.</param>
     /// <exception cref="StoreException">LeaseExists, LeaseTtlTooLarge.</exception>
     public LeaseGrant GrantLease(TimeSpan timeToLive, LeaseId id = default) =>
-        CallerThread.Wait(GrantLeaseForAsync(Caller.Waiting, timeToLive, id));
+        CallerThread.Wait(GrantLeaseForAsync(StoreCaller.Waiting, timeToLive, id));
 
     /// <summary>Revokes a lease at once, and deletes its keys in one revision.</summary>
     /// <param name="id">The lease.</param>
@@ -40,7 +40,7 @@ public sealed partial class KeyValueStore
         await CallerThread.LeaveAsync();
         var request = new ProtoBuffer();
         RequestEncoder.LeaseId(request, id.Value);
-        await ProposeAsync(RequestKind.LeaseRevoke, request, null, new Caller(cancellationToken));
+        await ProposeAsync(RequestKind.LeaseRevoke, request, null, new StoreCaller(cancellationToken));
     }
 
     /// <summary>
@@ -55,7 +55,7 @@ public sealed partial class KeyValueStore
         var request = new ProtoBuffer();
         RequestEncoder.LeaseId(request, id.Value);
         var response = new ProtoBuffer();
-        await ProposeAsync(RequestKind.LeaseKeepAlive, request, response, new Caller(cancellationToken));
+        await ProposeAsync(RequestKind.LeaseKeepAlive, request, response, new StoreCaller(cancellationToken));
         long ttlSeconds = ResponseDecoder.Number(response.Written, TtlField);
         response.Release();
         return ttlSeconds > 0;
@@ -72,7 +72,7 @@ public sealed partial class KeyValueStore
     /// <exception cref="StoreDiskException">The disk cannot be read.</exception>
     public IReadOnlyList<LeaseId> ListLeases() => Read(static engine => engine.ListLeases());
 
-    private async ValueTask<LeaseGrant> GrantLeaseForAsync(Caller caller, TimeSpan timeToLive, LeaseId id)
+    private async ValueTask<LeaseGrant> GrantLeaseForAsync(StoreCaller caller, TimeSpan timeToLive, LeaseId id)
     {
         // Timeout.InfiniteTimeSpan is negative: its keys would be gone after the store's minimum.
         ArgumentOutOfRangeException.ThrowIfLessThan(timeToLive, TimeSpan.Zero);

@@ -72,7 +72,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
         StoreEngine engine = _owned = open(options with { Failed = exception => Fail(exception, options.Failed) });
         _current = () => engine;
-        _meter = new StoreMeter(_current, directory, ProcessMetrics.AreUsed);
+        _meter = new StoreMeter(_current, directory, MetricsUse.AreUsed);
         _requestBytesMax = options.OwnRequestBytesMax;
         _line = new ProposalLine(_timeoutMilliseconds);
         _retention = options.HistoryRetention is { } retention
@@ -92,7 +92,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         _directory = directory;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
         _current = current;
-        _meter = new StoreMeter(current, directory, ProcessMetrics.AreUsed);
+        _meter = new StoreMeter(current, directory, MetricsUse.AreUsed);
         _requestBytesMax = options.OwnRequestBytesMax;
         _timeoutMilliseconds = timeoutMilliseconds;
         _line = new ProposalLine(timeoutMilliseconds);
@@ -166,7 +166,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// <exception cref="StoreException">EmptyKey, LeaseNotFound, RequestTooLarge.</exception>
     public ValueTask<PutResult> PutAsync(
         Bytes key, Bytes value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
-        PutForAsync(new Caller(cancellationToken), key, value, options);
+        PutForAsync(new StoreCaller(cancellationToken), key, value, options);
 
     /// <summary>
     /// The same for code that waits anyway. The calling thread does all the work, so one put after the other is faster
@@ -177,9 +177,9 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// <param name="options">Null for a put without a lease that does not return the previous version.</param>
     /// <exception cref="StoreException">EmptyKey, LeaseNotFound, RequestTooLarge.</exception>
     public PutResult Put(Bytes key, Bytes value, PutOptions? options = null) =>
-        CallerThread.Wait(PutForAsync(Caller.Waiting, key, value, options));
+        CallerThread.Wait(PutForAsync(StoreCaller.Waiting, key, value, options));
 
-    private async ValueTask<PutResult> PutForAsync(Caller caller, Bytes key, Bytes value, PutOptions? options)
+    private async ValueTask<PutResult> PutForAsync(StoreCaller caller, Bytes key, Bytes value, PutOptions? options)
     {
         await caller.LeaveAsync();
         var request = new ProtoBuffer();
@@ -255,14 +255,14 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// <param name="cancellationToken">Cancels the wait; the deletion may still take place.</param>
     /// <exception cref="StoreException">EmptyKey.</exception>
     public ValueTask<DeleteResult> DeleteAsync(KeyRange keys, CancellationToken cancellationToken = default) =>
-        DeleteForAsync(new Caller(cancellationToken), keys);
+        DeleteForAsync(new StoreCaller(cancellationToken), keys);
 
     /// <summary>The same on the calling thread, for code that waits anyway.</summary>
     /// <param name="keys">The keys to delete.</param>
     /// <exception cref="StoreException">EmptyKey.</exception>
-    public DeleteResult Delete(KeyRange keys) => CallerThread.Wait(DeleteForAsync(Caller.Waiting, keys));
+    public DeleteResult Delete(KeyRange keys) => CallerThread.Wait(DeleteForAsync(StoreCaller.Waiting, keys));
 
-    private async ValueTask<DeleteResult> DeleteForAsync(Caller caller, KeyRange keys)
+    private async ValueTask<DeleteResult> DeleteForAsync(StoreCaller caller, KeyRange keys)
     {
         await caller.LeaveAsync();
         WarnOfPrefix(keys);
@@ -286,15 +286,15 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// <exception cref="StoreDiskException">The transaction took place, and its answer cannot be read.</exception>
     public ValueTask<TransactionResult> TransactAsync(
         Transaction transaction, CancellationToken cancellationToken = default) =>
-        TransactForAsync(new Caller(cancellationToken), transaction);
+        TransactForAsync(new StoreCaller(cancellationToken), transaction);
 
     /// <summary>The same on the calling thread, for code that waits anyway.</summary>
     /// <param name="transaction">The conditions and operations.</param>
     /// <exception cref="StoreException">As for <see cref="TransactAsync"/>.</exception>
     public TransactionResult Transact(Transaction transaction) =>
-        CallerThread.Wait(TransactForAsync(Caller.Waiting, transaction));
+        CallerThread.Wait(TransactForAsync(StoreCaller.Waiting, transaction));
 
-    private async ValueTask<TransactionResult> TransactForAsync(Caller caller, Transaction transaction)
+    private async ValueTask<TransactionResult> TransactForAsync(StoreCaller caller, Transaction transaction)
     {
         await caller.LeaveAsync();
         ArgumentNullException.ThrowIfNull(transaction);
@@ -327,7 +327,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         await CallerThread.LeaveAsync();
         var request = new ProtoBuffer();
         RequestEncoder.Compaction(request, revision.Value, physical);
-        await ProposeAsync(RequestKind.Compact, request, null, new Caller(cancellationToken));
+        await ProposeAsync(RequestKind.Compact, request, null, new StoreCaller(cancellationToken));
         if (physical)
         {
             await ReadAsync(async engine =>
@@ -434,7 +434,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     }
 
     private async ValueTask<RequestOutcome> ProposeAsync(
-        RequestKind kind, ProtoBuffer request, ProtoBuffer? response, Caller caller)
+        RequestKind kind, ProtoBuffer request, ProtoBuffer? response, StoreCaller caller)
     {
         if (caller.Cancellation.IsCancellationRequested)
         {
@@ -501,7 +501,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     }
 
     private ValueTask<RequestOutcome> BeginAsync(
-        StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response, Caller caller)
+        StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response, StoreCaller caller)
     {
         // Users are a server's: whoever can open the directory may do everything.
         (RequestKind proposed, ReadOnlyMemory<byte> bytes) = engine.State.IsProtected
@@ -512,12 +512,13 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         return engine.ProposeAsync(proposed, bytes, response, caller.ContinuesOn, timeout);
     }
 
-    private static OperationCanceledException NotBegun(Caller caller) =>
+    private static OperationCanceledException NotBegun(StoreCaller caller) =>
         new("canceled before it began: nothing happened", caller.Cancellation);
 
     /// <summary>A method of its own, so that only those who must wait allocate what is needed for it.</summary>
     private ValueTask<RequestOutcome> LineUpAsync(
-        StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response, Caller caller) =>
+        StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response,
+        StoreCaller caller) =>
         _line.ProposeAsync(() => BeginAsync(engine, kind, message, response, caller), caller);
 
     private void Fail(Exception exception, Action<Exception> failed)

@@ -88,7 +88,7 @@ public sealed class NodeRequestTests
     [TestCase("::ffff:127.0.0.1", false)]
     [TestCase("::", false)]
     public void OtherPorts_AreReachedOnlyBeyondThisMachineAndLink(string address, bool isAllowed) =>
-        Assert.That(ProxyTarget.IsAllowed(IPAddress.Parse(address)), Is.EqualTo(isAllowed));
+        Assert.That(ProxiedName.IsAllowed(IPAddress.Parse(address)), Is.EqualTo(isAllowed));
 
     [TestCase("binary.k8s.io", "day 1")]
     [TestCase("base64.binary.k8s.io", "ZGF5IDE=")]

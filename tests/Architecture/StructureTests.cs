@@ -22,6 +22,21 @@ public sealed partial class StructureTests
     }
 
     [Test]
+    public void TypeNames_OfTheProduct_StandForOneThingEach()
+    {
+        // Both are public, and users' programs name them: etcd's event and that of Kubernetes.
+        const string Promised = "WatchEvent";
+        IEnumerable<string> repeated =
+            from file in Repository.Sources
+            where file.Path.StartsWith("src/", StringComparison.Ordinal)
+            from type in file.TopLevelTypes
+            group Path.GetDirectoryName(file.Path) by SourceFile.TypeName(type) into folders
+            where folders.Key != Promised && folders.Distinct().Count() > 1
+            select $"{folders.Key}: {string.Join(", ", folders.Distinct())}";
+        Assert.That(repeated, Is.Empty, "give the newer type a name that says what is different about it");
+    }
+
+    [Test]
     public void Solution_Format_IsClassic()
     {
         Assert.That(Repository.ReadText("Store.sln").TrimStart('\uFEFF', '\r', '\n'),

@@ -61,7 +61,7 @@ internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes, Authoriz
     }
 
     private AccessDecision DecideForNode(AccessRequest request) =>
-        NodeIdentity.TryRead(request.User, out string node) && nodes.Decide(node, request) is var verdict
+        NodeUser.TryRead(request.User, out string node) && nodes.Decide(node, request) is var verdict
             ? new(verdict.IsAllowed, verdict.IsAllowed ? "" : verdict.Reason) { DependsOnPods = verdict.DependsOnPods }
             : new AccessDecision(false, "");
 }

@@ -21,7 +21,7 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
     {
-        if (!NodeIdentity.TryRead(request.Write.User, out string node))
+        if (!NodeUser.TryRead(request.Write.User, out string node))
         {
             return default;
         }

@@ -42,7 +42,7 @@ internal sealed class PodEviction(
             }
 
             var pod = (Pod)request.Kind.Form.Decode(stored.Value.Span, stored.ModRevision);
-            if (NodeIdentity.TryRead(request.User, out string node) && pod.Spec.NodeName != node)
+            if (NodeUser.TryRead(request.User, out string node) && pod.Spec.NodeName != node)
             {
                 // kubernetes, plugin/pkg/admission/noderestriction/admission.go: admitPodEviction.
                 return StatusErrors.Forbidden(

@@ -14,7 +14,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         StatusErrors.BadRequest($"invalid {call.Info.Resource.TrimEnd('s')} request \"{call.Info.Name}\"");
 
     /// <summary>Without a port, the first that a container declares, or else that of the scheme.</summary>
-    public async ValueTask<ApiResult<IPEndPoint>> FindPodAsync(ProxyTarget target, ApiCall call)
+    public async ValueTask<ApiResult<IPEndPoint>> FindPodAsync(ProxiedName target, ApiCall call)
     {
         ApiResult<KubernetesObject> read = await ReadAsync(Pod.Definition, target.Name, call);
         if (!read.IsOK)
@@ -35,7 +35,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
     }
 
     /// <summary>One of the ready endpoints, by chance. Without a port, the one that has no name.</summary>
-    public async ValueTask<ApiResult<IPEndPoint>> FindServiceAsync(ProxyTarget target, ApiCall call)
+    public async ValueTask<ApiResult<IPEndPoint>> FindServiceAsync(ProxiedName target, ApiCall call)
     {
         string portName = target.Port;
         if (long.TryParse(target.Port, NumberStyles.None, CultureInfo.InvariantCulture, out long number))
@@ -65,7 +65,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         StatusErrors.Unavailable(message) with { RetryAfterSeconds = 0 };
 
     private static IPAddress? Allowed(string text) =>
-        IPAddress.TryParse(text, out IPAddress? address) && ProxyTarget.IsAllowed(address) ? address : null;
+        IPAddress.TryParse(text, out IPAddress? address) && ProxiedName.IsAllowed(address) ? address : null;
 
     private async ValueTask<ApiResult<IPEndPoint>> ChooseAsync(
         List<EndpointSubset> subsets, string portName, ApiCall call)

@@ -42,7 +42,7 @@ internal sealed class ProxyVerb(
             return StatusErrors.NoSuchPath;
         }
 
-        if (ProxyTarget.Parse(info.Name) is not { } target)
+        if (ProxiedName.Parse(info.Name) is not { } target)
         {
             return ProxyLocations.Invalid(call);
         }
@@ -60,7 +60,7 @@ internal sealed class ProxyVerb(
 
     public void Dispose() => _client.Dispose();
 
-    private async ValueTask<ApiResult<Backend>> FindPodAsync(ProxyTarget target, string path, ApiCall call)
+    private async ValueTask<ApiResult<Backend>> FindPodAsync(ProxiedName target, string path, ApiCall call)
     {
         ApiResult<IPEndPoint> found = call.Info.Resource == Service.Definition.Plural
             ? await _locations.FindServiceAsync(target, call)
@@ -69,7 +69,7 @@ internal sealed class ProxyVerb(
     }
 
     /// <summary>kubernetes, pkg/registry/core/node/strategy.go: ResourceLocation.</summary>
-    private async ValueTask<ApiResult<Backend>> FindNodeAsync(ProxyTarget target, string path, ApiCall call)
+    private async ValueTask<ApiResult<Backend>> FindNodeAsync(ProxiedName target, string path, ApiCall call)
     {
         ApiResult<KubernetesObject> read = await objects.ReadAsync(Node.Definition, "", target.Name, call.Cancellation);
         if (!read.IsOK)
@@ -90,13 +90,13 @@ internal sealed class ProxyVerb(
             return nodes.AgentOf(node, path) is { } agent ? agent : NodeLink.Unreachable(target.Name);
         }
 
-        return NodeLink.AddressOf(node) is { } address && ProxyTarget.IsAllowed(address)
+        return NodeLink.AddressOf(node) is { } address && ProxiedName.IsAllowed(address)
             ? BackendAt(new IPEndPoint(address, port), target, path, call)
             : ProxyLocations.NotAllowed;
     }
 
     /// <summary>As behind upstream's proxy, the server sees the host that the client has named.</summary>
-    private Backend BackendAt(IPEndPoint place, ProxyTarget target, string path, ApiCall call) => new(
+    private Backend BackendAt(IPEndPoint place, ProxiedName target, string path, ApiCall call) => new(
         _client,
         new Uri($"{(target.Scheme.Length > 0 ? target.Scheme : "http")}://{place}{path}"),
         call.Http.Request.Host.Value);

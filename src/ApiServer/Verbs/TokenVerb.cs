@@ -22,7 +22,7 @@ internal sealed class TokenVerb(TokenIssuer issuer, ObjectReader objects, SentDo
             return body.Error;
         }
 
-        if (NodeIdentity.TryRead(call.User, out string node)
+        if (NodeUser.TryRead(call.User, out string node)
             && await CheckAsync(node, (TokenRequest)body.Value, call) is { } refusal)
         {
             return refusal;

@@ -26,7 +26,7 @@ internal sealed class RepairExemption(ObjectReader objects)
     public async ValueTask<bool> CoversAsync(Submission submission, ServiceReference? service)
     {
         UserInfo user = submission.Write.User;
-        bool isNode = NodeIdentity.TryRead(user, out _);
+        bool isNode = NodeUser.TryRead(user, out _);
         if (!isNode && !Components.Contains(user.Name))
         {
             return false;

@@ -32,7 +32,7 @@ internal sealed class ServerSurvey(string directory, TimeSpan patience)
         }
 
         // Without a majority /readyz may wait for longer than this does: the version shows that the server is there.
-        (_, string? silence) = await Question.AskAsync(patience, async late =>
+        (_, string? silence) = await TimedQuestion.AskAsync(patience, async late =>
         {
             using var http = new HttpClient(Connect(certificate: null, key: null));
             using HttpResponseMessage named = (await GetAsync(http, "version", late)).EnsureSuccessStatusCode();
@@ -54,7 +54,7 @@ internal sealed class ServerSurvey(string directory, TimeSpan patience)
     /// <param name="read">Asks.</param>
     public Task<(T? Answer, string? Silence)> ReadAsync<T>(
         string address, (string Certificate, string Key) user, Func<ApiClient, CancellationToken, Task<T>> read) =>
-        Question.AskAsync(patience, async late =>
+        TimedQuestion.AskAsync(patience, async late =>
         {
             using var http = new HttpMessageInvoker(Connect(user));
             return await read(new ApiClient(new HttpConnection(http, UrlOf(address, ""), "keelson/status")), late);

@@ -27,7 +27,7 @@ internal sealed class StoreSurvey(
 
     public async Task<StoreFacts> RunAsync()
     {
-        (StoreContact[]? contacts, string? fault) = await Question.AskAsync(
+        (StoreContact[]? contacts, string? fault) = await TimedQuestion.AskAsync(
             patience, _ => Task.FromResult(StoreContact.Open(directory, flags, patience)));
         string? endpoints = StoreContact.FindEndpoints(flags);
         try
@@ -169,6 +169,6 @@ internal sealed class StoreSurvey(
         };
         return _asked.TryGetValue(url, out Task<(MemberListResponse?, string?)>? asked)
             ? asked
-            : _asked[url] = Question.AskAsync(patience, late => new MemberProbe(files).AskAsync(url, late));
+            : _asked[url] = TimedQuestion.AskAsync(patience, late => new MemberProbe(files).AskAsync(url, late));
     }
 }

@@ -128,13 +128,13 @@ internal sealed class RoleLine(Command root)
                 + $"\n`keelson {words[0]} --help` lists the flags"
             : Find(line, "--force-new-cluster") is { Implicit: false }
                 ? OnlyOnce
-            : PathRules.FindEmpty(line);
+            : PathChecks.FindEmpty(line);
         if (fault is not null)
         {
             throw new FormatException(fault);
         }
 
-        Unusable ??= PathRules.FindUnusable(line);
+        Unusable ??= PathChecks.FindUnusable(line);
         return line;
     }
 }

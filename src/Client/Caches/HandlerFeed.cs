@@ -7,7 +7,7 @@ internal sealed class HandlerFeed<T>(IObjectHandler<T> handler, ChangeDetector<T
     where T : KubernetesObject
 {
     private readonly DeltaFifo<T> _backlog = new();
-    private readonly Progress _told = new();
+    private readonly RisingMark _told = new();
 
     public void Add(ObjectKey key, Delta<T> delta) => _backlog.Add(key, delta);
 

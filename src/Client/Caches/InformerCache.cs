@@ -16,7 +16,7 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     public Indexer<T> Objects { get; } = new() { Detector = detectsChanges ? new ChangeDetector<T>() : null };
 
     /// <summary>The version that the objects have; -1 before the first list.</summary>
-    public Progress Version { get; } = new();
+    public RisingMark Version { get; } = new();
 
     /// <summary>Adds a handler, which is told of the existing objects first.</summary>
     public HandlerFeed<T> AddHandler(IObjectHandler<T> handler)

@@ -80,7 +80,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         }
 
         await using Stream stream = await response.Content.ReadAsStreamAsync(cancellation);
-        await foreach (WatchEvent<KubernetesObject> next in WatchStream.ReadAsync(request.Kind, stream, cancellation))
+        await foreach (WatchEvent<KubernetesObject> next in WatchDecoder.ReadAsync(request.Kind, stream, cancellation))
         {
             yield return next;
         }

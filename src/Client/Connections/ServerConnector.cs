@@ -39,7 +39,7 @@ internal static class ServerConnector
     private static IUserCredentials CredentialsOf(ServerAccess access, TimeProvider time) => access switch
     {
         { Plugin: { } plugin, HasOwnCredentials: false } => new PluginCredentials(plugin, time),
-        { TokenFile.Length: > 0 } => new TokenFile(access.TokenFile, time, fallback: access.Token),
+        { TokenFile.Length: > 0 } => new RotatingToken(access.TokenFile, time, fallback: access.Token),
         { Token.Length: > 0 } => new FixedCredentials(FixedCredentials.Bearer(access.Token)),
         { UserName.Length: > 0 } or { Password.Length: > 0 } => new FixedCredentials(new AuthenticationHeaderValue(
             "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{access.UserName}:{access.Password}")))),

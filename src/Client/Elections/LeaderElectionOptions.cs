@@ -33,7 +33,7 @@ public sealed record LeaderElectionOptions
     {
         Require(LeaseDuration > RenewDeadline, "leaseDuration must be greater than renewDeadline");
         Require(
-            RenewDeadline > RetryPeriod * LeaseRules.JitterFactor,
+            RenewDeadline > RetryPeriod * ElectionRules.JitterFactor,
             "renewDeadline must be greater than retryPeriod*JitterFactor");
         Require(LeaseDuration >= TimeSpan.FromSeconds(1), "leaseDuration must be at least one second");
         Require(RetryPeriod > TimeSpan.Zero, "retryPeriod must be greater than zero");

@@ -58,7 +58,7 @@ public sealed class LeaderElector
     {
         while (!await TryHoldAsync(cancellation))
         {
-            await Task.Delay(_jitter.Jitter(_options.RetryPeriod, LeaseRules.JitterFactor), _time, cancellation);
+            await Task.Delay(_jitter.Jitter(_options.RetryPeriod, ElectionRules.JitterFactor), _time, cancellation);
         }
 
         _logger.LeadershipWon(_options.Name, _options.Identity);
@@ -156,7 +156,7 @@ public sealed class LeaderElector
         Lease lease = before?.Clone() ?? new Lease();
         lease.Metadata.Namespace = _options.Namespace;
         lease.Metadata.Name = _options.Name;
-        lease.Spec = LeaseRules.Hold(before?.Spec, _options, _time.GetUtcNow());
+        lease.Spec = ElectionRules.Hold(before?.Spec, _options, _time.GetUtcNow());
         long start = _time.GetTimestamp();
         try
         {
@@ -182,7 +182,7 @@ public sealed class LeaderElector
         }
 
         Lease lease = _seen!.Clone();
-        lease.Spec = LeaseRules.Release(lease.Spec, _time.GetUtcNow());
+        lease.Spec = ElectionRules.Release(lease.Spec, _time.GetUtcNow());
         using var deadline = new CancellationTokenSource(_options.RenewDeadline, _time);
         try
         {
@@ -208,7 +208,7 @@ public sealed class LeaderElector
         _options.Events?.Normal(_seen!, "LeaderElection", $"{_options.Identity} {what}");
 
     private bool IsExpired() =>
-        _seen is null || LeaseRules.IsExpired(_seen.Spec, _time.GetElapsedTime(_seenAt));
+        _seen is null || ElectionRules.IsExpired(_seen.Spec, _time.GetElapsedTime(_seenAt));
 
     private void See(Lease lease, long at)
     {

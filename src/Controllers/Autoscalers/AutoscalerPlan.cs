@@ -46,13 +46,13 @@ internal sealed class AutoscalerPlan
         if (measured.Scale is not { } scale)
         {
             Warn("FailedGetScale", measured.Fault);
-            Set(new(Finding.Able, false, "FailedGetScale",
+            Set(new(ScaleFinding.Able, false, "FailedGetScale",
                 $"the HPA controller was unable to get the target's current scale: {measured.Fault}"));
             return Finish([]);
         }
 
         int current = scale.Spec.Replicas;
-        Set(Finding.GotScale);
+        Set(ScaleFinding.GotScale);
         History = History.Seeing(current, _now.Elapsed);
         _after.Status.CurrentReplicas = current;
         _after.Status.CurrentMetrics = null;
@@ -77,7 +77,7 @@ internal sealed class AutoscalerPlan
         int current = measured.Scale!.Spec.Replicas;
         if (current == 0)
         {
-            Set(Finding.Disabled);
+            Set(ScaleFinding.Disabled);
             return (0, "");
         }
 
@@ -95,8 +95,8 @@ internal sealed class AutoscalerPlan
 
         int wish = strongest.Proposal.Replicas;
         var limits = new ScaleLimits(Spec, current, History, _now.Elapsed, _options);
-        (int stable, Finding stabilized) = limits.Stabilize(wish);
-        (int desired, Finding limited) = limits.Limit(stable);
+        (int stable, ScaleFinding stabilized) = limits.Stabilize(wish);
+        (int desired, ScaleFinding limited) = limits.Limit(stable);
         History = History.Wishing(wish, _now.Elapsed, limits.Window);
         Set(stabilized);
         Set(limited);
@@ -120,8 +120,8 @@ internal sealed class AutoscalerPlan
         Warn(reason, fault);
         Warn("FailedComputeMetricsReplicas", fault);
         Set(selector.Length == 0
-            ? new(Finding.Active, false, "InvalidSelector", "the HPA target's scale is missing a selector")
-            : new(Finding.Active, false, reason, fault));
+            ? new(ScaleFinding.Active, false, "InvalidSelector", "the HPA target's scale is missing a selector")
+            : new(ScaleFinding.Active, false, reason, fault));
         return false;
     }
 
@@ -140,13 +140,14 @@ internal sealed class AutoscalerPlan
         if (failed is [var first, ..] && !(strongest?.Proposal.Replicas >= pods.Scale.Spec.Replicas))
         {
             string fault = first.Proposal.Fault!;
-            Set(new(Finding.Active, false, first.Reason, $"the HPA was unable to compute the replica count: {fault}"));
+            Set(new(ScaleFinding.Active, false, first.Reason,
+                $"the HPA was unable to compute the replica count: {fault}"));
             Warn("FailedComputeMetricsReplicas", $"invalid metrics ({failed.Length} invalid out of {all.Length}), "
                 + $"first error is: failed to get {first.Subject} metric value: {fault}");
             return null;
         }
 
-        Set(new(Finding.Active, true, "ValidMetricFound",
+        Set(new(ScaleFinding.Active, true, "ValidMetricFound",
             $"the HPA was able to successfully calculate a replica count from {strongest?.Name}"));
         return strongest;
     }
@@ -154,7 +155,7 @@ internal sealed class AutoscalerPlan
     private Plan Rescale(KubernetesObject target, int desired, string why)
     {
         HorizontalPodAutoscaler unscaled = _after.Clone();
-        Set(new(Finding.Able, true, "SucceededRescale",
+        Set(new(ScaleFinding.Able, true, "SucceededRescale",
             $"the HPA controller was able to update the target scale to {desired}"));
         _after.Status.DesiredReplicas = desired;
         _after.Status.LastScaleTime = _now.Date;
@@ -169,7 +170,7 @@ internal sealed class AutoscalerPlan
             Again = SecondLook < _options.Interval ? SecondLook : _options.Interval,
             WhenRefused = refusal =>
             {
-                new Finding(Finding.Able, false, "FailedUpdateScale",
+                new ScaleFinding(ScaleFinding.Able, false, "FailedUpdateScale",
                         $"the HPA controller was unable to update the target scale: {refusal.Message}")
                     .SetIn(unscaled.Status, _now);
                 return new Plan { Writes = StatusWrites(unscaled) };
@@ -197,7 +198,7 @@ internal sealed class AutoscalerPlan
         return after.DeepEquals(_before) ? [] : [new Write.UpdateStatus(after)];
     }
 
-    private void Set(Finding finding) => finding.SetIn(_after.Status, _now);
+    private void Set(ScaleFinding finding) => finding.SetIn(_after.Status, _now);
 
     private void Warn(string reason, string message) => _reports.Add(Report.Warning(_before, reason, message));
 }

@@ -28,18 +28,18 @@ internal sealed class ScaleLimits(
         : options.ScaleDownWindow;
 
     /// <summary>Follows a wish only as far as all recent ones agree.</summary>
-    public (int Replicas, Finding Why) Stabilize(int wish)
+    public (int Replicas, ScaleFinding Why) Stabilize(int wish)
     {
         int most = history.WishesWithin(DownWindow, now, wish).Max();
         int least = history.WishesWithin(UpWindow, now, wish).Min();
         int replicas = spec.Behavior is null ? most : Math.Clamp(current, least, most);
-        return (replicas, replicas == wish ? Finding.Ready
-            : spec.Behavior is not null && wish >= current ? Finding.UpStabilized
-            : Finding.DownStabilized);
+        return (replicas, replicas == wish ? ScaleFinding.Ready
+            : spec.Behavior is not null && wish >= current ? ScaleFinding.UpStabilized
+            : ScaleFinding.DownStabilized);
     }
 
     /// <summary>Keeps to the autoscaler's bounds and rates.</summary>
-    public (int Replicas, Finding Why) Limit(int replicas)
+    public (int Replicas, ScaleFinding Why) Limit(int replicas)
     {
         int min = spec.MinReplicas ?? 1;
         long doubled = 2 * history.ReplicasBefore(options.Interval, now, current);
@@ -47,10 +47,10 @@ internal sealed class ScaleLimits(
             spec.Behavior?.ScaleUp is { } up ? Reach(up, sign: 1) : Math.Max(current, Math.Max(doubled, GrowthMin));
         long least = spec.Behavior?.ScaleDown is { } down ? Reach(down, sign: -1) : min;
         return replicas > Math.Min(most, spec.MaxReplicas)
-            ? most < spec.MaxReplicas ? ((int)most, Finding.UpLimit) : (spec.MaxReplicas, Finding.TooMany)
+            ? most < spec.MaxReplicas ? ((int)most, ScaleFinding.UpLimit) : (spec.MaxReplicas, ScaleFinding.TooMany)
             : replicas < Math.Max(least, min)
-                ? least > min ? ((int)least, Finding.DownLimit) : (min, Finding.TooFew)
-            : (replicas, Finding.WithinRange);
+                ? least > min ? ((int)least, ScaleFinding.DownLimit) : (min, ScaleFinding.TooFew)
+            : (replicas, ScaleFinding.WithinRange);
     }
 
     /// <summary>How far the policies of one direction let the number of pods go.</summary>

@@ -24,7 +24,7 @@ internal static class ReplicaPlan
         return missing == 0
             ? new Plan
             {
-                Writes = [.. claims.Writes, .. WriteStatus(owner, ReplicaStatus.Of(owner, claims.Kept, now))],
+                Writes = [.. claims.Writes, .. WriteStatus(owner, ReplicaCounts.Of(owner, claims.Kept, now))],
                 Again = NextAvailability(owner, claims.Kept, now),
             }
             // The changes come back as events, and the status is written when they have.
@@ -33,7 +33,7 @@ internal static class ReplicaPlan
                 Writes = [.. claims.Writes, .. Change(owner, claims.Kept, related, now)],
                 WhenRefused = refusal => new Plan
                 {
-                    Writes = [.. WriteStatus(owner, ReplicaStatus.WithFailure(owner, claims.Kept, refusal, now))],
+                    Writes = [.. WriteStatus(owner, ReplicaCounts.WithFailure(owner, claims.Kept, refusal, now))],
                 },
             };
     }

@@ -30,7 +30,7 @@ internal static class TerminationMessage
         {
             string written = ReadFile(status);
             return written.Length == 0 && TakesLog(status) && File.Exists(status.LogPath)
-                ? LogTail.Read(status.LogPath, LogLinesMax, LogBytesMax)
+                ? ContainerLogTail.Read(status.LogPath, LogLinesMax, LogBytesMax)
                 : written;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

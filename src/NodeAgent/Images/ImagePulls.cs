@@ -2,7 +2,6 @@ using Keelson.Client;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
-using Backoff = Keelson.NodeAgent.Situation.Backoff;
 
 namespace Keelson.NodeAgent.Images;
 
@@ -24,8 +23,8 @@ internal sealed class ImagePulls(AgentContext agent)
     private DateTimeOffset Now => agent.Clock.Now;
 
     /// <returns>The image, or why there is none; and the pause after the next failure.</returns>
-    public async Task<(RuntimeImage? Image, StartFault? Fault, Backoff Pull)> EnsureAsync(
-        Pod pod, Container container, Backoff pull, CancellationToken cancellation)
+    public async Task<(RuntimeImage? Image, StartFault? Fault, ContainerBackoff Pull)> EnsureAsync(
+        Pod pod, Container container, ContainerBackoff pull, CancellationToken cancellation)
     {
         string name = container.Image;
         // Also if nothing is pulled: a secret that is missing is worth an event before it is needed.
@@ -33,7 +32,7 @@ internal sealed class ImagePulls(AgentContext agent)
         if (ImageNames.FaultOf(name) is { } fault)
         {
             agent.Events.Warning(pod, container.Name, "InspectFailed", fault);
-            return (null, new StartFault("InvalidImageName", fault, Now + Backoff.Longest), pull);
+            return (null, new StartFault("InvalidImageName", fault, Now + ContainerBackoff.Longest), pull);
         }
 
         try
@@ -50,7 +49,7 @@ internal sealed class ImagePulls(AgentContext agent)
             {
                 string message = $"Container image \"{name}\" is not present with pull policy of Never";
                 agent.Events.Warning(pod, container.Name, "ErrImageNeverPull", message);
-                return (null, new StartFault("ErrImageNeverPull", message, Now + Backoff.Initial), pull);
+                return (null, new StartFault("ErrImageNeverPull", message, Now + ContainerBackoff.Initial), pull);
             }
 
             return (await PullAsync(pod, container, secrets, cancellation), null, default);
@@ -59,7 +58,7 @@ internal sealed class ImagePulls(AgentContext agent)
         {
             agent.Events.Warning(
                 pod, container.Name, "Failed", $"Failed to pull image \"{name}\": {exception.Message}");
-            Backoff next = pull.Next(Now, Now);
+            ContainerBackoff next = pull.Next(Now, Now);
             return (null, FaultOf(name, exception.Message, next.Delay), next);
         }
     }

@@ -12,7 +12,7 @@ internal sealed class PodLogs(AgentContext agent, Func<string, string, Pod?> fin
 {
     /// <exception cref="LogException">There is no such log, or not yet.</exception>
     public async Task CopyAsync(
-        PodIdentity asked, string container, LogOptions options, PipeWriter output, CancellationToken cancellation)
+        PodIdentity asked, string container, LogSelection options, PipeWriter output, CancellationToken cancellation)
     {
         Pod pod = find(asked.Namespace, asked.Name)
             ?? throw new LogException($"pod \"{asked.Name}\" does not exist") { IsNotFound = true };
@@ -31,7 +31,7 @@ internal sealed class PodLogs(AgentContext agent, Func<string, string, Pod?> fin
             throw new LogException($"failed to open log file \"{path}\": no such file or directory");
         }
 
-        await new LogReader(path, options, agent.Time).CopyAsync(
+        await new ContainerLogReader(path, options, agent.Time).CopyAsync(
             output,
             async () => await agent.Runtime.ContainerStatusAsync(found, cancellation) is { IsRunning: true },
             cancellation);

@@ -45,7 +45,7 @@ internal sealed class PlanDraft(PodSituation situation)
             return;
         }
 
-        Backoff crash = ended is { } time ? memory.Crash.Next(time, Situation.Now) : memory.Crash;
+        ContainerBackoff crash = ended is { } time ? memory.Crash.Next(time, Situation.Now) : memory.Crash;
         if (last is { State: ContainerRunState.Created })
         {
             // The agent ended before it could start the container: this was no attempt.

@@ -29,7 +29,7 @@ internal abstract record PodStep
     /// <param name="Name">The name in the spec.</param>
     /// <param name="Attempt">How often it was started before.</param>
     /// <param name="Crash">The pause after its next end.</param>
-    public sealed record StartContainer(string Name, int Attempt, Backoff Crash) : PodStep;
+    public sealed record StartContainer(string Name, int Attempt, ContainerBackoff Crash) : PodStep;
 
     /// <param name="Container">A container that may run.</param>
     /// <param name="Grace">How long it may take to end.</param>

@@ -139,7 +139,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     private async Task CopyLogAsync(
         HttpContext context, PodIdentity pod, string container, CancellationToken cancellation)
     {
-        LogOptions options = LogOptions.Of(name => context.Request.Query[name].ToString(), _time.GetUtcNow());
+        LogSelection options = LogSelection.Of(name => context.Request.Query[name].ToString(), _time.GetUtcNow());
         context.Response.ContentType = "text/plain";
         await _logs.CopyAsync(pod, container, options, context.Response.BodyWriter, cancellation);
     }

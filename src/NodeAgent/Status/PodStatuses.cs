@@ -14,7 +14,7 @@ internal static class PodStatuses
     public static PodStatus Of(
         PodSituation now, IReadOnlyDictionary<string, ContainerStateWaiting> waiting, bool hasEnded)
     {
-        if (hasEnded && now.HasFinished && (now.Runtime.IsEmpty || PodConditions.TellOfNoSandbox(now.Pod.Status)))
+        if (hasEnded && now.HasFinished && (now.Runtime.IsEmpty || ReportedConditions.TellOfNoSandbox(now.Pod.Status)))
         {
             // The last word has been said.
             return now.Pod.Status;
@@ -28,7 +28,7 @@ internal static class PodStatuses
         {
             // Nothing of it was ever made (pkg/kubelet/kubelet.go: rejectPod).
             SetPhase(status, now, hasEnded);
-            PodConditions.Clear(status);
+            ReportedConditions.Clear(status);
             return status;
         }
 
@@ -38,7 +38,7 @@ internal static class PodStatuses
         status.ContainerStatuses = containers.OfMain();
         status.EphemeralContainerStatuses = containers.OfEphemeral();
         SetPhase(status, now, hasEnded);
-        PodConditions.Set(status, now);
+        ReportedConditions.Set(status, now);
         if (hasEnded && status.Phase is (PodPhases.Pending or PodPhases.Running))
         {
             // A pod that is over has succeeded or failed. Upstream says so after it has made the conditions

@@ -28,7 +28,7 @@ internal sealed class ContainerStart(
     public async Task RunAsync(PodSituation now, PodStep.StartContainer step, CancellationToken cancellation)
     {
         Container container = ContainerConfigs.Find(now.Spec, step.Name);
-        (RuntimeImage? image, StartFault? fault, Backoff pull) = await _images.EnsureAsync(
+        (RuntimeImage? image, StartFault? fault, ContainerBackoff pull) = await _images.EnsureAsync(
             now.Pod, container, now.Memory[step.Name].For(container.Image).Pull, cancellation);
         if (image is not null)
         {

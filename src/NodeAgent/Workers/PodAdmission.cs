@@ -109,7 +109,7 @@ internal sealed class PodAdmission(AgentContext agent)
         List<PodWorker> victims;
         lock (_gate)
         {
-            if (Preemption.Choose(worker.Pod, OthersThan(worker), shortages) is not { } chosen)
+            if (CriticalPreemption.Choose(worker.Pod, OthersThan(worker), shortages) is not { } chosen)
             {
                 return new Misfit(
                     "UnexpectedAdmissionError",

@@ -16,9 +16,9 @@ internal readonly struct MessageConversion(ProtoBuffer output)
     private const int QuantityText = 1;
 
     /// <summary>Writes the fields of the object that <paramref name="json"/> is positioned on.</summary>
-    public void WriteFields(ref JsonObjectReader json, MessageLayout layout)
+    public void WriteFields(ref JsonObjectReader json, ConversionLayout layout)
     {
-        ReadOnlySpan<MessageField> fields = layout.Fields;
+        ReadOnlySpan<ConversionField> fields = layout.Fields;
         var around = new MessagesAround(output);
         ulong seen = 0;
         int next = 0;
@@ -51,7 +51,7 @@ internal readonly struct MessageConversion(ProtoBuffer output)
     }
 
     /// <summary>Writes one value, whatever the shape of its field.</summary>
-    public void WriteValue(ref JsonObjectReader json, MessageField field, int number)
+    public void WriteValue(ref JsonObjectReader json, ConversionField field, int number)
     {
         switch (field.Type)
         {
@@ -74,7 +74,7 @@ internal readonly struct MessageConversion(ProtoBuffer output)
         }
     }
 
-    private void WriteField(ref JsonObjectReader json, MessageField field)
+    private void WriteField(ref JsonObjectReader json, ConversionField field)
     {
         switch (field.Shape)
         {

@@ -10,7 +10,7 @@ public sealed class TypeTable
 {
     private readonly Lazy<IReadOnlyList<FieldRow>> _fields;
     private readonly Lazy<Dictionary<string, FieldRow>> _byName;
-    private readonly Lazy<MessageLayout> _message;
+    private readonly Lazy<ConversionLayout> _message;
 
     internal TypeTable(string home, string name, Func<FieldRow[]> fields)
     {
@@ -18,7 +18,7 @@ public sealed class TypeTable
         Name = name;
         _fields = new Lazy<IReadOnlyList<FieldRow>>(fields);
         _byName = new Lazy<Dictionary<string, FieldRow>>(() => Fields.ToDictionary(field => field.Name));
-        _message = new Lazy<MessageLayout>(() => new MessageLayout(Fields));
+        _message = new Lazy<ConversionLayout>(() => new ConversionLayout(Fields));
     }
 
     /// <summary>Group and version: "core/v1".</summary>
@@ -36,7 +36,7 @@ public sealed class TypeTable
     public IReadOnlyList<FieldRow> Fields => _fields.Value;
 
     /// <summary>How JSON documents of the type become protobuf.</summary>
-    internal MessageLayout Message => _message.Value;
+    internal ConversionLayout Message => _message.Value;
 
     public FieldRow? Find(string name) => _byName.Value.GetValueOrDefault(name);
 

@@ -191,7 +191,7 @@ internal abstract partial class Http2Stream :
 
     protected bool HasCompletedCallbacks => _completed is { Count: > 0 };
 
-    private static bool IsEmpty(RequestBody body)
+    private static bool IsEmpty(ReceivedBody body)
     {
         if (!body.TryRead(out ReadResult result))
         {

@@ -20,7 +20,7 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
         ConnectionMemory memory = connection.Memory;
         Head = new RequestHead { BytesMax = connection.Options.HeaderBytesMax };
         Received = new ReceiveWindow(connection.Options.StreamWindowBytes);
-        Body = new RequestBody(memory) { Examined = count => connection.Read(this, count) };
+        Body = new ReceivedBody(memory) { Examined = count => connection.Read(this, count) };
         Response = new ResponseBody(this, _sender, memory);
     }
 
@@ -30,7 +30,7 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
 
     public RequestHead Head { get; }
 
-    public RequestBody Body { get; }
+    public ReceivedBody Body { get; }
 
     public ResponseBody Response { get; }
 

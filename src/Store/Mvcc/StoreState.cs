@@ -78,6 +78,6 @@ internal sealed record StoreState
     /// </summary>
     public LogIndex AuthIndex { get; init; }
 
-    /// <summary>Whether a read with this <see cref="ReadPermit"/> may see this state.</summary>
-    public bool Admits(long permit) => !IsProtected || permit == AuthIndex.Value || permit == ReadPermit.Owner;
+    /// <summary>Whether a read with this <see cref="AccessPermit"/> may see this state.</summary>
+    public bool Admits(long permit) => !IsProtected || permit == AuthIndex.Value || permit == AccessPermit.Owner;
 }

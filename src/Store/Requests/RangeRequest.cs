@@ -32,7 +32,7 @@ internal ref struct RangeRequest
     /// </summary>
     public long BytesMax;
 
-    /// <summary>Not a field of the message: see <see cref="ReadPermit"/>.</summary>
+    /// <summary>Not a field of the message: see <see cref="AccessPermit"/>.</summary>
     public long Permit;
 
     public readonly KeyInterval Interval => new(Key, RangeEnd);

@@ -50,7 +50,7 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
     }
 
     /// <summary>Whether a call needs a permission that it does not have yet.</summary>
-    public bool Judges(RpcCall call) => IsOn && call is not IPermittedCall { Permit: not ReadPermit.None };
+    public bool Judges(RpcCall call) => IsOn && call is not IPermittedCall { Permit: not AccessPermit.None };
 
     /// <summary>The handler behind the rule of its call.</summary>
     public IUnaryHandler Protect(string path, IUnaryHandler handler) =>

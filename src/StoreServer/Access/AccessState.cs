@@ -35,7 +35,7 @@ internal sealed class AccessState
         }
     }
 
-    /// <summary>What it permits to read: see <see cref="Store.Requests.ReadPermit"/>.</summary>
+    /// <summary>What it permits to read: see <see cref="Store.Requests.AccessPermit"/>.</summary>
     public long Permit { get; }
 
     public bool IsEnabled { get; private set; }

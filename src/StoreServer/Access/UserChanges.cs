@@ -71,7 +71,7 @@ internal static class UserChanges
         }
 
         // etcd searches them by halves.
-        string[] roles = [.. user.Roles.Append(request.Role).OrderBy(static role => role, ByteOrder.Instance)];
+        string[] roles = [.. user.Roles.Append(request.Role).OrderBy(static role => role, Utf8Order.Instance)];
         user.Roles.Clear();
         user.Roles.AddRange(roles);
         return new AccessChange().Put(user);

@@ -97,7 +97,7 @@ internal sealed class AccessAdministration(ServedStore store, Passwords password
     /// <summary>The caller may have lost the right meanwhile.</summary>
     private async ValueTask<RpcStatus> JudgeAsync(RpcCall call, AccessState state)
     {
-        if (!state.IsEnabled || call is LocalCall { Permit: ReadPermit.Owner })
+        if (!state.IsEnabled || call is LocalCall { Permit: AccessPermit.Owner })
         {
             return RpcStatus.OK;
         }

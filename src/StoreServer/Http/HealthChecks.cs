@@ -169,7 +169,7 @@ internal sealed class HealthChecks
             {
                 Key = "health"u8,
                 Limit = 1,
-                Permit = Store.Requests.ReadPermit.Owner,
+                Permit = Store.Requests.AccessPermit.Owner,
             };
             error = _store.Engine.Range(health, body, out _);
         }

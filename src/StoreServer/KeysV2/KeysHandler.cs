@@ -17,7 +17,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
 
     public required WaitAnswer Waits { get; init; }
 
-    public required KeyValueView View { get; init; }
+    public required V3KeyView View { get; init; }
 
     public required KeysCounts Counts { get; init; }
 

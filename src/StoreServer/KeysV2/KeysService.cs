@@ -38,7 +38,7 @@ internal sealed class KeysService : IDisposable
         _keys = new KeysHandler(store, tree, _writer, gates)
         {
             Waits = new WaitAnswer(store, tree, _waits),
-            View = new KeyValueView(store),
+            View = new V3KeyView(store),
             Counts = counts,
         };
         _members = new MembersHandler(store);

@@ -32,7 +32,7 @@ internal sealed class WaitAnswer(ServedStore store, KeysStore keys, WaitHub hub)
                 return;
             }
 
-            long oldest = EventLog.FirstOf(new TreeHead(index, 0));
+            long oldest = KeysHistory.FirstOf(new TreeHead(index, 0));
             if (waiter.First < oldest)
             {
                 string cause = $"the requested history has been cleared [{oldest}/{waiter.First}]";
@@ -80,7 +80,7 @@ internal sealed class WaitAnswer(ServedStore store, KeysStore keys, WaitHub hub)
         for (long next = waiter.First; next <= waiter.Seen; next++)
         {
             KeysEvent? change = keys.Read((settings, tree) =>
-                next < EventLog.FirstOf(tree.Head) ? null : EventLog.Read(settings, tree, next));
+                next < KeysHistory.FirstOf(tree.Head) ? null : KeysHistory.Read(settings, tree, next));
             if (change is null)
             {
                 // A slow client of a stream: what comes next is gone.

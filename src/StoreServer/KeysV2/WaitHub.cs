@@ -141,7 +141,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
     }
 
     private static KeysEvent? ReadNext(ISettings settings, NodeTree tree, long seen) => seen < tree.Head.Index
-        ? EventLog.Read(settings, tree, Math.Max(seen + 1, EventLog.FirstOf(tree.Head)))
+        ? KeysHistory.Read(settings, tree, Math.Max(seen + 1, KeysHistory.FirstOf(tree.Head)))
         : null;
 
     private void Tell(KeysEvent change)

@@ -27,7 +27,7 @@ internal sealed class LocalCall(string method, CancellationToken cancellation, R
     public override RpcStatus CancellationStatus => RpcStatus.Canceled;
 
     /// <summary>This process has the data, so that it needs no user.</summary>
-    public long Permit => caller is null ? ReadPermit.Owner : ReadPermit.None;
+    public long Permit => caller is null ? AccessPermit.Owner : AccessPermit.None;
 
     public ReadOnlyMemory<byte> Conditions => default;
 

@@ -97,9 +97,9 @@ internal sealed class ServedStore
     /// <summary>The same, or this call has waited for it already.</summary>
     public bool IsCurrentFor(RpcCall call) => IsCurrent || call is IPermittedCall { IsCurrent: true };
 
-    /// <summary>What the call may read: see <see cref="ReadPermit"/>.</summary>
+    /// <summary>What the call may read: see <see cref="AccessPermit"/>.</summary>
     public long PermitOf(RpcCall call) =>
-        Access.IsOn && call is IPermittedCall permitted ? permitted.Permit : ReadPermit.None;
+        Access.IsOn && call is IPermittedCall permitted ? permitted.Permit : AccessPermit.None;
 
     /// <summary>Whether a call may still see what it has read, since the users may have changed meanwhile.</summary>
     public bool MaySee(RpcCall call) => Engine.State.Admits(PermitOf(call));
@@ -219,7 +219,7 @@ internal sealed class ServedStore
         StoreEngine engine = Engine;
         ContinuesOn continuesOn =
             call is { OnlyAnswers: true } ? ContinuesOn.ApplyThread : ContinuesOn.BatchThread;
-        return engine.State.IsProtected && call is IPermittedCall { Permit: not ReadPermit.None } permitted
+        return engine.State.IsProtected && call is IPermittedCall { Permit: not AccessPermit.None } permitted
             ? engine.ProposeAsync(
                 RequestKind.Conditional,
                 permitted.Condition(kind, request.Span, Cluster.Understands(RequestFeatures.LeaseConditions)),

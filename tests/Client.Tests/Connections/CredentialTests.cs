@@ -21,7 +21,7 @@ public sealed class CredentialTests
     {
         string path = Path.Combine(_folder, "token");
         var server = new Answers();
-        using HttpMessageInvoker client = Connect(new TokenFile(path, _time), server);
+        using HttpMessageInvoker client = Connect(new RotatingToken(path, _time), server);
         await File.WriteAllTextAsync(path, "one\n");
         await SendAsync(client);
         await File.WriteAllTextAsync(path, "two");
@@ -50,7 +50,7 @@ public sealed class CredentialTests
     {
         string path = Path.Combine(_folder, "token");
         var server = new Answers { Status = HttpStatusCode.Unauthorized };
-        using HttpMessageInvoker client = Connect(new TokenFile(path, _time, fallback: "first"), server);
+        using HttpMessageInvoker client = Connect(new RotatingToken(path, _time, fallback: "first"), server);
         await SendAsync(client);
         await File.WriteAllTextAsync(path, "one");
         await SendAsync(client);

@@ -27,7 +27,8 @@ internal sealed class DnsTarget : FuzzTarget
         string name = message.Question?.Name ?? "";
         _ = DomainName.ParseReverse(name);
         _ = DomainName.ParseDashed(name.Split('.')[0]);
-        DnsMessage kept = new AnswerCache(1 << 20).Add(default(OutsideQuestion) with { Name = name }, message, default);
+        DnsMessage kept =
+            new ResolverCache(1 << 20).Add(default(OutsideQuestion) with { Name = name }, message, default);
         Span<byte> cut = _first.AsSpan(0, DnsWriter.RoomMin);
         cut = cut[..DnsWriter.Write(Responses.To(message, kept, message.Id), cut)];
         FuzzViolationException.Require(

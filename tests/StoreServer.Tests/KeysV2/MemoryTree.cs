@@ -11,7 +11,7 @@ internal sealed class MemoryTree : ISettings
 {
     private readonly SortedDictionary<string, byte[]> _settings = new(StringComparer.Ordinal);
 
-    public Moment Now { get; set; } = new(1_000_000, 1_800_000_000_000_000_000);
+    public KeysMoment Now { get; set; } = new(1_000_000, 1_800_000_000_000_000_000);
 
     /// <summary>How many settings there are.</summary>
     public int Count => _settings.Count;
@@ -39,7 +39,7 @@ internal sealed class MemoryTree : ISettings
     public void Advance(TimeSpan time)
     {
         long milliseconds = (long)time.TotalMilliseconds;
-        Now = new Moment(Now.ClusterMilliseconds + milliseconds, Now.Nanoseconds + (milliseconds * 1_000_000));
+        Now = new KeysMoment(Now.ClusterMilliseconds + milliseconds, Now.Nanoseconds + (milliseconds * 1_000_000));
     }
 
     /// <summary>Makes a request, written as its method, path and parameters, and returns the answer's text.</summary>
@@ -63,7 +63,7 @@ internal sealed class MemoryTree : ISettings
         }
     }
 
-    public KeysEvent Event(long index) => EventLog.Read(this, new NodeTree(this, Now), index);
+    public KeysEvent Event(long index) => KeysHistory.Read(this, new NodeTree(this, Now), index);
 
     public static string Text(KeysResult result)
     {

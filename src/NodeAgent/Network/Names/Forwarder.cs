@@ -12,7 +12,7 @@ internal sealed class Forwarder(NameServerOptions options, NameCounters counters
 
     private readonly Lock _lock = new();
     private readonly Resolvers _resolvers = new(options);
-    private readonly AnswerCache _cache = new(options.Limits.CacheBytesMax);
+    private readonly ResolverCache _cache = new(options.Limits.CacheBytesMax);
     private readonly Dictionary<OutsideQuestion, Forward> _forwards = [];
     private readonly long _start = options.Time.GetTimestamp();
     private int _waiting;

@@ -26,7 +26,7 @@ internal sealed class ProposalLine(long timeoutMilliseconds)
 
     /// <summary>Proposes until there is room, and then lets the next one in.</summary>
     /// <exception cref="OperationCanceledException">Nothing was proposed.</exception>
-    public ValueTask<RequestOutcome> ProposeAsync(Func<ValueTask<RequestOutcome>> propose, Caller caller) =>
+    public ValueTask<RequestOutcome> ProposeAsync(Func<ValueTask<RequestOutcome>> propose, StoreCaller caller) =>
         caller.Waits ? ValueTask.FromResult(Propose(propose)) : ProposeAsync(propose, caller.Cancellation);
 
     private async ValueTask<RequestOutcome> ProposeAsync(

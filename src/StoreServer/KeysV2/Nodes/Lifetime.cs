@@ -17,7 +17,7 @@ internal readonly record struct Lifetime(long Deadline, long Expiration)
     public bool IsEndless => Expiration == 0;
 
     /// <summary>A TTL that is too long overflows as it does in etcd.</summary>
-    public static Lifetime Of(ulong? seconds, Moment now)
+    public static Lifetime Of(ulong? seconds, KeysMoment now)
     {
         if (seconds is null)
         {
@@ -31,9 +31,9 @@ internal readonly record struct Lifetime(long Deadline, long Expiration)
             : new Lifetime(now.ClusterMilliseconds + (length / NanosecondsPerMillisecond), expiration);
     }
 
-    public bool IsOver(Moment now) => !IsEndless && Deadline <= now.ClusterMilliseconds;
+    public bool IsOver(KeysMoment now) => !IsEndless && Deadline <= now.ClusterMilliseconds;
 
     /// <summary>The seconds that are left, a started one included.</summary>
-    public long SecondsLeft(Moment now) =>
+    public long SecondsLeft(KeysMoment now) =>
         IsEndless ? 0 : (long)Math.Ceiling((Deadline - now.ClusterMilliseconds) / 1000.0);
 }

@@ -10,8 +10,8 @@ internal static class NodeExpiry
 
     /// <summary>The first deadline in cluster time; null when nothing ever expires.</summary>
     public static long? FindFirst(ISettings settings) =>
-        settings.Next(SettingNames.Deadlines) is { } next && next.Key.AsSpan().StartsWith(SettingNames.Deadlines)
-            ? SettingNames.NumberIn(next.Key, SettingNames.Deadlines.Length)
+        settings.Next(TreeSettings.Deadlines) is { } next && next.Key.AsSpan().StartsWith(TreeSettings.Deadlines)
+            ? TreeSettings.NumberIn(next.Key, TreeSettings.Deadlines.Length)
             : null;
 
     /// <summary>Removes the nodes that are due, the first one first.</summary>
@@ -22,9 +22,9 @@ internal static class NodeExpiry
     {
         while (nodesMax-- > 0 && FindFirst(settings) <= editor.Now.ClusterMilliseconds)
         {
-            KeyValuePair<byte[], byte[]> due = settings.Next(SettingNames.Deadlines)!.Value;
+            KeyValuePair<byte[], byte[]> due = settings.Next(TreeSettings.Deadlines)!.Value;
             string path = Encoding.UTF8.GetString(due.Value);
-            long directory = SettingNames.NumberIn(due.Key, SettingNames.Deadlines.Length + DirectoryOffset);
+            long directory = TreeSettings.NumberIn(due.Key, TreeSettings.Deadlines.Length + DirectoryOffset);
             // At no time, so that the node is still found.
             NodePlace? place = new NodeTree(settings, default).Find(path).Place;
             if (place?.Parent == directory)

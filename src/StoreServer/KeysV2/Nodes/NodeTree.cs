@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 /// <summary>
 /// Reads the tree as of one state. A node past its TTL is not there, even if nobody has removed it yet.
 /// </summary>
-internal sealed class NodeTree(ISettings settings, Moment now)
+internal sealed class NodeTree(ISettings settings, KeysMoment now)
 {
     public TreeHead Head { get; } = TreeHead.Read(settings);
 
@@ -35,7 +35,7 @@ internal sealed class NodeTree(ISettings settings, Moment now)
 
     /// <summary>Null when the directory has no node of this name.</summary>
     public NodePlace? FindIn(NodePlace directory, string name) =>
-        settings.Find(SettingNames.Node(directory.Node.Directory, name)) is { } stored
+        settings.Find(TreeSettings.Node(directory.Node.Directory, name)) is { } stored
             && Node.Read(stored) is { } node && !node.Lifetime.IsOver(now)
             ? new NodePlace(NodePath.Join(directory.Path, name), directory.Node.Directory, name, node)
             : null;
@@ -43,7 +43,7 @@ internal sealed class NodeTree(ISettings settings, Moment now)
     /// <summary>The nodes of a directory in the order of their names.</summary>
     public IEnumerable<NodePlace> List(NodePlace directory)
     {
-        byte[] prefix = SettingNames.Of(SettingNames.Nodes, directory.Node.Directory);
+        byte[] prefix = TreeSettings.Of(TreeSettings.Nodes, directory.Node.Directory);
         foreach ((byte[] key, byte[] stored) in settings.List(prefix))
         {
             string name = Encoding.UTF8.GetString(key.AsSpan(prefix.Length));
@@ -84,7 +84,7 @@ internal sealed class NodeTree(ISettings settings, Moment now)
         int length = 0;
         for (int piece = 0; length < value.Length; piece++)
         {
-            byte[]? bytes = settings.Find(SettingNames.Value(stored.Id, piece));
+            byte[]? bytes = settings.Find(TreeSettings.Value(stored.Id, piece));
             Invariant.Require(bytes is { Length: > 0 });
             bytes.CopyTo(value, length);
             length += bytes.Length;

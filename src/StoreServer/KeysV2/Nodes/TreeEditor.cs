@@ -7,11 +7,11 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 /// Changes the tree in <see cref="PendingSettings"/>. Each change has an index and an event, and whatever it takes out
 /// of the tree is freed later: values when no event needs them any more, the nodes of a directory in small steps.
 /// </summary>
-internal sealed class TreeEditor(PendingSettings settings, Moment now)
+internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
 {
     private TreeHead _head = TreeHead.Read(settings);
 
-    public Moment Now => now;
+    public KeysMoment Now => now;
 
     /// <summary>The index of the last change.</summary>
     public long Index => _head.Index;
@@ -31,7 +31,7 @@ internal sealed class TreeEditor(PendingSettings settings, Moment now)
         for (int start = 0, piece = 0; start < value.Length; start += TreeEntry.PayloadBytesMax, piece++)
         {
             int length = Math.Min(TreeEntry.PayloadBytesMax, value.Length - start);
-            settings.Set(SettingNames.Value(NextIndex, piece), value.Slice(start, length).ToArray());
+            settings.Set(TreeSettings.Value(NextIndex, piece), value.Slice(start, length).ToArray());
         }
 
         return value.IsEmpty ? default : new NodeValue(NextIndex, value.Length);
@@ -48,11 +48,11 @@ internal sealed class TreeEditor(PendingSettings settings, Moment now)
     public void Put(NodePlace place, Node? previous)
     {
         Forget(place, previous);
-        settings.Set(SettingNames.Node(place.Parent, place.Name), place.Node.ToBytes());
+        settings.Set(TreeSettings.Node(place.Parent, place.Name), place.Node.ToBytes());
         if (!place.Node.Lifetime.IsEndless)
         {
             settings.Set(
-                SettingNames.Deadline(place.Node.Lifetime.Deadline, place.Parent, place.Name),
+                TreeSettings.Deadline(place.Node.Lifetime.Deadline, place.Parent, place.Name),
                 Encoding.UTF8.GetBytes(place.Path));
         }
 
@@ -75,9 +75,9 @@ internal sealed class TreeEditor(PendingSettings settings, Moment now)
         _head = _head with { Index = NextIndex };
         Invariant.Require(change.Node.Modified == _head.Index);
         Expired += change.Action == KeysAction.Expire ? 1 : 0;
-        settings.Set([.. SettingNames.Head], _head.ToBytes());
-        settings.Set(SettingNames.Of(SettingNames.Events, _head.Index), change.ToBytes());
-        DropEvent(_head.Index - EventLog.EventsMax);
+        settings.Set([.. TreeSettings.Head], _head.ToBytes());
+        settings.Set(TreeSettings.Of(TreeSettings.Events, _head.Index), change.ToBytes());
+        DropEvent(_head.Index - KeysHistory.EventsMax);
         return change.Show(Tree) with { TreeIndex = _head.Index };
     }
 
@@ -87,13 +87,13 @@ internal sealed class TreeEditor(PendingSettings settings, Moment now)
     {
         for (; nodesMax > 0; nodesMax--)
         {
-            if (settings.Next(SettingNames.Deleted) is not { } next
-                || !next.Key.AsSpan().StartsWith(SettingNames.Deleted))
+            if (settings.Next(TreeSettings.Deleted) is not { } next
+                || !next.Key.AsSpan().StartsWith(TreeSettings.Deleted))
             {
                 return;
             }
 
-            long directory = SettingNames.NumberIn(next.Key, SettingNames.Deleted.Length);
+            long directory = TreeSettings.NumberIn(next.Key, TreeSettings.Deleted.Length);
             var deleted = new NodePlace("", 0, "", new Node { Directory = directory });
             // At no time, because nobody else removes those that have expired.
             if (new NodeTree(settings, default).List(deleted).FirstOrDefault() is { } node)
@@ -110,7 +110,7 @@ internal sealed class TreeEditor(PendingSettings settings, Moment now)
     private void FreeDeleted(NodePlace place)
     {
         TakeOut(place);
-        if (place.Node.Modified < EventLog.FirstOf(_head))
+        if (place.Node.Modified < KeysHistory.FirstOf(_head))
         {
             DropValue(place.Node.Value.Id);
         }
@@ -123,10 +123,10 @@ internal sealed class TreeEditor(PendingSettings settings, Moment now)
     private void TakeOut(NodePlace place)
     {
         Forget(place, place.Node);
-        settings.Set(SettingNames.Node(place.Parent, place.Name), null);
+        settings.Set(TreeSettings.Node(place.Parent, place.Name), null);
         if (place.Node.IsDirectory)
         {
-            settings.Set(SettingNames.Of(SettingNames.Deleted, place.Node.Directory), []);
+            settings.Set(TreeSettings.Of(TreeSettings.Deleted, place.Node.Directory), []);
         }
     }
 
@@ -134,7 +134,7 @@ internal sealed class TreeEditor(PendingSettings settings, Moment now)
     {
         if (previous is { Lifetime.IsEndless: false })
         {
-            settings.Set(SettingNames.Deadline(previous.Lifetime.Deadline, place.Parent, place.Name), null);
+            settings.Set(TreeSettings.Deadline(previous.Lifetime.Deadline, place.Parent, place.Name), null);
         }
     }
 
@@ -143,7 +143,7 @@ internal sealed class TreeEditor(PendingSettings settings, Moment now)
     {
         if (value.Id != 0)
         {
-            settings.Set(SettingNames.ReplacedBy(NextIndex, value.Id), []);
+            settings.Set(TreeSettings.ReplacedBy(NextIndex, value.Id), []);
         }
     }
 
@@ -154,20 +154,20 @@ internal sealed class TreeEditor(PendingSettings settings, Moment now)
             return;
         }
 
-        settings.Set(SettingNames.Of(SettingNames.Events, index), null);
-        byte[] replaced = SettingNames.Of(SettingNames.Replaced, index);
+        settings.Set(TreeSettings.Of(TreeSettings.Events, index), null);
+        byte[] replaced = TreeSettings.Of(TreeSettings.Replaced, index);
         while (settings.Next(replaced) is { } next && next.Key.AsSpan().StartsWith(replaced))
         {
             settings.Set(next.Key, null);
-            DropValue(SettingNames.NumberIn(next.Key, replaced.Length));
+            DropValue(TreeSettings.NumberIn(next.Key, replaced.Length));
         }
     }
 
     private void DropValue(long value)
     {
-        for (int piece = 0; settings.Find(SettingNames.Value(value, piece)) is not null; piece++)
+        for (int piece = 0; settings.Find(TreeSettings.Value(value, piece)) is not null; piece++)
         {
-            settings.Set(SettingNames.Value(value, piece), null);
+            settings.Set(TreeSettings.Value(value, piece), null);
         }
     }
 }

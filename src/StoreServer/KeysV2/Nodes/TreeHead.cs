@@ -16,7 +16,7 @@ internal readonly record struct TreeHead(long Index, long LastDirectory)
 
     public static TreeHead Read(ISettings settings)
     {
-        var reader = new ProtoReader(settings.Find(SettingNames.Head));
+        var reader = new ProtoReader(settings.Find(TreeSettings.Head));
         var head = new TreeHead(0, Root);
         while (reader.Next())
         {

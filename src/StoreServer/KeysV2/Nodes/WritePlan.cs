@@ -4,7 +4,7 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
 /// <summary>The changes for some requests and their answers, valid if the tree is still as it was read.</summary>
-/// <param name="Expected">The setting <see cref="SettingNames.Head"/> at that time; null when there was none.</param>
+/// <param name="Expected">The setting <see cref="TreeSettings.Head"/> at that time; null when there was none.</param>
 /// <param name="Changes">All that changes.</param>
 /// <param name="Results">One for each request, in their order.</param>
 internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IReadOnlyList<KeysResult> Results)
@@ -16,7 +16,7 @@ internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IRea
     public int Expired { get; init; }
 
     /// <summary>Computes what requests do one after the other.</summary>
-    public static WritePlan Make(ISettings settings, IEnumerable<KeysRequest> requests, Moment now)
+    public static WritePlan Make(ISettings settings, IEnumerable<KeysRequest> requests, KeysMoment now)
     {
         var changes = new PendingSettings(settings);
         var editor = new TreeEditor(changes, now);
@@ -27,17 +27,17 @@ internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IRea
             results.Add(TreeWrites.Apply(editor, request));
         }
 
-        return new WritePlan(settings.Find(SettingNames.Head), changes, results) { Expired = editor.Expired };
+        return new WritePlan(settings.Find(TreeSettings.Head), changes, results) { Expired = editor.Expired };
     }
 
     /// <summary>Computes what is due without requests: removes nodes past their TTL and frees deleted ones.</summary>
-    public static WritePlan Tidy(ISettings settings, Moment now)
+    public static WritePlan Tidy(ISettings settings, KeysMoment now)
     {
         var changes = new PendingSettings(settings);
         var editor = new TreeEditor(changes, now);
         NodeExpiry.RemoveDue(changes, editor, TidiedMax);
         editor.FreeDeleted(TidiedMax);
-        return new WritePlan(settings.Find(SettingNames.Head), changes, []) { Expired = editor.Expired };
+        return new WritePlan(settings.Find(TreeSettings.Head), changes, []) { Expired = editor.Expired };
     }
 
     /// <summary>The request that makes the changes, if the tree is still the same.</summary>
@@ -47,7 +47,7 @@ internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IRea
         var changes = new ProtoBuffer();
         Changes.WriteTo(changes);
         var request = new ProtoBuffer();
-        SettingsApplier.Write(request, SettingNames.Head, Expected);
+        SettingsApplier.Write(request, TreeSettings.Head, Expected);
         request.Write(conditions);
         ConditionalRequest.Write(request, RequestKind.Settings, changes.Written);
         byte[] bytes = request.Written.ToArray();

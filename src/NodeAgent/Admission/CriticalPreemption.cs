@@ -1,0 +1,62 @@
+namespace Keelson.NodeAgent.Admission;
+
+/// <summary>
+/// Chooses the pods that end so that a critical one gets what it requests: the fewest guaranteed ones, then the fewest
+/// burstable ones, then the others (kubernetes, pkg/kubelet/preemption/preemption.go).
+/// </summary>
+internal static class CriticalPreemption
+{
+    private static readonly string[] Classes = ["Guaranteed", "Burstable", "BestEffort"];
+
+    /// <returns>Null if the end of all of them would not be enough.</returns>
+    public static IReadOnlyList<Pod>? Choose(Pod pod, IEnumerable<Pod> running, IReadOnlyList<Shortage> shortages)
+    {
+        List<Pod> candidates = [.. running.Where(other => PodImportance.MayPreempt(pod, other))];
+        if (Subtract(shortages, candidates).Count > 0)
+        {
+            return null;
+        }
+
+        List<Pod> chosen = [];
+        foreach (string quality in Classes)
+        {
+            List<Pod> own = candidates.FindAll(one => one.Status.QosClass == quality);
+            // Those of the lower classes would end before.
+            candidates.RemoveAll(own.Contains);
+            chosen.AddRange(ChooseNearest(own, Subtract(shortages, [.. chosen, .. candidates])));
+        }
+
+        return chosen;
+    }
+
+    /// <summary>Always the pod that leaves the least to be found.</summary>
+    private static List<Pod> ChooseNearest(List<Pod> pods, List<Shortage> shortages)
+    {
+        List<Pod> left = [.. pods];
+        List<Pod> chosen = [];
+        while (shortages.Count > 0)
+        {
+            Pod next = left.MinBy(pod => (
+                Distance(shortages, pod), PodAmounts.Of("memory", pod), PodAmounts.Of("cpu", pod)))!;
+            left.Remove(next);
+            chosen.Add(next);
+            shortages = Subtract(shortages, [next]);
+        }
+
+        return chosen;
+    }
+
+    /// <summary>How much of the shortages would remain. Each counts the same, whatever its unit.</summary>
+    private static double Distance(IReadOnlyList<Shortage> shortages, Pod pod) => shortages.Sum(shortage =>
+    {
+        double remaining = Math.Max(0, shortage.Amount - PodAmounts.Of(shortage.Resource, pod));
+        return Math.Pow(remaining / shortage.Amount, 2);
+    });
+
+    private static List<Shortage> Subtract(IReadOnlyList<Shortage> shortages, IReadOnlyCollection<Pod> pods) =>
+    [
+        .. shortages
+            .Select(one => one with { Amount = one.Amount - pods.Sum(pod => PodAmounts.Of(one.Resource, pod)) })
+            .Where(static one => one.Amount > 0),
+    ];
+}

@@ -1,0 +1,138 @@
+using Keelson.NodeAgent.Admission;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Images;
+using Keelson.NodeAgent.Logging;
+using Keelson.NodeAgent.Resources;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Workers;
+
+namespace Keelson.NodeAgent.Eviction;
+
+/// <summary>
+/// Ends pods, one at a time, while the node is short of memory or disk, and those that pass their own limits
+/// (kubernetes, pkg/kubelet/eviction/eviction_manager.go: synchronize).
+/// </summary>
+internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, ImageCleanup images)
+{
+    /// <summary>The containers have no time for more (the same file: immediateEvictionGracePeriodSeconds).</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
+
+    private readonly NodeResources _resources = new(agent);
+    private readonly EvictionThreshold[] _thresholds = EvictionThreshold.ParseAll(agent.Settings.EvictionHard);
+    private PodWorker? _ending;
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        while (agent.Settings.KeepsFiles || _thresholds.Length > 0)
+        {
+            try
+            {
+                await EnforceLimitsAsync(cancellation);
+                if (_thresholds.Length > 0)
+                {
+                    await LookAsync(cancellation);
+                }
+            }
+            catch (Exception exception) when (exception is RuntimeException or IOException)
+            {
+                agent.Logger.EvictionFailed(agent.NodeName, exception.Message);
+            }
+
+            await Task.Delay(agent.Settings.PressureCheckPeriod, agent.Time, cancellation);
+        }
+    }
+
+    /// <summary>Ends the pods that use more of the disk than they have allowed themselves.</summary>
+    private async Task EnforceLimitsAsync(CancellationToken cancellation)
+    {
+        PodWorker[] limited =
+        [
+            .. workers.List().Where(static one => one is { IsAdmitted: true, HasFinished: false, IsBeingEnded: false }
+                && StorageLimits.HasAny(one.Pod.Spec) && !PodImportance.IsCritical(one.Pod)),
+        ];
+        IReadOnlyList<PodUsage> pods = limited.Length == 0 ? []
+            : await _resources.ReadPodsAsync(limited.Select(static one => one.Pod), cancellation);
+        foreach ((PodWorker worker, PodUsage usage) in limited.Zip(pods))
+        {
+            if (StorageLimits.FindExcess(usage) is { } message)
+            {
+                agent.Events.Warning(usage.Pod, "", "Evicted", message);
+                worker.FreeDisk();
+                worker.End(new PodEnding("Evicted", message) { Grace = Grace });
+            }
+        }
+    }
+
+    private async Task LookAsync(CancellationToken cancellation)
+    {
+        (EvictionThreshold Threshold, ResourceSignal Signal)[] met = await FindMetAsync(cancellation);
+        agent.Pressure.Observe(
+            met.Select(static one => PressureRules.ConditionOf(one.Signal.Name)), agent.Clock.Now);
+        IReadOnlyList<PodWorker> pods = workers.List();
+        if (met.Length == 0 || pods.Any(one => one == _ending && !HasMadeRoom(one)))
+        {
+            return;
+        }
+
+        // Memory first: without it the node itself cannot go on.
+        (EvictionThreshold threshold, ResourceSignal signal) = met[0];
+        string resource = EvictionPlan.ResourceOf(signal.Name);
+        agent.Events.OfNode(agent.NodeName, "EvictionThresholdMet", $"Attempting to reclaim {resource}");
+        if (resource == EvictionPlan.Memory || !await FreeDiskAsync(pods, cancellation))
+        {
+            await EvictAsync(pods, threshold, signal, cancellation);
+        }
+    }
+
+    private static bool HasMadeRoom(PodWorker pod) => pod.HasFinished && (pod.HasFreedDisk || !pod.FreesDisk);
+
+    /// <summary>Removes what no pod needs any more. False if there was nothing.</summary>
+    private async Task<bool> FreeDiskAsync(IEnumerable<PodWorker> pods, CancellationToken cancellation)
+    {
+        PodWorker[] finished = [.. pods.Where(static one => one.HasFinished && !one.HasFreedDisk)];
+        foreach (PodWorker one in finished)
+        {
+            one.FreeDisk();
+        }
+
+        return await images.RemoveUnusedAsync(long.MaxValue, cancellation) > 0 || finished.Length > 0;
+    }
+
+    private async Task<(EvictionThreshold, ResourceSignal)[]> FindMetAsync(CancellationToken cancellation)
+    {
+        IReadOnlyList<ResourceSignal> signals = await _resources.ReadSignalsAsync(cancellation);
+        return
+        [
+            .. from threshold in _thresholds
+               from signal in signals
+               where threshold.IsMet(signal)
+               orderby signal.Name != EvictionThreshold.Memory
+               select (threshold, signal),
+        ];
+    }
+
+    private async Task EvictAsync(
+        IReadOnlyList<PodWorker> pods,
+        EvictionThreshold threshold,
+        ResourceSignal signal,
+        CancellationToken cancellation)
+    {
+        string resource = EvictionPlan.ResourceOf(signal.Name);
+        // A new pod that the node is about to refuse has nothing to give back.
+        IEnumerable<Pod> running =
+            pods.Where(static one => one.IsAdmitted && !one.HasFinished).Select(static one => one.Pod);
+        if (EvictionPlan.Choose(resource, await _resources.ReadPodsAsync(running, cancellation)) is { } chosen)
+        {
+            string message = EvictionPlan.Explain(chosen, threshold, signal);
+            _ending = pods.First(one => one.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);
+            agent.Events.Warning(chosen.Pod, "", "Evicted", message);
+            if (resource == EvictionPlan.Disk)
+            {
+                _ending.FreeDisk();
+            }
+
+            _ending.End(new PodEnding("Evicted", message) { Grace = Grace, Disruption = message });
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Logging;
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent.Logs;
+
+/// <summary>Keeps logs of running containers small (kubernetes, pkg/kubelet/logs/container_log_manager.go).</summary>
+/// <param name="agent">What the node's workers share.</param>
+/// <param name="find">The node's pod with a uid; null for none.</param>
+internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?> find)
+{
+    private readonly LogFiles _files = new(agent.Settings);
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        while (agent.Settings.LogDirectory.Length > 0)
+        {
+            await Task.Delay(agent.Settings.LogCheckPeriod, agent.Time, cancellation);
+            try
+            {
+                await RotateAsync(cancellation);
+            }
+            catch (Exception exception) when (exception is RuntimeException or IOException)
+            {
+                agent.Logger.RotationFailed(agent.NodeName, exception.Message);
+            }
+        }
+    }
+
+    internal async Task RotateAsync(CancellationToken cancellation)
+    {
+        foreach (RuntimeContainer one in await agent.Runtime.ListContainersAsync("", cancellation))
+        {
+            if (one.IsRunning && find(one.PodUid) is { } pod)
+            {
+                string path = _files.PathOf(pod, one);
+                if (!File.Exists(path) && await agent.Runtime.ContainerStatusAsync(one, cancellation) is { } status)
+                {
+                    // It was started while the node had its logs elsewhere.
+                    path = _files.PathOf(pod, status);
+                }
+
+                if (File.Exists(path) && new FileInfo(path).Length >= agent.Settings.LogBytesMax)
+                {
+                    await RotateAsync(path, one.Id, cancellation);
+                }
+            }
+        }
+    }
+
+    private async Task RotateAsync(string path, string container, CancellationToken cancellation)
+    {
+        string[] old = [.. Directory.GetFiles(Path.GetDirectoryName(path)!, Path.GetFileName(path) + ".*").Order()];
+        // The current file is one of them, and the one that it becomes another.
+        foreach (string oldest in old.SkipLast(Math.Max(0, agent.Settings.LogFilesMax - 2)))
+        {
+            File.Delete(oldest);
+        }
+
+        string time = agent.Time.GetUtcNow().ToString("yyyyMMdd-HHmmssfff", CultureInfo.InvariantCulture);
+        File.Move(path, $"{path}.{time}");
+        await agent.Runtime.ReopenContainerLogAsync(container, cancellation);
+    }
+}

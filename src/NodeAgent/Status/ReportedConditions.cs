@@ -1,0 +1,147 @@
+using Keelson.NodeAgent.Situation;
+
+namespace Keelson.NodeAgent.Status;
+
+/// <summary>The conditions that the node reports (kubernetes, pkg/kubelet/status/generate.go).</summary>
+internal static class ReportedConditions
+{
+    private const string True = "True";
+    private const string False = "False";
+
+    private const string Disruption = "DisruptionTarget";
+
+    private const string ResizePending = "PodResizePending";
+    private const string ResizeInProgress = "PodResizeInProgress";
+
+    private static readonly string[] Own =
+        ["PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled"];
+
+    /// <summary>Sets them in a status whose phase and containers are known already; others' conditions stay.</summary>
+    public static void Set(PodStatus status, PodSituation now)
+    {
+        List<PodCondition> before = status.Conditions ?? [];
+        List<PodCondition> others = before.FindAll(static one =>
+            !Own.Contains(one.Type) && one.Type is not (ResizePending or ResizeInProgress));
+        Verdict containers = ContainersReady(now.Spec, status);
+        Verdict[] verdicts =
+        [
+            new(now.Runtime.ReadySandbox is not null),
+            Initialized(now.Spec, status),
+            containers.IsTrue ? GatesReady(now.Spec, others) : containers,
+            containers,
+            new(true),
+        ];
+        status.Conditions =
+        [
+            .. others,
+            .. OfResize(now).Select(one =>
+                Condition(one.Type, one.Verdict, before.Find(other => other.Type == one.Type), now)),
+            .. Own.Zip(verdicts, (type, verdict) =>
+                Condition(type, verdict, before.Find(one => one.Type == type), now)),
+        ];
+        if (now.Ending is { Disruption.Length: > 0 } ending && !others.Exists(static one => one.Type == Disruption))
+        {
+            var disrupted = new Verdict(true, "TerminationByKubelet", ending.Disruption);
+            status.Conditions.Add(Condition(Disruption, disrupted, before: null, now));
+        }
+    }
+
+    /// <summary>Removes them from the status of a pod that never began; others' conditions stay.</summary>
+    public static void Clear(PodStatus status) => status.Conditions?.RemoveAll(static one => Own.Contains(one.Type));
+
+    /// <summary>The node has reported that the pod's sandbox is gone.</summary>
+    public static bool TellOfNoSandbox(PodStatus status) =>
+        status.Conditions?.Exists(static one => one.Type == Own[0] && one.Status == False) == true;
+
+    /// <summary>They are there only while they are true.</summary>
+    private static IEnumerable<(string Type, Verdict Verdict)> OfResize(PodSituation now)
+    {
+        ResizeMemory resize = now.Memory.Resize;
+        if (resize.Delay is { } delay && !now.IsEnding)
+        {
+            yield return (ResizePending, new Verdict(true, delay.Reason, delay.Message));
+        }
+
+        if (Allocation.Outdated(now).Any())
+        {
+            yield return (ResizeInProgress, new Verdict(true, resize.Fault?.Reason ?? "", resize.Fault?.Message ?? ""));
+        }
+    }
+
+    private static PodCondition Condition(string type, Verdict verdict, PodCondition? before, PodSituation now)
+    {
+        string status = verdict.IsTrue ? True : False;
+        return new PodCondition
+        {
+            Type = type,
+            Status = status,
+            Reason = verdict.Reason,
+            Message = verdict.Message,
+            ObservedGeneration = now.Pod.Metadata.Generation,
+            LastTransitionTime =
+                before?.Status == status ? before.LastTransitionTime : PodStatuses.Seconds(now.WallTime),
+        };
+    }
+
+    private static Verdict ContainersReady(PodSpec spec, PodStatus status)
+    {
+        if (status.Phase is PodPhases.Succeeded or PodPhases.Failed)
+        {
+            return new Verdict(false, status.Phase == PodPhases.Failed ? "PodFailed" : "PodCompleted");
+        }
+
+        IEnumerable<ContainerStatus> sidecars = (spec.InitContainers ?? []).Zip(status.InitContainerStatuses ?? [])
+            .Where(static one => ContainerRules.IsSidecar(one.First)).Select(static one => one.Second);
+        // The containers come in the order of the spec.
+        IEnumerable<ContainerStatus> main = (spec.Containers ?? [])
+            .Select(one => status.ContainerStatuses?.Find(other => other.Name == one.Name)).OfType<ContainerStatus>();
+        string[] unready = [.. sidecars.Concat(main).Where(static one => !one.Ready).Select(static one => one.Name)];
+        return unready.Length == 0
+            ? new Verdict(true)
+            : new Verdict(
+                false, "ContainersNotReady", $"containers with unready status: [{string.Join(' ', unready)}]");
+    }
+
+    private static Verdict Initialized(PodSpec spec, PodStatus status)
+    {
+        if (status.Phase == PodPhases.Succeeded)
+        {
+            return new Verdict(true, "PodCompleted");
+        }
+
+        // Once a main container has started, a sidecar that restarts changes nothing.
+        bool hasStarted = status.ContainerStatuses?.Exists(static one => one.Started == true
+            || one.State.Terminated is not null || one.LastState.Terminated is not null) == true;
+        string[] missing =
+        [
+            .. (spec.InitContainers ?? []).Zip(status.InitContainerStatuses ?? [])
+                .Where(static one =>
+                    ContainerRules.IsSidecar(one.First) ? one.Second.Started != true : !one.Second.Ready)
+                .Select(static one => one.First.Name),
+        ];
+        return hasStarted || missing.Length == 0
+            ? new Verdict(true)
+            : new Verdict(
+                false, "ContainersNotInitialized", $"containers with incomplete status: [{string.Join(' ', missing)}]");
+    }
+
+    private static Verdict GatesReady(PodSpec spec, List<PodCondition> conditions)
+    {
+        string[] faults =
+        [
+            .. (spec.ReadinessGates ?? [])
+                .Select(gate => FaultOf(gate.ConditionType, conditions.Find(one => one.Type == gate.ConditionType)))
+                .OfType<string>(),
+        ];
+        return faults.Length == 0
+            ? new Verdict(true)
+            : new Verdict(false, "ReadinessGatesNotReady", string.Join(", ", faults));
+    }
+
+    private static string? FaultOf(string gate, PodCondition? condition) =>
+        condition is null ? $"corresponding condition of pod readiness gate \"{gate}\" does not exist."
+        : condition.Status == True ? null
+        : $"the status of pod readiness gate \"{gate}\" is not \"True\", but {condition.Status}";
+
+    private readonly record struct Verdict(bool IsTrue, string Reason = "", string Message = "");
+}

@@ -1,0 +1,21 @@
+using Keelson.Store.Host.Threads;
+
+namespace Keelson.Store.Host.Proposals;
+
+/// <summary>How the caller of a method of the embedding API waits for its result.</summary>
+/// <param name="Cancellation">Ends the wait.</param>
+/// <param name="Waits">
+/// Whether the calling thread waits inside the call, which therefore awaits nothing.
+/// </param>
+internal readonly record struct StoreCaller(CancellationToken Cancellation, bool Waits = false)
+{
+    public static StoreCaller Waiting => new(default, Waits: true);
+
+    public ContinuesOn ContinuesOn => Waits ? ContinuesOn.WaitingThread : ContinuesOn.OwnThread;
+
+    /// <summary>
+    /// Await it at the start of a call: see <see cref="CallerThread.LeaveAsync"/>. A blocking call stays on its thread.
+    /// </summary>
+    public CallerThread.Leaving LeaveAsync() =>
+        Waits ? new CallerThread.Leaving(stays: true) : CallerThread.LeaveAsync();
+}

@@ -1,0 +1,98 @@
+using System.Text;
+using Keelson.Etcd;
+using Keelson.Store;
+using Keelson.StoreServer.KeysV2.Nodes;
+using Keelson.StoreServer.Serving;
+
+namespace Keelson.StoreServer.KeysV2;
+
+/// <summary>
+/// Shows v3 keys as nodes, for paths that the tree does not have: <c>/registry/pods</c> is the key of that name or a
+/// directory of the keys below it. It cannot be written to.
+/// </summary>
+internal sealed class V3KeyView(ServedStore store)
+{
+    /// <summary>Keys of v3 begin with a slash or without one.</summary>
+    private static readonly string[] Starts = ["/", ""];
+
+    /// <summary>Null when there are no such keys.</summary>
+    /// <param name="path">The path that the tree does not have.</param>
+    /// <param name="isRecursive">Whether directories list what is below them.</param>
+    /// <param name="permission">Why it may be read.</param>
+    /// <exception cref="StoreException">Stopped, or the permission is gone.</exception>
+    public KeysEvent? Find(string path, bool isRecursive, KeysPermission permission)
+    {
+        foreach (string start in Starts)
+        {
+            var keys = new V3KeyPages(store.Engine, isRecursive, permission.Changed);
+            byte[] key = Encoding.UTF8.GetBytes(start + path[1..]);
+            if (Find(keys, key, path) is { } found)
+            {
+                return new KeysEvent(KeysAction.Get, found.IsDirectory
+                    ? found with { Nodes = List(keys, [.. key, (byte)'/'], path, isRecursive) }
+                    : found);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The refusal of a write that would hide v3 keys; null when there are none in its way.</summary>
+    /// <param name="missing">The first path on the way to the node that the tree does not have.</param>
+    /// <param name="index">The tree's index.</param>
+    /// <param name="permission">Why they may be read.</param>
+    /// <exception cref="StoreException">Stopped, or the permission is gone.</exception>
+    public KeysError? Refuse(string missing, long index, KeysPermission permission) =>
+        Find(missing, isRecursive: false, permission) is null
+            ? null
+            : new KeysError(
+                KeysErrorCode.ReservedPrefix,
+                $"{missing} shows keys of the v3 API and can only be written with it", index);
+
+    /// <summary>A key with others below it is a directory, since v2 has no node that is both.</summary>
+    private static ShownNode? Find(V3KeyPages keys, byte[] key, string path) =>
+        IsDirectory(keys, key) ? new ShownNode(path) { IsDirectory = true }
+        : keys.Next(key) is { } found && found.Key.Span.SequenceEqual(key) ? Show(found, path)
+        : null;
+
+    private static bool IsDirectory(V3KeyPages keys, ReadOnlySpan<byte> key)
+    {
+        byte[] below = [.. key, (byte)'/'];
+        return keys.Next(below) is { } first && first.Key.Span.StartsWith(below);
+    }
+
+    private static IEnumerable<ShownNode> List(V3KeyPages keys, byte[] directory, string path, bool isRecursive)
+    {
+        byte[] from = directory;
+        while (keys.Next(from) is { } next && next.Key.Span.StartsWith(directory))
+        {
+            ReadOnlyMemory<byte> rest = next.Key[directory.Length..];
+            int slash = rest.Span.IndexOf((byte)'/');
+            byte[] name = rest[..(slash < 0 ? rest.Length : slash)].ToArray();
+            string place = NodePath.Join(path, Encoding.UTF8.GetString(name));
+            bool isShown = name.Length > 0 && name[0] != '_';
+            // The character after a slash is a zero: it ends the keys below this name.
+            from = slash < 0 ? [.. next.Key.Span, 0] : [.. directory, .. name, (byte)'/' + 1];
+            if (isShown && slash < 0 && !IsDirectory(keys, next.Key.Span))
+            {
+                yield return Show(next, place);
+            }
+            else if (isShown && slash >= 0)
+            {
+                byte[] below = [.. directory, .. name, (byte)'/'];
+                yield return new ShownNode(place)
+                {
+                    IsDirectory = true,
+                    Nodes = isRecursive ? List(keys, below, place, isRecursive) : null,
+                };
+            }
+        }
+    }
+
+    private static ShownNode Show(StoredValue found, string path) => new(path)
+    {
+        Value = found.Value,
+        Modified = found.ModRevision.Value,
+        Created = found.CreateRevision.Value,
+    };
+}
