@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Base;
 
 namespace Keelson.Client;
 
@@ -11,12 +12,11 @@ namespace Keelson.Client;
 /// <param name="name">Tells those apart that begin at the same time.</param>
 internal sealed class Backoff(TimeProvider time, string name)
 {
-    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(800);
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(30);
+    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(800), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan WellAfter = TimeSpan.FromMinutes(2);
 
     private readonly Random _random = new(SeedOf(time, name));
-    private TimeSpan _next = Shortest;
+    private TimeSpan _next = Pause.First;
     private long _last = time.GetTimestamp();
 
     /// <summary>A duration between the given one and that much more by chance.</summary>
@@ -26,12 +26,12 @@ internal sealed class Backoff(TimeProvider time, string name)
     {
         if (time.GetElapsedTime(_last) > WellAfter)
         {
-            _next = Shortest;
+            _next = Pause.First;
         }
 
         _last = time.GetTimestamp();
         TimeSpan pause = Jitter(_next);
-        _next = _next * 2 < Longest ? _next * 2 : Longest;
+        _next = Pause.After(_next);
         return pause;
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Google.Protobuf;
+using Keelson.Base;
 using Keelson.Base.Seams;
 using Keelson.Etcd;
 using Keelson.Rpc;
@@ -34,7 +35,6 @@ namespace Keelson.Cluster;
 public sealed class ClusterStore : IAsyncDisposable
 {
     private static readonly TimeSpan HealthMax = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan HealthPause = TimeSpan.FromMilliseconds(100);
 
     private readonly StoreNode _node;
     private readonly KeyValueStore _store;
@@ -196,7 +196,7 @@ public sealed class ClusterStore : IAsyncDisposable
         RpcStatus status = (await _node.Members.ChangeAsync(kind, request, cancellationToken)).Status;
         while (status == EtcdErrors.Unhealthy && Stopwatch.GetElapsedTime(started) < HealthMax)
         {
-            await Task.Delay(HealthPause, cancellationToken);
+            await Task.Delay(RetryPauses.UntilReady, cancellationToken);
             status = (await _node.Members.ChangeAsync(kind, request, cancellationToken)).Status;
         }
 

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Store;
 using Microsoft.Extensions.Configuration;
@@ -8,8 +9,6 @@ namespace Keelson.Extensions;
 internal sealed class StoreConfigurationProvider(IKeelsonStore store, string prefix)
     : ConfigurationProvider, IDisposable
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
-
     private readonly Lock _reading = new();
     private readonly CancellationTokenSource _disposed = new();
     private Task? _follower;
@@ -80,7 +79,7 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
         {
             // A store that is replicated may be unable to answer for a while, and so may a disk. The first one stops
             // without a cause when it takes over the state of another member.
-            await Task.Delay(RetryPause, _disposed.Token);
+            await Task.Delay(RetryPauses.AfterFailure, _disposed.Token);
         }
 
         return seen;

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Client.Events;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
@@ -27,8 +28,6 @@ public sealed class NodeAgentHost : IAsyncDisposable
     /// <summary>The version of Kubernetes whose node agent this stands in for.</summary>
     public static readonly string Version =
         $"v1.34.0+keelson.{typeof(NodeAgentHost).Assembly.GetName().Version?.ToString(3)}";
-
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly NodeAgentOptions _options;
     private readonly AgentContext _agent;
@@ -229,7 +228,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
                 _agent.Logger.RuntimeEventsInterrupted(_agent.NodeName, exception.Message);
             }
 
-            await Task.Delay(RetryDelay, _agent.Time, cancellation);
+            await Task.Delay(RetryPauses.AfterFailure, _agent.Time, cancellation);
         }
     }
 }

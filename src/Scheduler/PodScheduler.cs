@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Client.Caches;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.PolicyV1;
@@ -12,9 +13,6 @@ namespace Keelson.Scheduler;
 /// </summary>
 public sealed class PodScheduler
 {
-    /// <summary>After a failure, so that one that repeats does not fill the log.</summary>
-    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
-
     private readonly SchedulerOptions _options;
     private readonly ClusterChanges _changes = new();
     private readonly SchedulerCore _core;
@@ -90,7 +88,7 @@ public sealed class PodScheduler
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             _options.Logger.SchedulingFailed(failure);
-            await Task.Delay(FailurePause, _options.Time, cancellation);
+            await Task.Delay(RetryPauses.AfterFailure, _options.Time, cancellation);
         }
     }
 

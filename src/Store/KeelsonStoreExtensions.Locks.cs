@@ -1,11 +1,10 @@
+using Keelson.Base;
 
 namespace Keelson.Store;
 
 // Leases that renew themselves, and what is built on them: locks and elections.
 public static partial class KeelsonStoreExtensions
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
-
     /// <summary>Grants a lease and renews it until it is disposed.</summary>
     /// <param name="store">The store.</param>
     /// <param name="timeToLive">
@@ -133,7 +132,7 @@ public static partial class KeelsonStoreExtensions
                     or StoreError.Stopped && exception.InnerException is null)
             {
                 // A store stops without a cause when it takes over the state of another member.
-                await Task.Delay(RetryPause, options.TimeProvider, cancellationToken);
+                await Task.Delay(RetryPauses.AfterFailure, options.TimeProvider, cancellationToken);
             }
         }
     }

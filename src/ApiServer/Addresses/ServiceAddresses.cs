@@ -19,7 +19,6 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A server whose store is away ends without saying so; its lease runs out.</summary>
     private static readonly TimeSpan LeavingMax = TimeSpan.FromSeconds(1);
@@ -72,7 +71,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         {
             while (await TryStartAsync(limit) is not null)
             {
-                await Task.Delay(Pause, _time, limit.Token);
+                await Task.Delay(RetryPauses.UntilReady, _time, limit.Token);
             }
         }
         catch (OperationCanceledException exception)

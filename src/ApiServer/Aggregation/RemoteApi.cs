@@ -17,8 +17,8 @@ internal sealed class RemoteApi
     /// <summary>Upstream's.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
-    /// <summary>While the server does not answer. The pause doubles up to <see cref="Interval"/>.</summary>
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
+    /// <summary>While the server does not answer.</summary>
+    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(250), Interval);
 
     private readonly APIService _service;
     private readonly AggregationServices _services;
@@ -60,7 +60,7 @@ internal sealed class RemoteApi
         using HttpMessageInvoker client = _unavailable.Client;
         await using ITimer timer =
             _services.Time.CreateTimer(_ => Wake(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
-        TimeSpan pause = FirstPause;
+        TimeSpan pause = Pause.First;
         try
         {
             await foreach (bool _ in _wake.Reader.ReadAllAsync(stop))
@@ -71,7 +71,7 @@ internal sealed class RemoteApi
                 _checked.TrySetResult();
                 bool isSettled = isTold && found!.Reason != "FailedDiscoveryCheck";
                 timer.Change(isSettled ? Interval : pause, Timeout.InfiniteTimeSpan);
-                pause = isSettled ? FirstPause : TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, Interval.Ticks));
+                pause = isSettled ? Pause.First : Pause.After(pause);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

@@ -7,8 +7,7 @@ namespace Keelson.ApiServer.Definitions;
 /// <summary>Does a piece of work whenever it is woken, and again after a growing pause while it is not done.</summary>
 internal sealed class WakeLoop(TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
+    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
 
@@ -21,7 +20,7 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
     {
         await using ITimer timer =
             time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        TimeSpan pause = FirstPause;
+        TimeSpan pause = Pause.First;
         try
         {
             // ReadAllAsync would go on in the thread pool, where no simulation can follow.
@@ -29,7 +28,7 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
             {
                 bool isDone = await TryAsync(work, stop);
                 timer.Change(isDone ? Timeout.InfiniteTimeSpan : pause, Timeout.InfiniteTimeSpan);
-                pause = isDone ? FirstPause : TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, PauseMax.Ticks));
+                pause = isDone ? Pause.First : Pause.After(pause);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

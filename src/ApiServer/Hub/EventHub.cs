@@ -17,7 +17,6 @@ namespace Keelson.ApiServer.Hub;
 internal sealed class EventHub : IAsyncDisposable
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly ObjectStorage _storage;
     private readonly TimeProvider _time;
@@ -117,7 +116,7 @@ internal sealed class EventHub : IAsyncDisposable
             try
             {
                 await FollowAsync(_stopping.Token);
-                await Task.Delay(RetryPause, _time, _stopping.Token);
+                await Task.Delay(RetryPauses.UntilReady, _time, _stopping.Token);
             }
             catch (OperationCanceledException)
             {

@@ -16,8 +16,7 @@ namespace Keelson.ApiServer.Hub;
 internal sealed class LateObjects(
     ObjectStorage storage, Lock taking, Action<KindFeed, StoreEvent> apply, TimeProvider time)
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
+    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(5));
 
     private readonly Dictionary<string, (KindFeed Feed, Revision Revision)> _missing = [];
     private bool _isReading;
@@ -54,7 +53,7 @@ internal sealed class LateObjects(
         await Task.Yield();
         try
         {
-            for (TimeSpan pause = FirstPause; List() is [_, ..] keys;)
+            for (TimeSpan pause = Pause.First; List() is [_, ..] keys;)
             {
                 foreach (string key in keys)
                 {
@@ -62,7 +61,7 @@ internal sealed class LateObjects(
                 }
 
                 await Task.Delay(pause, time, stop);
-                pause = pause < PauseMax / 2 ? pause * 2 : PauseMax;
+                pause = Pause.After(pause);
             }
         }
         catch (OperationCanceledException)

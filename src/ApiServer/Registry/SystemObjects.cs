@@ -17,7 +17,6 @@ internal static class SystemObjects
     public const string ManagedLabel = "kube-aggregator.kubernetes.io/automanaged";
 
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Creates those that are missing, and waits for the store if necessary.</summary>
     /// <exception cref="IOException">The store did not answer in time.</exception>
@@ -33,7 +32,7 @@ internal static class SystemObjects
             };
             while (!await TryCreateAsync(writer, value, request))
             {
-                await Task.Delay(Pause, time, limit.Token);
+                await Task.Delay(RetryPauses.UntilReady, time, limit.Token);
             }
         }
 

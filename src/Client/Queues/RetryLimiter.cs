@@ -1,3 +1,5 @@
+using Keelson.Base;
+
 namespace Keelson.Client.Queues;
 
 /// <summary>
@@ -7,8 +9,7 @@ namespace Keelson.Client.Queues;
 internal sealed class RetryLimiter<TKey>(TimeProvider time)
     where TKey : notnull
 {
-    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(1000);
+    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromSeconds(1000));
 
     private readonly Lock _lock = new();
     private readonly Dictionary<TKey, int> _failures = [];
@@ -21,9 +22,9 @@ internal sealed class RetryLimiter<TKey>(TimeProvider time)
         {
             int failures = _failures.GetValueOrDefault(key);
             _failures[key] = failures + 1;
-            TimeSpan own = failures < 20 ? Shortest * (1 << failures) : Longest;
+            TimeSpan own = Pause.AfterFailures(failures + 1);
             TimeSpan common = _together.Reserve();
-            return common > own ? common : own < Longest ? own : Longest;
+            return common > own ? common : own;
         }
     }
 

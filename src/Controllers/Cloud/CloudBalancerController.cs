@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Keelson.Base;
 using Keelson.Client.Caches;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
@@ -13,7 +14,7 @@ namespace Keelson.Controllers.Cloud;
 /// </summary>
 internal sealed class CloudBalancerController : IController
 {
-    private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(5);
+    private static readonly GrowingPause Pause = new(CloudCalls.Pause, TimeSpan.FromMinutes(5));
 
     private readonly ICloudBalancers? _cloud;
     private readonly TimeProvider _time;
@@ -94,8 +95,7 @@ internal sealed class CloudBalancerController : IController
     /// <summary>Until a call that failed is repeated. The pause doubles.</summary>
     private TimeSpan Wait(Call failed)
     {
-        double pause =
-            Math.Min(CloudCalls.Pause.TotalSeconds * Math.Pow(2, failed.Failures - 1), PauseMax.TotalSeconds);
+        double pause = Pause.AfterFailures(failed.Failures).TotalSeconds;
         return TimeSpan.FromSeconds(Math.Max(0, pause - _time.GetElapsedTime(failed.At).TotalSeconds));
     }
 

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Pods;
 using Keelson.Objects.CoreV1;
@@ -7,8 +8,7 @@ namespace Keelson.Controllers.Jobs;
 /// <summary>Failures in a row delay the next pod (kubernetes, pkg/controller/job/backoff_utils.go).</summary>
 internal static class JobBackoff
 {
-    private static readonly TimeSpan First = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
+    private static readonly GrowingPause Pause = new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(10));
 
     /// <summary>For a job whose pods are all alike: nothing if one may begin now.</summary>
     public static TimeSpan Left(IEnumerable<Pod> pods, Moment now)
@@ -29,8 +29,7 @@ internal static class JobBackoff
     /// <param name="now">The current time.</param>
     public static TimeSpan Left(int failures, DateTimeOffset last, Moment now)
     {
-        TimeSpan delay = First * Math.Pow(2, Math.Min(failures - 1, 10));
-        TimeSpan left = (delay < Longest ? delay : Longest) - now.Since(last);
+        TimeSpan left = Pause.AfterFailures(failures) - now.Since(last);
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Keelson.Base;
 using Keelson.Client;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
@@ -17,8 +18,7 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
 {
     private const string Failed = "FailedMount";
 
-    private static readonly TimeSpan RetryDelayFirst = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(5);
+    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(5));
 
     private readonly IVolumeType[] _types = agent.Settings.KeepsFiles ? VolumeTypes.For(agent) : [];
 
@@ -111,8 +111,7 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
 
     private PodFolder FolderOf(Pod pod) => new(agent.Settings.DataDirectory, pod.Metadata.Uid);
 
-    private DateTimeOffset RetryTimeAfter(int failures) => agent.Clock.Now
-        + (failures > 4 ? RetryDelayMax : RetryDelayFirst * (1 << (failures - 1)));
+    private DateTimeOffset RetryTimeAfter(int failures) => agent.Clock.Now + Pause.AfterFailures(failures);
 
     private async Task ReleaseAsync(PodFolder folder, CancellationToken cancellation)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Keelson.Base;
 using Keelson.Client;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
@@ -15,9 +16,6 @@ namespace Keelson.NodeAgent.Workers;
 /// </summary>
 internal sealed class PodWorker
 {
-    /// <summary>After an error of the API server or the runtime.</summary>
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
     private readonly AgentContext _agent;
     private readonly IPodReporter _reporter;
     private readonly PodAdmission _admission;
@@ -127,7 +125,7 @@ internal sealed class PodWorker
                 }
 
                 lastFault = exception.Message;
-                await Task.Delay(RetryDelay, _agent.Time, cancellation);
+                await Task.Delay(RetryPauses.AfterFailure, _agent.Time, cancellation);
             }
         }
     }
@@ -191,7 +189,7 @@ internal sealed class PodWorker
 
         if (plan.Steps.Count == 0)
         {
-            await _wake.WaitAsync(isReported ? plan.LookAgainAt : now.Now + RetryDelay, cancellation);
+            await _wake.WaitAsync(isReported ? plan.LookAgainAt : now.Now + RetryPauses.AfterFailure, cancellation);
         }
 
         return false;

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Scheduler.Cluster;
 
 namespace Keelson.Scheduler.Queue;
@@ -5,8 +6,7 @@ namespace Keelson.Scheduler.Queue;
 /// <summary>A pod that waits for a node.</summary>
 internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
 {
-    private static readonly TimeSpan BackoffMin = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan BackoffMax = TimeSpan.FromSeconds(10);
+    private static readonly GrowingPause Pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
 
     public Pod Pod { get; set; } = pod;
 
@@ -31,9 +31,8 @@ internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
     /// <summary>Each failure in a row doubles the pause.</summary>
     public void Rest(TimeSpan now)
     {
-        TimeSpan backoff = BackoffMin * Math.Pow(2, Math.Min(Attempts, 10));
         Attempts++;
-        RestsUntil = now + (backoff < BackoffMax ? backoff : BackoffMax);
+        RestsUntil = now + Pause.AfterFailures(Attempts);
     }
 
     /// <summary>No node can run the pod: it waits for a change that may help.</summary>

@@ -14,9 +14,6 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
 {
     private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>While a received state takes the place of this member's own, everything is refused at once.</summary>
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
-
     /// <summary>
     /// Returns when the cluster has agreed, which proves too that the log can be written: so long as there is no
     /// quorum it tries again (etcd 3.5, server.go: publishV3).
@@ -36,7 +33,8 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
             }
 
             logger.PublishFailed(identity.Member.ToString(), error.ToString());
-            await Task.Delay(RetryPause, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // While a received state takes the place of this member's own, everything is refused at once.
+            await Task.Delay(RetryPauses.UntilReady, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

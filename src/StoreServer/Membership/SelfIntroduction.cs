@@ -21,7 +21,6 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly string[] _urls = [.. options.InitialAdvertisePeerUrls.Select(static url => url.ToString())];
 
@@ -46,7 +45,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
                 obstacle = Explain(await MakeRoomAsync(existing, here, cancellation));
             }
 
-            await Task.Delay(Pause, cancellation);
+            await Task.Delay(RetryPauses.UntilReady, cancellation);
         }
 
         throw new IOException($"the cluster at {string.Join(", ", options.Introducers)} did not add this member: "

@@ -15,8 +15,6 @@ internal sealed class ProxyMembers(Upstream upstream, GrpcProxyOptions options, 
 {
     public const string ListPath = "/etcdserverpb.Cluster/MemberList";
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
-
     private byte[] Prefix => Encoding.UTF8.GetBytes($"{options.Namespace}{options.ResolverPrefix}/");
 
     public async ValueTask<RpcResult<MemberListResponse>> ListAsync(RpcCall call)
@@ -48,7 +46,7 @@ internal sealed class ProxyMembers(Upstream upstream, GrpcProxyOptions options, 
             RpcStatus end = lease.IsOK ? await HoldAsync(lease.Value.Lease, stopping) : lease.Status;
             stopping.ThrowIfCancellationRequested();
             logger.CannotRegister($"{end}");
-            await Task.Delay(RetryPause, stopping);
+            await Task.Delay(RetryPauses.AfterFailure, stopping);
         }
     }
 

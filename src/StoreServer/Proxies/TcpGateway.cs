@@ -15,7 +15,6 @@ public sealed class TcpGateway : IAsyncDisposable
     private const int PieceBytes = 16 << 10;
 
     private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _room = new(ConnectionsMax);
@@ -100,7 +99,7 @@ public sealed class TcpGateway : IAsyncDisposable
                 stopping.ThrowIfCancellationRequested();
                 // Without file descriptors accept fails at once, again and again.
                 _logger.AcceptFailed(exception.Message);
-                await Task.Delay(AcceptPause, stopping);
+                await Task.Delay(RetryPauses.AfterFailedAccept, stopping);
             }
         }
     }

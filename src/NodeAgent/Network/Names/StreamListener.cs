@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Keelson.Base;
 
 namespace Keelson.NodeAgent.Network.Names;
 
@@ -8,8 +9,6 @@ namespace Keelson.NodeAgent.Network.Names;
 /// </summary>
 internal sealed class StreamListener(Responder responder, NameCounters counters, NameServerOptions options)
 {
-    private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
-
     private readonly Lock _lock = new();
     private readonly HashSet<StreamConnection> _open = [];
 
@@ -28,7 +27,7 @@ internal sealed class StreamListener(Responder responder, NameCounters counters,
             catch (Exception exception) when (exception is SocketException or OperationCanceledException)
             {
                 // The process may be out of descriptors.
-                await Task.WhenAny(Task.Delay(AcceptPause, options.Time, stop));
+                await Task.WhenAny(Task.Delay(RetryPauses.AfterFailedAccept, options.Time, stop));
             }
         }
 

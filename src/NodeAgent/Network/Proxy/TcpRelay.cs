@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base;
 using Keelson.Network.Services;
 
 namespace Keelson.NodeAgent.Network.Proxy;
@@ -12,7 +13,6 @@ internal sealed class TcpRelay : IAsyncDisposable
 
     private const int BufferBytes = 16 << 10;
     private const int SilenceSeconds = 60;
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(100);
 
     private readonly Socket _listener;
     private readonly IPEndPoint _target;
@@ -84,7 +84,7 @@ internal sealed class TcpRelay : IAsyncDisposable
             {
                 _ = isTaken ? _free.Release() : 0;
                 // No descriptor is free, for example.
-                await Task.Delay(_stop.IsCancellationRequested ? TimeSpan.Zero : PauseAfterFailure, time);
+                await Task.Delay(_stop.IsCancellationRequested ? TimeSpan.Zero : RetryPauses.AfterFailedAccept, time);
             }
         }
     }

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Csi;
 using Keelson.Objects.StorageV1;
@@ -14,15 +15,14 @@ internal sealed class NodeAttachments(AgentContext agent)
 {
     private const string Step = "WaitForAttach";
 
-    private static readonly TimeSpan PauseFirst = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
+    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
 
     /// <returns>What the driver said when it attached the volume.</returns>
     /// <exception cref="VolumeException">It is not attached in time.</exception>
     public async Task<Dictionary<string, string>> WaitAsync(CsiRecord record, CancellationToken cancellation)
     {
         DateTimeOffset end = agent.Clock.Now + agent.Settings.DriverTimeout;
-        TimeSpan pause = PauseFirst;
+        TimeSpan pause = Pause.First;
         while ((await ReportAsync(cancellation)).VolumesAttached?.Exists(one => one.Name == record.UniqueName) != true)
         {
             if (agent.Clock.Now >= end)
@@ -31,7 +31,7 @@ internal sealed class NodeAttachments(AgentContext agent)
             }
 
             await Task.Delay(pause, agent.Time, cancellation);
-            pause = pause * 2 < PauseMax ? pause * 2 : PauseMax;
+            pause = Pause.After(pause);
         }
 
         string name = CsiNames.OfAttachment(record.Driver, record.Handle, agent.NodeName);

@@ -13,9 +13,7 @@ internal sealed class BoundedListener : IConnectionListener
     /// <summary>
     /// After a failed accept, Go's net/http waits for the same time and doubles it (Go 1.22, Server.Serve).
     /// </summary>
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
-
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
+    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromSeconds(1));
 
     private readonly CancellationTokenSource _unbound = new();
     private readonly Func<CancellationToken, ValueTask<ConnectionContext>> _accept;
@@ -98,7 +96,7 @@ internal sealed class BoundedListener : IConnectionListener
             catch (SocketException exception) when (!_unbound.IsCancellationRequested)
             {
                 bool isFirst = pause == TimeSpan.Zero;
-                pause = isFirst ? FirstPause : TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, PauseMax.Ticks));
+                pause = Pause.After(pause);
                 // The connection was reset while it waited in the kernel's queue, which needs no delay (accept(2),
                 // ECONNABORTED).
                 if (exception.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset)
