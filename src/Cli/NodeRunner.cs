@@ -48,19 +48,20 @@ internal static class NodeRunner
             logger.LogWarnings(Systemd.SayReady());
 
             Task first = await Task.WhenAny(signals.Received, node.Failed, node.Removed);
-            if (beside is not null)
+            if (first == node.Removed)
             {
-                await beside.DisposeAsync();
+                // It can answer nothing any more, and each call of the other parts would wait for its timeout.
+                await node.StopAsync(StoreNode.RemovedReason);
             }
 
-            if (first == node.Failed)
+            await (beside?.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (first == signals.Received)
             {
-                return ExitCode.Failure;
+                await node.StopAsync(await signals.Received);
             }
 
             // A removed member exits with success, as etcd's does, so that service managers do not restart it.
-            await node.StopAsync(first == node.Removed ? StoreNode.RemovedReason : await signals.Received);
-            return ExitCode.Success;
+            return first == node.Failed ? ExitCode.Failure : ExitCode.Success;
         }
     }
 }
