@@ -9,6 +9,9 @@ internal sealed record Chain(string Name, string Rules) : TableItem
     /// <summary>Where the kernel enters the chain; empty for one that other chains lead to.</summary>
     public string Hook { get; init; } = "";
 
+    /// <summary>Whether its name stands for these rules only, so that writing it again changes nothing.</summary>
+    public bool IsShared { get; init; }
+
     public override (string Place, string Name) Id => (Keyword, Name);
 
     public IReadOnlyList<string> Lines => Rules.Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -17,6 +20,6 @@ internal sealed record Chain(string Name, string Rules) : TableItem
     public static Chain Shared(string prefix, IEnumerable<string> rules)
     {
         string text = string.Join('\n', rules);
-        return new Chain(ContentNames.Of(prefix, text), text);
+        return new Chain(ContentNames.Of(prefix, text), text) { IsShared = true };
     }
 }

@@ -15,27 +15,39 @@ internal sealed class NftScript(IPFamily family)
     /// <summary>Makes the table if it is not there.</summary>
     public NftScript EmptyChains() => Command("add table").Command("flush table");
 
+    /// <summary>Writes the shared chains, and declares what they may name. Nothing if there are none.</summary>
+    public NftScript Prepare(IReadOnlyList<TableItem> items)
+    {
+        Chain[] shared = [.. items.OfType<Chain>().Where(static one => one.IsShared)];
+        if (shared.Length == 0)
+        {
+            return this;
+        }
+
+        Command("add table");
+        foreach (NamedSet set in items.OfType<NamedSet>())
+        {
+            Declare(set);
+        }
+
+        foreach (Chain chain in items.OfType<Chain>().Where(static one => one is { IsShared: false, Hook: "" }))
+        {
+            Command("add chain", chain.Name);
+        }
+
+        return Write(shared);
+    }
+
     /// <summary>What is there under the same names is overwritten, but for elements.</summary>
     public NftScript Add(IReadOnlyList<TableItem> items)
     {
         foreach (NamedSet set in items.OfType<NamedSet>())
         {
             Declare(set);
+            Reset(set);
         }
 
-        // A rule can only name a chain that is there.
-        Chain[] chains = [.. items.OfType<Chain>()];
-        foreach (Chain chain in chains)
-        {
-            Command("add chain", chain.Hook.Length > 0 ? $"{chain.Name} {{ {chain.Hook}; }}" : chain.Name);
-            Command("flush chain", chain.Name);
-        }
-
-        foreach (string rule in chains.SelectMany(static one => one.Lines.Select(line => $"{one.Name} {line}")))
-        {
-            Command("add rule", rule);
-        }
-
+        Write([.. items.OfType<Chain>()]);
         return Change(
             "add", items.OfType<Element>(), static one => one.Value.Length > 0 ? $"{one.Key} : {one.Value}" : one.Key);
     }
@@ -71,12 +83,33 @@ internal sealed class NftScript(IPFamily family)
 
     public override string ToString() => _text.ToString();
 
+    private NftScript Write(Chain[] chains)
+    {
+        // A rule can only name a chain that is there.
+        foreach (Chain chain in chains)
+        {
+            Command("add chain", chain.Hook.Length > 0 ? $"{chain.Name} {{ {chain.Hook}; }}" : chain.Name);
+            Command("flush chain", chain.Name);
+        }
+
+        foreach (string rule in chains.SelectMany(static one => one.Lines.Select(line => $"{one.Name} {line}")))
+        {
+            Command("add rule", rule);
+        }
+
+        return this;
+    }
+
     private void Declare(NamedSet set)
     {
         string flags = set.Ranges is not null ? " flags interval;"
             : set.TimeoutSeconds > 0 ? $" flags dynamic,timeout; timeout {set.TimeoutSeconds}s;"
             : "";
         Command($"add {set.Keyword}", $"{set.Name} {{ type {set.Type};{flags} }}");
+    }
+
+    private void Reset(NamedSet set)
+    {
         if (set.TimeoutSeconds == 0)
         {
             Command($"flush {set.Keyword}", set.Name);

@@ -41,7 +41,7 @@ internal sealed class RuleTable(IPFamily family)
     }
 
     /// <summary>The commands for the difference, which counts as written from now on; empty if there is none.</summary>
-    public string TakeChanges()
+    public TableScripts TakeChanges()
     {
         List<TableItem> added = [];
         List<TableItem> removed = [];
@@ -60,17 +60,22 @@ internal sealed class RuleTable(IPFamily family)
         }
 
         _written = [];
-        return new NftScript(family).Disable(removed).Add(added).ToString();
+        return new TableScripts(
+            new NftScript(family).Prepare(added).ToString(),
+            new NftScript(family).Disable(removed).Add(added).ToString());
     }
 
     /// <summary>The commands that write everything, whatever is there.</summary>
     /// <param name="startsOver">
     /// Also works on a table whose sets have other types, but forgets which endpoint each client had.
     /// </param>
-    public string TakeAll(bool startsOver)
+    public TableScripts TakeAll(bool startsOver)
     {
         _written = [];
+        TableItem[] all = [.. Items];
         var script = new NftScript(family);
-        return (startsOver ? script.DeleteTable() : script).EmptyChains().Add([.. Items]).ToString();
+        return new TableScripts(
+            startsOver ? "" : new NftScript(family).Prepare(all).ToString(),
+            (startsOver ? script.DeleteTable() : script).EmptyChains().Add(all).ToString());
     }
 }

@@ -83,11 +83,12 @@ internal static class ForwardingRules
     private static Chain Pick(Lookup lookup, int count, IPFamily family)
     {
         string translate = $"dnat {family.Keyword} to {lookup.KeyOf(family)} . meta priority map @{lookup.Backends}";
-        return new Chain($"{lookup.Destinations}-of-{count}", string.Join('\n', [
+        string rules = string.Join('\n', [
             .. Marking(lookup),
             $"meta priority set numgen random mod {count} {translate}",
             $"meta priority set 0 {translate}",
-            "drop"]));
+            "drop"]);
+        return new Chain($"{lookup.Destinations}-of-{count}", rules) { IsShared = true };
     }
 
     /// <summary>The same set whichever of the service's addresses and ports leads to the backend.</summary>

@@ -145,23 +145,26 @@ internal sealed class ServicePacketTests
         await UntilAnsweredAsync(FirstPod, address, 80, "^[abc] ");
         using var stop = new CancellationTokenSource();
         List<string> answers = [];
+        int calls = 0;
         var load = Task.Run(async () =>
         {
             while (!stop.IsCancellationRequested)
             {
                 answers.Add(await FirstPod.CallAsync(address, 80, patience: TimeSpan.FromSeconds(30)));
+                Interlocked.Increment(ref calls);
             }
         });
 
-        for (int round = 0; round < 40; round++)
+        // A busy machine needs more rounds for enough calls.
+        for (int round = 0; round < 40 || (Volatile.Read(ref calls) < 100 && !load.IsCompleted); round++)
         {
             await _cluster.SetEndpointsAsync("busy", _pods[(round % 3)..]);
-            await (round % 20 == 10 ? RestartFirstNodeAsync($"after-{round}") : Task.Delay(20));
+            await (round is 10 or 30 ? RestartFirstNodeAsync($"after-{round}") : Task.Delay(20));
         }
 
         await stop.CancelAsync();
         await load;
-        Assert.That(answers, Has.Count.GreaterThan(100).And.All.Match("^[abc] "));
+        Assert.That(answers.Distinct(), Is.All.Match("^[abc] "));
     }
 
     [Test]

@@ -39,13 +39,13 @@ internal sealed class ModelNode
     public void Set(Service service, params EndpointSlice[] slices) =>
         Rules.SetService(service.Metadata.Namespace, service.Metadata.Name, service, slices);
 
-    /// <returns>The script.</returns>
+    /// <returns>The script of the change.</returns>
     public string Write()
     {
-        string script = _isWritten ? Rules.Table.TakeChanges() : Rules.Table.TakeAll(startsOver: false);
+        TableScripts scripts = _isWritten ? Rules.Table.TakeChanges() : Rules.Table.TakeAll(startsOver: false);
         _isWritten = true;
-        Table.Apply(script);
-        return script;
+        Table.Apply(scripts);
+        return scripts.Change;
     }
 
     public void RemoveUnused() => Table.Apply(new NftScript(Family)

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Keelson.Network.Rules;
 
 namespace Keelson.Network.Tests.Packets;
 
@@ -13,6 +14,20 @@ internal sealed partial class ModelTable
 
     /// <summary>Keys with their values, which are empty in a set.</summary>
     public Dictionary<string, Dictionary<string, string>> Sets { get; } = [];
+
+    /// <summary>Also demands that a packet which meets the change finds no element whose chain is empty.</summary>
+    public void Apply(TableScripts scripts)
+    {
+        Apply(scripts.Preparation);
+        HashSet<string> filled = [.. Chains.Where(static one => one.Value.Count > 0).Select(static one => one.Key)];
+        Apply(scripts.Change);
+        if (filled.Contains("prerouting"))
+        {
+            IEnumerable<string> targets = Sets.Values.SelectMany(static set => set.Values)
+                .SelectMany(static value => Reference.Matches(value)).Select(static use => use.Groups[2].Value);
+            Assert.That(targets.Except(filled), Is.Empty, "chains that came together with their elements");
+        }
+    }
 
     public void Apply(string script)
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Proxy;
 
-/// <summary>Keeps the kernel's table of one family as its rules say. Every write is one transaction.</summary>
+/// <summary>Keeps the kernel's table of one family as its rules say. Each change takes effect at once.</summary>
 internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger logger)
 {
     /// <summary>The listing shows no elements, so those that somebody removed come back only then.</summary>
@@ -39,7 +39,7 @@ internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger log
         {
             if (!await TryAsync(Rules.Table.TakeAll(startsOver: false), cancellation))
             {
-                await RunAsync(Rules.Table.TakeAll(startsOver: true), cancellation);
+                await RunAsync(Rules.Table.TakeAll(startsOver: true).Change, cancellation);
             }
 
             _writtenAt = time.GetTimestamp();
@@ -78,6 +78,9 @@ internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger log
 
     public Task RemoveAsync(CancellationToken cancellation) =>
         RunAsync(new NftScript(Family).DeleteTable().ToString(), cancellation);
+
+    private async Task<bool> TryAsync(TableScripts scripts, CancellationToken cancellation) =>
+        await TryAsync(scripts.Preparation, cancellation) && await TryAsync(scripts.Change, cancellation);
 
     private async Task<bool> TryAsync(string script, CancellationToken cancellation)
     {
