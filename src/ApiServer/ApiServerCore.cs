@@ -31,7 +31,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer;
 
 /// <summary>
-/// Everything between a request and the store. It opens no socket, and all that it writes and plans goes by the given
+/// Everything between a request and the store. It opens no socket, and takes all timestamps and timers from the given
 /// clock, so that it also runs in simulations.
 /// </summary>
 internal sealed class ApiServerCore : IAsyncDisposable
@@ -136,7 +136,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     public ApiApplication Application { get; }
 
     /// <param name="options">Those about sockets are ignored.</param>
-    /// <param name="store">All that the server remembers.</param>
+    /// <param name="store">Holds all of the server's state.</param>
     /// <param name="server">Says when to stop, and how much memory answers may take.</param>
     /// <param name="time">The clock.</param>
     /// <param name="logger">Receives errors.</param>

@@ -59,7 +59,7 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <summary>The URL for clients.</summary>
     public string Address => $"https://{EndPoint}";
 
-    /// <summary>By these, in PEM form, clients recognise the server.</summary>
+    /// <summary>The CA certificates, in PEM form, by which clients verify the server.</summary>
     public string RootCertificates { get; }
 
     /// <summary>For a cluster administrator.</summary>
@@ -96,8 +96,8 @@ public sealed class ApiServerNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// Creates a handler for clients in the same process: it takes their requests without a socket, as those of one
-    /// user. Addresses are not looked at.
+    /// Creates a handler for clients in the same process. Their requests bypass the network and run as one user. The
+    /// host in their URLs is ignored.
     /// </summary>
     /// <param name="user">A service account's name, for example: "system:serviceaccount:kube-system:default".</param>
     /// <param name="groups">"system:authenticated" and a service account's groups are added.</param>

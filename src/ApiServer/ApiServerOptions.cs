@@ -25,8 +25,8 @@ public sealed record ApiServerOptions
     public IReadOnlyList<string> FurtherNames { get; init; } = [];
 
     /// <summary>
-    /// Whoever answers at the address of a node that has named no certificate is taken for it. A kubelet signs its
-    /// certificate itself unless it is told otherwise.
+    /// Accepts any certificate from a node that has not named its own. A kubelet's certificate is self-signed by
+    /// default.
     /// </summary>
     public bool TrustsUnknownNodes { get; init; }
 
@@ -55,7 +55,7 @@ public sealed record ApiServerOptions
 
     /// <summary>
     /// The network of the services' addresses, or one of each IP family with the primary one first. Once the store has
-    /// the ServiceCIDR "kubernetes", that counts, and this can only add the second family.
+    /// the ServiceCIDR "kubernetes", that takes precedence, and this can only add the second family.
     /// </summary>
     public IReadOnlyList<IPNetwork> ServiceRanges { get; init; } = [IPNetwork.Parse("10.96.0.0/16")];
 
@@ -76,7 +76,7 @@ public sealed record ApiServerOptions
 
     /// <summary>
     /// Requests are sorted by flow schemas into priority levels, which share the sum of both limits of concurrent
-    /// requests. Otherwise each limit stands alone, and what exceeds it is refused.
+    /// requests. Otherwise each limit applies separately, and requests beyond it are refused.
     /// </summary>
     public bool HasFlowControl { get; init; } = true;
 
@@ -109,7 +109,7 @@ public sealed record ApiServerOptions
     /// <summary>How many threads may work for one flow at a time.</summary>
     internal int ThreadsOfFlow { get; init; } = Math.Max(1, Environment.ProcessorCount / 2);
 
-    /// <summary>For names and uids in a simulation; null for numbers that nobody can guess.</summary>
+    /// <summary>For names and uids in a simulation; null for cryptographic random numbers.</summary>
     internal IRandom? Random { get; init; }
 
     /// <summary>How the proxy reaches pods where there is no network of pods; null for TCP.</summary>

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer;
 internal sealed class CertificateRenewal(CertificateFiles files, string kubeconfig, string server, ILogger logger)
     : IAsyncDisposable
 {
-    /// <summary>Short enough that a clock that is set, or a machine that has slept, is soon made up for.</summary>
+    /// <summary>Short enough to catch up soon after the clock was set or the machine was suspended.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
     private ITimer? _timer;

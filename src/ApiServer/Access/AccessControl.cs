@@ -77,7 +77,7 @@ internal sealed class AccessControl : IAsyncDisposable
     /// <param name="info">What it asks for.</param>
     /// <param name="http">Has its label selector.</param>
     /// <param name="audit">Gets the decision and its reason; null if the request is not recorded.</param>
-    /// <param name="cancellation">Gives the request up.</param>
+    /// <param name="cancellation">Cancels the request.</param>
     public ValueTask<StatusError?> CheckAsync(
         UserInfo user, RequestInfo info, HttpRequest http, AuditNotes? audit, CancellationToken cancellation) =>
         CheckAsync(AccessRequest.Of(user, info, http.Parameter("labelSelector")), audit, cancellation);

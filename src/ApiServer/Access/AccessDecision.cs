@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Access;
 internal readonly record struct AccessDecision(bool IsAllowed, string Fault)
 {
     /// <summary>
-    /// A node was refused because nothing on it needs the object. This server may not know yet of the pod that does.
+    /// A node was refused because none of its pods needs the object. This server may not have seen such a pod yet.
     /// </summary>
     public bool DependsOnPods { get; init; }
 
@@ -26,7 +26,7 @@ internal readonly record struct AccessDecision(bool IsAllowed, string Fault)
     /// </summary>
     public string Explain(UserInfo user) => Source is null ? Fault : Source.Explain(user);
 
-    /// <summary>With what earlier authorizers have said, if this one has no opinion either.</summary>
+    /// <summary>Adds the reasons and errors of earlier authorizers, unless this decision allows or denies.</summary>
     public AccessDecision After(AccessDecision earlier) => IsAllowed ? this : this with
     {
         Fault = IsDenied || earlier.Fault.Length == 0 ? Fault

@@ -31,10 +31,12 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
     /// <summary>Of a list or watch, as the client sent it.</summary>
     public string FieldSelector { get; init; } = "";
 
-    /// <summary>The same. Only webhooks look at it.</summary>
+    /// <summary>Of a list or watch, as the client sent it. Only webhooks look at it.</summary>
     public string LabelSelector { get; init; } = "";
 
-    /// <summary>What a review has asked, whose selectors may be parsed already; null for other questions.</summary>
+    /// <summary>
+    /// The attributes of an access review, whose selectors may already be parsed; null for other requests.
+    /// </summary>
     public ResourceAttributes? Reviewed { get; init; }
 
     /// <summary>Set if the request is not for objects.</summary>

@@ -23,7 +23,7 @@ internal sealed class AccessSources(AccessOptions options, Authority users, Time
     public AuthorizerChain? Authorizers { get; } = AuthorizerChain.Create(options, time, logger);
 
     /// <summary>
-    /// Whether a client without credentials is let in. Not with the mode AlwaysAllow, where it could do everything.
+    /// Whether anonymous requests are accepted. Never in the mode AlwaysAllow, where they could do everything.
     /// </summary>
     public bool AllowsAnonymous(string path) => Issuers?.Anonymous is { } section
         ? section.Enabled && (section.Conditions.Count == 0 || section.Conditions.Exists(one => one.Path == path))

@@ -4,17 +4,22 @@ using System.Security.Cryptography;
 namespace Keelson.ApiServer.Access;
 
 /// <summary>
-/// Remembers answers that are expensive to get, by the hashes of their questions, which may be tokens. Requests with
-/// the same question wait for one answer (apiserver, pkg/authentication/token/cache).
+/// Caches expensive answers by the hash of the question, which may be a token. Concurrent requests with the same
+/// question share one lookup (apiserver, pkg/authentication/token/cache).
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="terms">Whether an answer is a yes, and how long it holds.</param>
 internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, TimeSpan Life)> terms)
 {
-    /// <summary>Upstream's, for each sort. Anybody can cause refusals, so they do not displace the others.</summary>
+    /// <summary>
+    /// Upstream's size, for each of the two caches. Anyone can cause refusals, so they must not evict accepted answers.
+    /// </summary>
     public const int AnswersMax = 8192;
 
-    /// <summary>A shared question outlasts a client that leaves. Further ones end with their client.</summary>
+    /// <summary>
+    /// Limit of shared lookups, which go on if their client disconnects. Lookups beyond it are cancelled with their
+    /// client.
+    /// </summary>
     private const int SharedMax = 1024;
 
     private readonly ConcurrentDictionary<string, Entry> _accepted = new(StringComparer.Ordinal);
@@ -23,7 +28,7 @@ internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
 
     /// <param name="question">All that the answer depends on.</param>
     /// <param name="ask">Gets the answer, and must end by itself.</param>
-    /// <param name="cancellation">Ends the waiting.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     public async ValueTask<T> GetAsync(
         byte[] question, Func<CancellationToken, Task<T>> ask, CancellationToken cancellation)
     {

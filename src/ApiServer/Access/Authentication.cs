@@ -19,7 +19,9 @@ internal sealed class Authentication(
 
     private const string Scheme = "Bearer ";
 
-    /// <summary>Browsers cannot set headers for a WebSocket: the token is among the protocols, behind this.</summary>
+    /// <summary>
+    /// Browsers cannot set headers for a WebSocket, so they send the token as a subprotocol with this prefix.
+    /// </summary>
     private const string TokenProtocol = "base64url.bearer.authorization.k8s.io.";
 
     /// <summary>The API server itself.</summary>
@@ -52,12 +54,13 @@ internal sealed class Authentication(
     }
 
     /// <param name="token">As the client sent it.</param>
-    /// <param name="audiences">Whoever wants to accept it.</param>
-    /// <param name="cancellation">Gives the request up.</param>
+    /// <param name="audiences">The audiences that the caller accepts.</param>
+    /// <param name="cancellation">Cancels the request.</param>
     public async ValueTask<TokenAnswer> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
-        // What one refuses, a webhook may still know (apiserver, pkg/authentication/token/union).
+        // A webhook may accept a token that an earlier authenticator refused (apiserver,
+        // pkg/authentication/token/union).
         string faults = "";
         foreach (IAuthenticator authenticator in token.Length <= TokenLengthMax ? authenticators : [])
         {

@@ -5,8 +5,8 @@ using Keelson.ApiServer.Requests;
 namespace Keelson.ApiServer.Access;
 
 /// <summary>
-/// Decides what users may do: nodes what their pods need, everybody what a rule allows, or as the authorizers of a
-/// chain say. Members of system:masters may do everything.
+/// Decides what users may do: nodes may use what their pods need, and anyone what an RBAC rule allows; or a configured
+/// chain of authorizers decides. Members of system:masters may do everything.
 /// </summary>
 internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes, AuthorizerChain? chain)
 {

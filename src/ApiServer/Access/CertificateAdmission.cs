@@ -7,9 +7,8 @@ using Keelson.Objects.Credentials;
 namespace Keelson.ApiServer.Access;
 
 /// <summary>
-/// Who approves or signs a request for a certificate needs that right for its signer, and nobody gets a certificate of
-/// the group that no rule restricts (kubernetes, plugin/pkg/admission/certificates: approval, signing and
-/// subjectrestriction).
+/// Approving or signing a CSR needs that permission for its signer, and nobody may request a client certificate for
+/// system:masters (kubernetes, plugin/pkg/admission/certificates: approval, signing and subjectrestriction).
 /// </summary>
 internal sealed class CertificateAdmission(Func<Authorizer> authorizer) : IAdmissionPlugin
 {

@@ -23,11 +23,11 @@ internal sealed class InFlightLimits(int readsMax, int writesMax)
     /// <summary>For all other requests.</summary>
     public InFlightSlots Writes { get; } = new(writesMax);
 
-    /// <summary>Takes a place, which the result returns when it is disposed of.</summary>
+    /// <summary>Takes a slot, which is released when the result is disposed of.</summary>
     /// <param name="info">The request.</param>
     /// <param name="user">Who it is made for.</param>
     /// <param name="isModest">
-    /// That client asks for little else now. It gets single objects even when others have used up the memory.
+    /// The client has few other requests in flight. It may get single objects even when others have used up the memory.
     /// </param>
     public InFlightSlot Enter(RequestInfo info, UserInfo user, bool isModest = false)
     {

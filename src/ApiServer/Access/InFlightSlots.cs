@@ -1,6 +1,6 @@
 namespace Keelson.ApiServer.Access;
 
-/// <summary>A limited number of places for requests.</summary>
+/// <summary>A limited number of slots for requests.</summary>
 internal sealed class InFlightSlots(int max)
 {
     private int _taken;

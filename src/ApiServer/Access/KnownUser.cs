@@ -2,7 +2,7 @@ using Keelson.ApiServer.Requests;
 
 namespace Keelson.ApiServer.Access;
 
-/// <summary>A feature of requests whose user needs no proof: they come from this process.</summary>
+/// <summary>An HTTP feature of in-process requests, whose user needs no authentication.</summary>
 internal sealed record KnownUser(UserInfo User)
 {
     /// <summary>Adds the groups that every such user has.</summary>

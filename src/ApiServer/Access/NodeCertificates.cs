@@ -8,7 +8,7 @@ using Keelson.Rpc.Server;
 
 namespace Keelson.ApiServer.Access;
 
-/// <summary>The certificates of a node: its own, and those of the authorities that sign its callers'.</summary>
+/// <summary>The serving certificate of a node, and the CAs that sign the certificates of its callers.</summary>
 public sealed class NodeCertificates : IDisposable
 {
     /// <summary>Longer than any agent runs: the key is in no file, and ends with the process.</summary>
@@ -26,7 +26,7 @@ public sealed class NodeCertificates : IDisposable
         _time = time;
     }
 
-    /// <summary>By it the API server recognises the node, whoever has signed the certificate.</summary>
+    /// <summary>The API server recognises the node by this, whoever signed the certificate.</summary>
     public string Fingerprint => ServingFingerprint.Of(_own().TargetCertificate);
 
     /// <param name="certificate">The node's own, as a file in PEM form with or without the key; may be renewed.</param>
@@ -73,7 +73,7 @@ public sealed class NodeCertificates : IDisposable
         return new NodeCertificates(() => context, Read(authorities), time);
     }
 
-    /// <summary>TLS settings for the node's port. Whoever connects is looked at later.</summary>
+    /// <summary>TLS settings for the node's port. Client certificates are verified after the handshake.</summary>
     public Func<SslServerAuthenticationOptions> Serve() => () => new SslServerAuthenticationOptions
     {
         ServerCertificateContext = _own(),

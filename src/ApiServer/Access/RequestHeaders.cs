@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Access;
 
 /// <summary>
 /// Identifies the users that a proxy in front of this server names in headers (apiserver,
-/// pkg/authentication/request/headerrequest). Its certificate is judged once for each connection.
+/// pkg/authentication/request/headerrequest). Its certificate is verified once per connection.
 /// </summary>
 internal sealed class RequestHeaders
 {
@@ -22,14 +22,14 @@ internal sealed class RequestHeaders
     private readonly TimeProvider _time;
     private readonly CertificateFile<X509Certificate2Collection> _authorities;
 
-    /// <summary>Until when a certificate is a proxy's.</summary>
+    /// <summary>For each verified proxy certificate, until when the result holds.</summary>
     private readonly ConditionalWeakTable<X509Certificate2, StrongBox<DateTimeOffset>> _known = [];
 
     /// <param name="options">Which proxies and headers.</param>
-    /// <param name="users">Signs the certificates of users, with any name that an approver lets pass.</param>
+    /// <param name="users">The client CA, which signs user certificates with any name that an approver accepts.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="logger">Hears when the file changes.</param>
-    /// <exception cref="IOException">The file has no authorities, or that of users.</exception>
+    /// <param name="logger">Logs changes of the file.</param>
+    /// <exception cref="IOException">The file has no CAs, or has the client CA.</exception>
     public RequestHeaders(RequestHeaderOptions options, Authority users, TimeProvider time, ILogger logger)
     {
         (Options, _users, _time) = (options, users, time);
@@ -49,7 +49,7 @@ internal sealed class RequestHeaders
 
     /// <summary>
     /// Null if the client is no proxy, or names nobody. The headers are removed whoever sent them: aggregated servers
-    /// would believe them.
+    /// would trust them.
     /// </summary>
     public UserInfo? Take(IHeaderDictionary headers, X509Certificate2? certificate)
     {

@@ -14,7 +14,8 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
     : IAuthenticator
 {
     /// <summary>
-    /// A user stays known for so long, as upstream's (pkg/kubeapiserver/authenticator: TokenSuccessCacheTTL).
+    /// How long a successful authentication is cached, as upstream (pkg/kubeapiserver/authenticator:
+    /// TokenSuccessCacheTTL).
     /// </summary>
     private static readonly TimeSpan KnownFor = TimeSpan.FromSeconds(10);
 
@@ -28,7 +29,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
     public async ValueTask<TokenAnswer?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
-        // Others are not worth a calculation.
+        // Only a JWT is worth hashing and verifying.
         if (token.Count(static letter => letter == '.') != 2)
         {
             return null;
@@ -49,7 +50,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
         TokenAnswer answer = await CheckAsync(verified, audiences, cancellation);
         if (answer.User is null)
         {
-            // Perhaps the store did not answer, or this client did not wait for it. The next one may be luckier.
+            // Failures are not cached: the store may have been unavailable, or this client may have given up.
             return answer;
         }
 

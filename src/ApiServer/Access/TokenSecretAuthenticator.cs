@@ -10,8 +10,8 @@ using Keelson.Objects.Credentials;
 namespace Keelson.ApiServer.Access;
 
 /// <summary>
-/// Accepts tokens that lie in secrets, as long as they do and their account exists. They never expire, so both are read
-/// for each request (kubernetes, pkg/serviceaccount/legacy.go).
+/// Accepts legacy tokens that are stored in secrets, as long as the secret and its account exist. They never expire, so
+/// both are read for each request (kubernetes, pkg/serviceaccount/legacy.go).
 /// </summary>
 /// <param name="objects">Has secrets and accounts.</param>
 /// <param name="signer">Verifies tokens.</param>
@@ -64,7 +64,10 @@ internal sealed class TokenSecretAuthenticator(
             ? found
             : null;
 
-    /// <summary>A failure is left to the next request. The clock of another server may be at the next day.</summary>
+    /// <summary>
+    /// A failed write is retried by the next request. Tomorrow's date is accepted too: another server's clock may be
+    /// ahead.
+    /// </summary>
     private async ValueTask NoteUseAsync(Secret secret, CancellationToken cancellation)
     {
         DateTimeOffset now = time.GetUtcNow();

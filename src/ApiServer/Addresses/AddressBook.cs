@@ -8,11 +8,11 @@ using Keelson.Objects.NetworkingV1;
 
 namespace Keelson.ApiServer.Addresses;
 
-/// <summary>The IPAddress objects, which say who has each address.</summary>
+/// <summary>The IPAddress objects, which record the holder of each address.</summary>
 /// <remarks>
 /// A transaction may change only one of them (<see cref="OneChangePerKind"/>), and a dual-stack service has two. Its
 /// transaction stores the second change under a key of its own, which already holds the address. The writer then moves
-/// the change to the object; if it fails to, whoever looks at the address next does.
+/// the change to the object; if it fails to, the next reader of the address does.
 /// </remarks>
 internal sealed class AddressBook(ObjectStorage storage, StoredObjects<IPAddress> objects)
 {

@@ -5,15 +5,18 @@ using Keelson.Objects.NetworkingV1;
 namespace Keelson.ApiServer.Addresses;
 
 /// <summary>
-/// The services that an IPAddress is kept for, each as "namespace/name". That is its parent alone, unless several
-/// services named the address before the server gave out any: it stays taken until the last of them is gone.
+/// The services that hold an IPAddress, each as "namespace/name". Normally that is only its parent. But several
+/// services may have named the address before the server allocated any; it then stays taken until the last of them is
+/// gone.
 /// </summary>
 internal static class AddressHolders
 {
     private const string Others = "keelson/also-named-by";
     private const string ManagedBy = "ipaddress.kubernetes.io/managed-by";
 
-    /// <summary>kube-apiserver's name, so that each server takes care of what the other has made.</summary>
+    /// <summary>
+    /// The name that kube-apiserver uses, so that either server manages the objects that the other created.
+    /// </summary>
     private const string Allocator = "ipallocator.k8s.io";
 
     public static string NameOf(Service service) => $"{service.Metadata.Namespace}/{service.Metadata.Name}";

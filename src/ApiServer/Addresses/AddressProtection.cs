@@ -6,8 +6,8 @@ using Keelson.Objects.NetworkingV1;
 namespace Keelson.ApiServer.Addresses;
 
 /// <summary>
-/// An IPAddress cannot be deleted while a service has the address, which could then be given twice. kube-apiserver
-/// allows it, and makes the object again a moment later.
+/// An IPAddress cannot be deleted while a service has the address, which could then be allocated twice. kube-apiserver
+/// allows the deletion, and recreates the object a moment later.
 /// </summary>
 internal sealed class AddressProtection(StoredObjects<Service> services) : IAdmissionPlugin
 {

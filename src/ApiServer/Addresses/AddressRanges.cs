@@ -9,7 +9,9 @@ internal sealed class AddressRanges
     /// <summary>The name of the ServiceCIDR that the API server makes from its options.</summary>
     public const string DefaultName = "kubernetes";
 
-    /// <summary>Of a larger network only the beginning is chosen from; the rest can be asked for.</summary>
+    /// <summary>
+    /// In a larger network, addresses are only chosen from the beginning; the rest can be requested explicitly.
+    /// </summary>
     private const int HostBitsMax = 30;
 
     private readonly List<NetworkRange> _ready;
@@ -58,7 +60,9 @@ internal sealed class AddressRanges
         return found is null ? null : At(range, found.Value);
     }
 
-    /// <summary>One without the condition is ready: no controller may be there to set it.</summary>
+    /// <summary>
+    /// A ServiceCIDR without the Ready condition counts as ready: there may be no controller to set it.
+    /// </summary>
     private static bool IsReady(ServiceCIDR value) =>
         value.Metadata.DeletionTimestamp is null
         && value.Status.Conditions?.Find(static one => one.Type == "Ready")?.Status is null or "True";

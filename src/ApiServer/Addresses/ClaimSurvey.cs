@@ -4,7 +4,9 @@ using Keelson.Objects.NetworkingV1;
 
 namespace Keelson.ApiServer.Addresses;
 
-/// <summary>Compares what services name with what is recorded for them. It sees all services first.</summary>
+/// <summary>
+/// Compares the addresses in services with their IPAddress records. All services must be added before the records.
+/// </summary>
 internal sealed class ClaimSurvey
 {
     private readonly HashSet<(NetworkAddress Address, string Holder)> _doubtful = [];
@@ -38,7 +40,7 @@ internal sealed class ClaimSurvey
 
         foreach (string holder in AddressHolders.Of(value))
         {
-            // People may keep an address free with an object of their own, whatever its parent is.
+            // Users may reserve an address with an object of their own, whatever its parent is.
             if (!_doubtful.Remove((address, holder)) && AddressHolders.IsMadeByServer(value))
             {
                 _doubtful.Add((address, holder));

@@ -8,8 +8,9 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Addresses;
 
 /// <summary>
-/// The ServiceCIDR that the server makes from its options (kubernetes, pkg/controlplane/controller/
-/// defaultservicecidr). One that is stored counts more than the options, so all servers of a cluster agree.
+/// The ServiceCIDR that the server creates from its options (kubernetes,
+/// pkg/controlplane/controller/defaultservicecidr). A stored one overrides the options, so that all servers of a
+/// cluster agree.
 /// </summary>
 internal sealed class DefaultRange(
     StoredObjects<ServiceCIDR> objects, IReadOnlyList<string> configured, TimeProvider time, ILogger logger)

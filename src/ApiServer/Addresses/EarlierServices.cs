@@ -10,9 +10,9 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Addresses;
 
 /// <summary>
-/// Takes over services that kube-apiserver or a version without addresses stored: records what they name, and then
-/// gives them what they lack. It runs at every start, because such a server may have run in between, and writes
-/// nothing if all is in order. Other servers may be serving meanwhile.
+/// Adopts services that were stored by kube-apiserver or by a version without address allocation: records the addresses
+/// and ports that they name, and then allocates those that they lack. It runs at every start, because such a server may
+/// have run in between, and writes nothing if all is in order. Other servers may be serving meanwhile.
 /// </summary>
 internal sealed class EarlierServices(
     ObjectStorage storage, AddressBook book, ServiceAllocator allocator, ServiceWriter writer, ILogger logger)

@@ -1,11 +1,11 @@
 namespace Keelson.ApiServer.Addresses;
 
 /// <summary>
-/// Chooses by chance, so that concurrent writers rarely choose the same. The lowest numbers are given last: people
+/// Chooses at random, so that concurrent writers rarely collide. The lowest numbers are allocated last, because users
 /// name those in manifests (Kubernetes enhancements 3070 and 3668).
 /// </summary>
 /// <param name="Count">The numbers are those from 0 to below this.</param>
-/// <param name="Reserved">How many of the lowest are given last.</param>
+/// <param name="Reserved">How many of the lowest are allocated last.</param>
 internal readonly record struct FreeNumbers(int Count, int Reserved)
 {
     private const int ReservedMin = 16;

@@ -25,7 +25,7 @@ internal sealed class KubernetesService(
     private const string PortName = "https";
     private const int HttpsPort = 443;
 
-    /// <param name="servers">The one that came last first. Without any, the endpoints stay as they are.</param>
+    /// <param name="servers">Newest first. Without any, the endpoints stay as they are.</param>
     /// <param name="cancellation">Ends the wait for the store.</param>
     public async ValueTask<StatusError?> KeepAsync(IReadOnlyList<IPEndPoint> servers, CancellationToken cancellation)
     {

@@ -8,8 +8,8 @@ using Keelson.Rpc;
 namespace Keelson.ApiServer.Addresses;
 
 /// <summary>
-/// The API servers over a store. Each has a key with a lease of the store, which ends with the server; renewing it
-/// makes no revision.
+/// The live API servers that share a store. Each has a key with a store lease, which expires when the server is gone.
+/// Renewing a lease creates no revision.
 /// </summary>
 internal sealed class LivingServers(IKeyValueStore store)
 {
@@ -21,7 +21,7 @@ internal sealed class LivingServers(IKeyValueStore store)
 
     private LeaseId _lease;
 
-    /// <summary>Says that this server lives, and returns all that do, the one that came last first.</summary>
+    /// <summary>Renews this server's lease, and returns all live servers, newest first.</summary>
     public async ValueTask<ApiResult<List<IPEndPoint>>> RenewAsync(IPEndPoint own, CancellationToken cancellation)
     {
         bool isAlive = _lease != default

@@ -40,7 +40,9 @@ internal sealed class NodePortChoice(PortRange range, HashSet<int> taken, Func<i
     public static bool GetsPortsUnasked(ServiceSpec spec) =>
         spec is { Type: "NodePort" } or { Type: "LoadBalancer", AllocateLoadBalancerNodePorts: not false };
 
-    /// <summary>A client that sends its manifest again does not name what the server has chosen.</summary>
+    /// <summary>
+    /// Keeps the ports that the server allocated: a client that sends its manifest again leaves them out.
+    /// </summary>
     private static void Inherit(ServiceSpec spec, ServiceSpec before)
     {
         if (GetsPortsUnasked(spec) && GetsPortsUnasked(before))

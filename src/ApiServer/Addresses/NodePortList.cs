@@ -6,10 +6,10 @@ using Keelson.Etcd;
 namespace Keelson.ApiServer.Addresses;
 
 /// <summary>
-/// The node ports of all services, stored as numbers with commas between. They share one key, because a service can
-/// have more ports than a transaction can have keys.
+/// The node ports of all services, stored as a comma-separated list. They share one key, because a service can have
+/// more ports than a transaction can have keys.
 /// </summary>
-/// <param name="Ports">A port stands once for each service that has it; stored services may name the same.</param>
+/// <param name="Ports">A port appears once per service that has it; stored services may share one.</param>
 /// <param name="Revision">Of the key's last change.</param>
 /// <param name="AsOf">Of the store when it was read.</param>
 internal sealed record NodePortList(IReadOnlyList<int> Ports, Revision Revision, Revision AsOf)
@@ -40,7 +40,7 @@ internal sealed record NodePortList(IReadOnlyList<int> Ports, Revision Revision,
     {
         HashSet<int> added = [.. after.Except(before)];
         HashSet<int> returned = [.. before.Except(after)];
-        // Removing from the set spares the second entry of a port that two services name.
+        // A port that two services name is listed twice; removing it from the set drops only one entry.
         return added.Overlaps(Ports) ? null : Replace([.. Ports.Where(port => !returned.Remove(port)), .. added]);
     }
 

@@ -12,15 +12,15 @@ using IPEndPoint = System.Net.IPEndPoint;
 
 namespace Keelson.ApiServer.Addresses;
 
-/// <summary>Puts together the parts that give services their addresses, and runs those that work unasked.</summary>
+/// <summary>Wires up the parts that allocate service addresses, and runs their background work.</summary>
 internal sealed class ServiceAddresses : IAsyncDisposable
 {
-    /// <summary>A third of the time for which the store remembers a server.</summary>
+    /// <summary>A third of the time to live of a server's lease.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
 
-    /// <summary>A server whose store is away ends without saying so; its lease runs out.</summary>
+    /// <summary>If the store is unreachable, the server stops without deregistering; its lease then expires.</summary>
     private static readonly TimeSpan LeavingMax = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stop = new();
@@ -122,7 +122,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         }
     }
 
-    /// <summary>What fails is left to the next time.</summary>
+    /// <summary>Failures are retried in the next interval.</summary>
     private async Task KeepAsync(IPEndPoint own, KubernetesService service)
     {
         StatusError? error = await TryAsync(

@@ -15,7 +15,9 @@ namespace Keelson.ApiServer.Addresses;
 internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, DefaultRange ranges, RandomNames random)
     : IAdmissionPlugin
 {
-    /// <summary>After so many taken addresses a range is probably crowded, and all of its addresses are read.</summary>
+    /// <summary>
+    /// After this many random picks were taken, the range is probably crowded, and all of its addresses are read.
+    /// </summary>
     private const int GuessesMax = 8;
 
     private static readonly FieldPath Addresses = FieldPath.Of("spec", "clusterIPs");
@@ -56,8 +58,8 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
             return null;
         }
 
-        // Validation refuses a change of the addresses that it has. One that was stored with a family which the
-        // cluster lacks stays without that address.
+        // Validation refuses changes to the service's existing addresses. A service that was stored with a family which
+        // the cluster lacks gets no address of that family.
         IEnumerable<(int, string)> missing = (spec.IpFamilies ?? []).Index()
             .Skip(ServiceClaims.AddressesOf(before).Count)
             .TakeWhile(family => known.Families.Contains(family.Item));

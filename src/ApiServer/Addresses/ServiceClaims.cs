@@ -4,7 +4,9 @@ using Keelson.Validation;
 
 namespace Keelson.ApiServer.Addresses;
 
-/// <summary>What a service has that no other may have. Null stands for a service that does not exist.</summary>
+/// <summary>
+/// The addresses and ports that a service holds exclusively. Null stands for a service that does not exist.
+/// </summary>
 internal static class ServiceClaims
 {
     public const string Version4 = "IPv4";

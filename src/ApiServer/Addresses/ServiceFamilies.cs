@@ -51,7 +51,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
         }
     }
 
-    /// <summary>Without an address and without pods it needs nothing of the cluster's network.</summary>
+    /// <summary>A headless service without a selector needs nothing of the cluster's network.</summary>
     private static bool IsUnbound(ServiceSpec spec) => spec is { ClusterIP: "None", Selector: null or { Count: 0 } };
 
     private static bool AsksForTheSame(ServiceSpec spec, ServiceSpec before) =>
@@ -72,7 +72,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
         ServiceAddressRules.Check(spec, faults);
     }
 
-    /// <summary>The policy alone gives up the second family, and nothing else does.</summary>
+    /// <summary>Only setting the policy to SingleStack releases the second family.</summary>
     private static void Reduce(ServiceSpec spec, ServiceSpec? before, FieldFaults faults)
     {
         if (before is null)
@@ -116,8 +116,8 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     }
 
     /// <summary>
-    /// What a stored service has is not judged again, so it can be changed in a cluster that would refuse it today.
-    /// One that was stored without families, or with clusterIP alone, is completed.
+    /// The families of a stored service are not validated again, so it can be updated in a cluster that would refuse it
+    /// today. One that was stored without families, or with clusterIP alone, is completed.
     /// </summary>
     private void Keep(ServiceSpec spec, ServiceSpec before)
     {

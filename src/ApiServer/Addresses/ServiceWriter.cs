@@ -7,12 +7,14 @@ using Keelson.Objects.NetworkingV1;
 namespace Keelson.ApiServer.Addresses;
 
 /// <summary>
-/// Stores a service in one transaction with the addresses and node ports that it takes and returns. So none is given
-/// twice or lost, however many servers write and wherever one fails.
+/// Stores a service in one transaction with the addresses and node ports that it allocates and releases. So none is
+/// allocated twice or leaked, however many servers write and at whatever point one fails.
 /// </summary>
 internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : IClaimWriter, IDisposable
 {
-    /// <summary>Of concurrent changes of the ports all but one would fail, so a server takes turns.</summary>
+    /// <summary>
+    /// Serializes this server's changes of the port list: of concurrent ones, all but one would fail.
+    /// </summary>
     private readonly SemaphoreSlim _portsTurn = new(1);
 
     public ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted) =>
@@ -41,7 +43,7 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
             : await WriteWithPortsAsync(write, oldPorts, newPorts, cancellation);
         if (outcome is { IsOK: true, Value.Happened: true } && changes.Value is [_, var second])
         {
-            // The service is stored whatever comes of this.
+            // The service is already stored, so a failure here is ignored.
             _ = await book.FinishAsync(ObjectKeys.NameIn(second.Key.Span), cancellation);
         }
 

@@ -57,8 +57,8 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     public bool IsRetry { get; init; }
 
     /// <summary>
-    /// The object of the previous attempt to create it. What chance gave to that one is kept, so that webhooks need not
-    /// be asked again.
+    /// The object of the previous attempt to create it. Its random values, such as uid and generated names, are reused,
+    /// so that webhooks need not be called again.
     /// </summary>
     public KubernetesObject? Earlier { get; private set; }
 
@@ -73,7 +73,7 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     public IReadOnlyList<ObjectWrite> Further => _further;
 
     /// <summary>
-    /// A plugin decided by what it remembered. What is stored now may allow a write that is refused because of it.
+    /// A plugin decided from its cache. If the write is refused, the current state of the store may still allow it.
     /// </summary>
     public bool ReliesOnMemory { get; private set; }
 
@@ -82,7 +82,7 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     /// </summary>
     public void Require(ReadOnlyMemory<byte> key, Revision expected) => _guards.Add((key, expected));
 
-    /// <summary>Adds a condition that a plugin remembered instead of reading it for this attempt.</summary>
+    /// <summary>Adds a condition that a plugin took from its cache instead of reading it for this attempt.</summary>
     public void RequireRemembered(ReadOnlyMemory<byte> key, Revision expected)
     {
         ReliesOnMemory = true;
@@ -93,7 +93,7 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     public void Follow(AdmissionRequest? previous) =>
         (Notes, Earlier) = (previous?.Notes, previous is { IsCreate: true } ? previous.Value : null);
 
-    /// <summary>The refusal does not follow from what plugins remembered: the write is not tried again.</summary>
+    /// <summary>Marks the refusal as independent of the plugins' caches, so that the write is not retried.</summary>
     public void Conclude() => ReliesOnMemory = false;
 
     /// <summary>Adds a warning to the answer, whether the write succeeds or not.</summary>

@@ -32,7 +32,7 @@ internal sealed class DefaultIngressClass(ObjectStorage storage) : IAdmissionPlu
             return read.Error;
         }
 
-        // They come in the order of their names, which decides among those of the same age.
+        // They are sorted by name, which breaks ties between classes of the same age.
         using RangeReply found = read.Value;
         ingress.Spec.IngressClassName = found.Values
             .Select(static stored => Form.Decode(stored.Value.Span, stored.ModRevision).Metadata)

@@ -20,7 +20,7 @@ internal sealed class DefaultStorageClass(ObjectStorage storage) : IAdmissionPlu
             ? CompleteAsync(claim, request.Write.Cancellation)
             : default;
 
-    /// <summary>Classes are few and claims are rare, so nothing is remembered.</summary>
+    /// <summary>Classes are few and claims are rare, so nothing is cached.</summary>
     private async ValueTask<StatusError?> CompleteAsync(PersistentVolumeClaim claim, CancellationToken cancellation)
     {
         var keys = KeyBounds.Prefix(ObjectKeys.All(StorageClass.Definition, ""));

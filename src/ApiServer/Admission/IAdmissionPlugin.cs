@@ -37,8 +37,8 @@ internal interface IAdmissionPlugin
     ValueTask SettleAsync(WriteRequest write, Revision revision) => default;
 
     /// <summary>
-    /// Called when an attempt ends and the store has not confirmed it: it was refused, came too late, changed nothing,
-    /// was a dry run or failed. Every plugin hears it, also one that the attempt did not reach.
+    /// Called when an attempt ends and the store has not confirmed it: it was refused, lost to a concurrent write,
+    /// changed nothing, was a dry run or failed. Every plugin is called, even one that the attempt did not reach.
     /// </summary>
     void Abandon(AdmissionRequest request)
     {

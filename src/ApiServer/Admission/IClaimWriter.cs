@@ -3,7 +3,7 @@ using Keelson.ApiServer.Storage;
 
 namespace Keelson.ApiServer.Admission;
 
-/// <summary>Stores objects that claim something which only one may have, in one transaction with the claims.</summary>
+/// <summary>Stores objects that claim an exclusive resource, in one transaction with the claims.</summary>
 internal interface IClaimWriter
 {
     /// <summary>The write does not happen if another object has claimed the same meanwhile.</summary>

@@ -5,12 +5,12 @@ using Keelson.Objects.CoordinationV1;
 namespace Keelson.ApiServer.Admission;
 
 /// <summary>
-/// Refuses writes that were decided by a leader who leads no longer. The lease is compared in the transaction of the
-/// write, so that no pause is too long and no clock too wrong.
+/// Fencing: refuses writes from a leader that has lost its lease. The lease is compared in the transaction of the
+/// write, so this holds however long the leader pauses and however wrong the clocks are.
 /// </summary>
 internal sealed class LeaseTerms(ObjectStorage storage) : IAdmissionPlugin
 {
-    /// <summary>Clients that lead name their term in it.</summary>
+    /// <summary>The header in which a leader sends its lease term.</summary>
     public const string Header = "Keelson-Lease-Term";
 
     private readonly ObjectLookup<Lease> _leases = new(storage);

@@ -3,8 +3,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Admission;
 
 /// <summary>
-/// What a node may say of itself. By certain labels and taints it could draw pods, and their secrets, to itself
-/// (kubernetes, plugin/pkg/admission/noderestriction/admission.go: admitNode).
+/// Which metadata a node may set on itself. With certain labels and taints it could attract pods, and so get their
+/// secrets (kubernetes, plugin/pkg/admission/noderestriction/admission.go: admitNode).
 /// </summary>
 internal static class NodeMetadataRules
 {

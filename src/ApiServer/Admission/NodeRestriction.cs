@@ -10,8 +10,8 @@ using Keelson.Objects.StorageV1;
 namespace Keelson.ApiServer.Admission;
 
 /// <summary>
-/// Nodes write only about themselves and their pods. Authorization, which does not see the objects, leaves that open
-/// (kubernetes, plugin/pkg/admission/noderestriction/admission.go).
+/// Nodes may only write themselves and their pods. Authorization cannot enforce that, because it does not see the
+/// objects (kubernetes, plugin/pkg/admission/noderestriction/admission.go).
 /// </summary>
 internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
 {
@@ -71,7 +71,7 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
             "" => $"unexpected operation \"UPDATE\", node \"{node}\" can only create and delete mirror pods",
             "status" => isOwn ? FaultOfStatus(node, pod, (Pod)request.Before!)
                 : $"node \"{node}\" can only update pod status for pods with spec.nodeName set to itself",
-            // Whoever evicts a pod has checked that before.
+            // The eviction has already checked that the pod is the node's.
             "eviction" => null,
             var part => $"unexpected pod subresource \"{part}\", only 'status' and 'eviction' are allowed",
         };
@@ -107,7 +107,7 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
             : $"node \"{node}\" is not allowed to update fields other than status.quantity and status.conditions";
     }
 
-    /// <summary>A node that was deleted and came back is another one.</summary>
+    /// <summary>The owner's uid must match: a node that was deleted and recreated is a different node.</summary>
     private async ValueTask<StatusError?> CheckOwnerAsync(string node, Pod pod, AdmissionRequest request)
     {
         ApiResult<KeyReading> read =

@@ -4,8 +4,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Admission;
 
 /// <summary>
-/// A node gets tokens for its pods only, each bound to the pod, and for whom the pod says (kubernetes,
-/// plugin/pkg/admission/noderestriction/admission.go: admitServiceAccount).
+/// A node gets tokens only for its own pods, each bound to the pod and limited to the audiences that the pod names
+/// (kubernetes, plugin/pkg/admission/noderestriction/admission.go: admitServiceAccount).
 /// </summary>
 internal static class NodeTokenRules
 {

@@ -6,13 +6,14 @@ using Keelson.ApiServer.Storage;
 namespace Keelson.ApiServer.Admission;
 
 /// <summary>
-/// Finds objects that decide about writes of others. It remembers them, and makes what it remembers a condition of the
-/// write: if the object has changed since, or if the write is refused, it is tried again with the new one.
+/// Looks up objects on which the admission of other objects depends. It caches them, and makes the cached version a
+/// condition of the write: if the object has changed since, or if the write is refused, the write is retried with the
+/// current object.
 /// </summary>
 internal sealed class ObjectLookup<T>(ObjectStorage storage)
     where T : KubernetesObject, IDescribedKind
 {
-    /// <summary>A larger memory is cleared.</summary>
+    /// <summary>The cache is cleared when it grows beyond this.</summary>
     private const int KnownMax = 10_000;
 
     private static readonly StoredForm Form = new(T.Definition);

@@ -125,7 +125,9 @@ internal sealed class PodPriority(ObjectStorage storage, TimeProvider time) : Po
         return new Found<PriorityClass>(_default);
     }
 
-    /// <summary>If several are the default, the lowest counts. There are few classes.</summary>
+    /// <summary>
+    /// If several classes are the default, the one with the lowest value wins. There are few classes.
+    /// </summary>
     private async ValueTask<ApiResult<PriorityClass>> ReadDefaultAsync(CancellationToken cancellation)
     {
         var keys = KeyBounds.Prefix(ObjectKeys.All(PriorityClass.Definition, ""));

@@ -33,7 +33,7 @@ internal sealed class Submission(WriteRequest write, RequestedPath path, string 
 
     public bool IsOfNamespaces => path.Kind.Description == Namespace.Definition;
 
-    /// <summary>A namespace counts as its own.</summary>
+    /// <summary>A Namespace object counts as being in its own namespace.</summary>
     public string Space => IsOfNamespaces ? Name : write.Namespace;
 
     /// <summary>Null for a write that no client asked for.</summary>

@@ -11,12 +11,13 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Aggregation;
 
 /// <summary>
-/// What aggregated APIs are followed with. The writer is made later, as its admission waits for them.
+/// The dependencies of the aggregator. The writer is created later, because its admission chain includes the
+/// aggregator.
 /// </summary>
 internal sealed record AggregationServices(
     ObjectStorage Storage, Func<ObjectWriter> Writer, ServedKinds Kinds, TimeProvider Time, ILogger Logger)
 {
-    /// <summary>By this, aggregated servers recognise this one.</summary>
+    /// <summary>The client certificate by which aggregated servers recognise this one.</summary>
     public required KeptCertificate Identity { get; init; }
 
     /// <summary>Null for TCP.</summary>

@@ -84,7 +84,7 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
             return;
         }
 
-        // Slices that are named otherwise than after their service are seen at the next regular check.
+        // Slices whose names do not begin with their service's are only noticed by the next periodic check.
         foreach (RemoteApi api in _apis.Values.Where(api => happened.KeyText.StartsWith(
             ObjectKeys.PrefixOf(kind.Description, api.Place.Namespace) + api.Place.Name, StringComparison.Ordinal)))
         {
@@ -92,7 +92,9 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
         }
     }
 
-    /// <summary>Whoever has written an APIService finds it in effect, unless its server is slow to answer.</summary>
+    /// <summary>
+    /// Delays the response to a write of an APIService until it is in effect, unless its server is slow to answer.
+    /// </summary>
     public async ValueTask SettleAsync(WriteRequest write, Revision revision)
     {
         if (write.Kind.Description != APIService.Definition || write.Subresource.Length > 0
@@ -106,7 +108,7 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
-    /// <summary>After the hub has ended.</summary>
+    /// <summary>Call it after the hub has stopped.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -114,7 +116,7 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
         _stop.Dispose();
     }
 
-    /// <summary>Of the APIService that would serve a path.</summary>
+    /// <summary>The name of the APIService that would serve a path.</summary>
     private static string? NameIn(string? path) => path?.Split('/', 7) switch
     {
         ["", "apis", var group, var version, ..] => NameOf(group, version),

@@ -21,10 +21,10 @@ internal static class RemoteCheck
     private static readonly UserInfo Checker = new("system:kube-aggregator", [UserInfo.Masters]);
 
     /// <param name="spec">Of the APIService.</param>
-    /// <param name="route">With all places that might answer.</param>
+    /// <param name="route">Has all endpoints that might answer.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="stop">Gives it up.</param>
-    /// <returns>The route without the places that failed, and the condition.</returns>
+    /// <param name="stop">Cancels it.</param>
+    /// <returns>The route without the endpoints that failed, and the condition.</returns>
     public static async Task<(RemoteRoute Route, Availability Availability)> RunAsync(
         APIServiceSpec spec, RemoteRoute route, TimeProvider time, CancellationToken stop)
     {
@@ -51,7 +51,10 @@ internal static class RemoteCheck
             Availability.Passed);
     }
 
-    /// <summary>Null if the server has no document for the version. Of its link only the hash is believed.</summary>
+    /// <summary>
+    /// Null if the server has no document for the version. Only the hash is taken from the server's link; the rest is
+    /// not trusted.
+    /// </summary>
     private static async Task<string?> FindOpenApiAsync(
         RemoteRoute route, string authority, CancellationToken cancellation)
     {

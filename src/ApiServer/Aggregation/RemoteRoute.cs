@@ -3,7 +3,7 @@ using Keelson.ApiServer.Streams;
 
 namespace Keelson.ApiServer.Aggregation;
 
-/// <summary>The way to an aggregated server, as its last check found it.</summary>
+/// <summary>The route to an aggregated server, as its last check found it.</summary>
 /// <param name="Version">For discovery.</param>
 /// <param name="Client">Trusts the server as its APIService says.</param>
 /// <param name="Host">The name that the server's certificate has to have.</param>

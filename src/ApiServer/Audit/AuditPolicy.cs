@@ -24,7 +24,7 @@ internal sealed class AuditPolicy
 
     public bool OmitManagedFields { get; set; }
 
-    /// <summary>An unknown field is a mistake: a rule with a misspelled condition would match every request.</summary>
+    /// <summary>An unknown field is an error: a rule with a misspelled condition would match every request.</summary>
     /// <param name="text">YAML or JSON.</param>
     /// <exception cref="FormatException">It is no such policy.</exception>
     public static AuditPolicy Parse(ReadOnlySpan<byte> text)

@@ -22,7 +22,7 @@ internal sealed class AuditRule
     /// <summary>"" stands for objects of no namespace.</summary>
     public string[]? Namespaces { get; set; }
 
-    /// <summary>A path, or the beginning of paths and "*".</summary>
+    /// <summary>A path, or a path prefix followed by "*".</summary>
     [JsonPropertyName("nonResourceURLs")]
     public string[]? Paths { get; set; }
 

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Audit;
 
 /// <summary>
 /// Sends events to a collector in batches (apiserver, plugin/pkg/audit/buffered and webhook). No request waits for it:
-/// events that find no room, or that the collector does not take, are lost and reported.
+/// events that do not fit in the buffer, or that the collector does not accept, are dropped and reported.
 /// </summary>
 /// <param name="http">Has the credentials.</param>
 /// <param name="url">The collector's.</param>
@@ -29,7 +29,7 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
     /// <summary>How long the first event of a batch waits for others.</summary>
     public required TimeSpan WaitMax { get; init; }
 
-    /// <summary>Is told how many events were lost, and why.</summary>
+    /// <summary>Called with the number of lost events and the reason.</summary>
     public required Action<int, string> Lost { get; init; }
 
     public void Add(byte[] line)
@@ -41,7 +41,7 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
         }
     }
 
-    /// <summary>Once it is stopped, it goes on for a few seconds with the events that wait.</summary>
+    /// <summary>After the stop it keeps sending queued events for a few seconds.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
@@ -92,7 +92,7 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
         }
         catch (Exception exception) when (exception is OperationCanceledException or ChannelClosedException)
         {
-            // No more come in time.
+            // No further event arrived in time.
         }
 
         return batch;

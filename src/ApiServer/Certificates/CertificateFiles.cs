@@ -79,7 +79,9 @@ public sealed class CertificateFiles : IDisposable
     /// <summary>Signs the certificate by which nodes recognise the API server.</summary>
     internal Authority NodeClients { get; }
 
-    /// <summary>Signs the certificate whose holder may tell aggregated servers who has asked.</summary>
+    /// <summary>
+    /// Signs the front proxy certificate, whose holder may name the requesting user to aggregated servers.
+    /// </summary>
     internal Authority FrontProxies { get; }
 
     internal TimeProvider Time => _time;
@@ -142,9 +144,7 @@ public sealed class CertificateFiles : IDisposable
         };
     }
 
-    /// <summary>
-    /// The files with which a member of the store meets the others, as their server and their client.
-    /// </summary>
+    /// <summary>The files for peer connections between members of the store, as both server and client.</summary>
     /// <param name="address">The member's.</param>
     public (string Certificate, string Key, string Authority) PreparePeer(IPAddress address)
     {
@@ -286,7 +286,7 @@ public sealed class CertificateFiles : IDisposable
         }
         catch (Exception exception) when (exception is ArgumentException or CryptographicException)
         {
-            // The key is an older one: the program ended as it renewed the certificate.
+            // The key belongs to an older certificate: the process ended in the middle of a renewal.
             return null;
         }
     }

@@ -18,7 +18,7 @@ internal sealed class KeptCertificate
 
     public SslStreamCertificateContext Context => _version.Context;
 
-    /// <param name="load">How it is found from now on; null for as before.</param>
+    /// <param name="load">Replaces the loader; null keeps it.</param>
     public void Reload(Func<X509Certificate2>? load = null) => _version = new Version(load ?? _version.Load);
 
     /// <summary>For the TLS settings of a client.</summary>

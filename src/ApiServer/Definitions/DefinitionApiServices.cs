@@ -22,7 +22,8 @@ internal sealed class DefinitionApiServices(
     /// <summary>False if a write failed.</summary>
     public async Task<bool> WriteAllAsync(CancellationToken stop)
     {
-        // The cache is read first: a service that another server has made since is not mistaken for a leftover.
+        // Read the cache first, so that an APIService that another server creates meanwhile is not taken for a
+        // leftover.
         IReadOnlyList<APIService> all = registered.In("");
         await catalog.CatchUpAsync(stop);
         HashSet<(string Group, string Version)> wanted =

@@ -13,8 +13,8 @@ using Keelson.Objects.Schemas;
 namespace Keelson.ApiServer.Definitions;
 
 /// <summary>
-/// Keeps the served kinds in step with the stored definitions. The hub only says which have changed: they can be large,
-/// so they are read and compiled here, where no event of another kind waits for that.
+/// Keeps the served kinds in sync with the stored definitions. The hub only says which have changed: they can be large,
+/// so they are read and compiled here, where that delays no events of other kinds.
 /// </summary>
 internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFollower
 {
@@ -57,8 +57,8 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFo
     }
 
     /// <summary>
-    /// Waits until the changes that the hub has seen are served: a client that watches a definition hears of them at
-    /// the same time.
+    /// Waits until the changes that the hub has seen are served: a client that watches a definition learns of them as
+    /// soon as the hub does.
     /// </summary>
     public ValueTask<bool> CatchUpAsync(CancellationToken cancellation) =>
         WaitAsync(new Revision(Volatile.Read(ref _wanted)), cancellation);

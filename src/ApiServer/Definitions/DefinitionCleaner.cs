@@ -12,9 +12,9 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Definitions;
 
 /// <summary>
-/// Deletes the objects of deleted definitions, and lets a definition go when none is left (apiextensions-apiserver,
-/// pkg/controller/finalizer). It calls no webhook, neither for admission nor for conversion: they are usually removed
-/// together with the definition.
+/// Deletes the objects of deleted definitions, and removes a definition's finalizer when none is left
+/// (apiextensions-apiserver, pkg/controller/finalizer). It calls no webhook, neither for admission nor for conversion:
+/// they are usually removed together with the definition.
 /// </summary>
 internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionServices services)
 {
@@ -71,7 +71,7 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
 
     /// <param name="kind">In which the object is stored.</param>
     /// <param name="place">Its namespace, if it has one, and its name.</param>
-    /// <param name="stop">Gives it up.</param>
+    /// <param name="stop">Cancels it.</param>
     private async Task<bool> DeleteAsync(ServedKind kind, string[] place, CancellationToken stop)
     {
         ApiResult<WriteResult> deleted = await _direct.DeleteAsync(

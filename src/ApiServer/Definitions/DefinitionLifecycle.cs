@@ -7,8 +7,8 @@ using Keelson.Objects.ApiextensionsV1;
 namespace Keelson.ApiServer.Definitions;
 
 /// <summary>
-/// Objects can only be created while their definition is not deleted. The definition is a condition of the creation, so
-/// none appears after the last ones were cleaned up. And whoever writes a definition finds it in effect.
+/// Objects cannot be created once their definition is being deleted. The definition is a condition of the creation, so
+/// no object appears after the cleanup. Also delays the response to a write of a definition until it is in effect.
 /// </summary>
 internal sealed class DefinitionLifecycle(DefinitionCatalog catalog, ObjectStorage storage) : IAdmissionPlugin
 {

@@ -7,7 +7,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Definitions;
 
-/// <summary>What definitions are followed with. The writer is made later, as its admission waits for them.</summary>
+/// <summary>
+/// The dependencies of the code that serves definitions. The writer is created later, because its admission chain
+/// includes that code.
+/// </summary>
 internal sealed record DefinitionServices(
     ObjectStorage Storage, KindCatalog Kinds, Func<ObjectWriter> Writer, TimeProvider Time, ILogger Logger)
 {
@@ -16,7 +19,7 @@ internal sealed record DefinitionServices(
 
     public required RandomNames Random { get; init; }
 
-    /// <summary>A write of the server's own.</summary>
+    /// <summary>A write that the server makes on its own behalf.</summary>
     public WriteRequest Write(KindDescription kind, string name, CancellationToken cancellation) =>
         new(Kinds.Current.Find(kind), "", name) { User = UserInfo.Server, Cancellation = cancellation };
 }

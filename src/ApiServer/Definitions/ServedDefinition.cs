@@ -70,7 +70,9 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
         (before.Metadata.Uid, before.Metadata.Generation) == (now.Metadata.Uid, now.Metadata.Generation)
         && before.Status.AcceptedNames.DeepEquals(now.Status.AcceptedNames);
 
-    /// <summary>Anybody who may write a definition's status can claim any name in it.</summary>
+    /// <summary>
+    /// Accepted names are checked again: anyone who may write a definition's status can claim any name in it.
+    /// </summary>
     private static bool CanServe(CustomResourceDefinition definition) =>
         DefinitionConditions.IsTrue(definition, DefinitionConditions.Established)
         && definition.Status.AcceptedNames is { Kind.Length: > 0, ListKind.Length: > 0, Plural: var plural }

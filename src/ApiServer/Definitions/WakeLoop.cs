@@ -23,7 +23,7 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
         TimeSpan pause = Pause.First;
         try
         {
-            // ReadAllAsync would go on in the thread pool, where no simulation can follow.
+            // ReadAllAsync would continue on the thread pool, outside the control of a simulation.
             while (await _wake.Reader.ReadAsync(stop))
             {
                 bool isDone = await TryAsync(work, stop);
@@ -37,7 +37,7 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
         }
     }
 
-    /// <summary>One definition that meets a bug must not end the work for all others.</summary>
+    /// <summary>A bug that one definition triggers must not stop the work for all others.</summary>
     private async Task<bool> TryAsync(Func<CancellationToken, Task<bool>> work, CancellationToken stop)
     {
         try

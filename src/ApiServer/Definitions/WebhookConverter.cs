@@ -11,7 +11,7 @@ using Keelson.Validation;
 namespace Keelson.ApiServer.Definitions;
 
 /// <summary>
-/// Has a definition's webhook convert objects, and believes it only as far as their content, labels and annotations go
+/// Converts objects through a definition's webhook. Of the result, only content, labels and annotations are accepted
 /// (apiextensions-apiserver, pkg/apiserver/conversion/webhook_converter.go).
 /// </summary>
 internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServices services) : IVersionConverter

@@ -27,7 +27,7 @@ internal sealed class ApiApplication(
     /// <summary>Does not apply to long-running requests.</summary>
     public required TimeSpan RequestTimeout { get; init; }
 
-    /// <summary>By which requests take too long.</summary>
+    /// <summary>The clock for request timeouts.</summary>
     public required TimeProvider Time { get; init; }
 
     public required ServerMetrics Metrics { get; init; }
@@ -111,7 +111,7 @@ internal sealed class ApiApplication(
         CancellationToken cancellation = ending.Token;
         HttpRequest request = context.Request;
         RequestInfo info = RequestPath.Read(request);
-        // The token source's own timer would go by the system's clock, and a simulation has another.
+        // The token source's own timer would use the system clock, not that of a simulation.
         await using ITimer limit = Time.CreateTimer(
             static request => ((CancellationTokenSource)request!).Cancel(),
             ending,
@@ -141,7 +141,7 @@ internal sealed class ApiApplication(
         }
 
         audited?.Impersonated = ReferenceEquals(user.Value, client.Value) ? null : user.Value;
-        // A watch needs a seat to begin. Connections to pods are the work of nodes.
+        // A watch needs a seat to start. Connections to pods need none: nodes do their work.
         using FlowTicket? ticket = Flows is null || (isLongRunning && info.Verb != "watch")
             ? null
             : await Flows.EnterAsync(context, user.Value, info, timeout);
@@ -165,7 +165,7 @@ internal sealed class ApiApplication(
 
     /// <summary>Answers a request and records its metrics.</summary>
     /// <param name="arrival">The request.</param>
-    /// <param name="retryAfter">In seconds; 0 unless it is one request too many.</param>
+    /// <param name="retryAfter">In seconds; 0 unless the request is refused for overload.</param>
     /// <param name="cancellation">Ends it.</param>
     private async Task AnswerAsync(Arrival arrival, int retryAfter, CancellationToken cancellation)
     {

@@ -44,7 +44,7 @@ internal sealed class Dispatcher
     /// <summary>Selects the response format.</summary>
     public Negotiation Negotiation { get; }
 
-    /// <summary>Has the requests for other servers.</summary>
+    /// <summary>Handles the requests for aggregated servers.</summary>
     public required Aggregator Aggregator { get; init; }
 
     public required UsageApi Usage { get; init; }
@@ -56,7 +56,7 @@ internal sealed class Dispatcher
 
     /// <summary>
     /// A client may know of a definition before this server serves it, from a watch or from another server. So a
-    /// request for an unknown kind, or for the list of kinds, waits for what is under way.
+    /// request for an unknown kind, or for the list of kinds, first waits for pending changes of definitions.
     /// </summary>
     public async ValueTask CatchUpAsync(RequestInfo info, CancellationToken cancellation)
     {
@@ -167,7 +167,7 @@ internal sealed class Dispatcher
     {
         private volatile Merged? _latest;
 
-        /// <summary>Made anew when the versions of other servers are other ones.</summary>
+        /// <summary>Rebuilt when the group versions of aggregated servers change.</summary>
         public DiscoveryDocuments With(IReadOnlyList<ServedGroupVersion> remote) =>
             (_latest is { } latest && ReferenceEquals(latest.Remote, remote)
                 ? latest

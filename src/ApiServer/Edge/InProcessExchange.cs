@@ -11,7 +11,9 @@ internal sealed class InProcessExchange
     private readonly CancellationTokenSource _aborted;
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <param name="aborted">Cancelled when the client goes. Nobody disposes it, because it has no timer.</param>
+    /// <param name="aborted">
+    /// Cancelled when the client disconnects. Nobody disposes it, because it has no timer.
+    /// </param>
     public InProcessExchange(CancellationTokenSource aborted)
     {
         _aborted = aborted;
@@ -61,7 +63,7 @@ internal sealed class InProcessExchange
         await _body.Writer.CompleteAsync();
     }
 
-    /// <summary>The client sees how the request ended: as an error of its own if nothing was sent yet.</summary>
+    /// <summary>Passes the failure on to the client; if nothing was sent yet, its send call throws.</summary>
     public void Fail(Exception exception)
     {
         _started.TrySetException(exception);
@@ -114,7 +116,7 @@ internal sealed class InProcessExchange
         }
     }
 
-    /// <summary>A client that lets go of the response ends the request.</summary>
+    /// <summary>Disposing of the response ends the request.</summary>
     private sealed class Content(InProcessExchange exchange) : HttpContent
     {
         protected override Task<Stream> CreateContentReadStreamAsync() =>

@@ -23,7 +23,7 @@ internal sealed class InProcessHandler(ApiApplication application, KnownUser use
 
         if (cancellationToken.IsCancellationRequested)
         {
-            // The client may have gone when nobody listened any more.
+            // The client may have cancelled when no callback was registered any more.
             exchange.Abort();
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -71,7 +71,7 @@ internal sealed class InProcessHandler(ApiApplication application, KnownUser use
 
     private async Task RunAsync(HttpContext context, InProcessExchange exchange)
     {
-        // A caller may go on within the first write of the response: the request must not run on its stack.
+        // The first write of the response may resume the caller inline, so the request must not run on its stack.
         await Task.Yield();
         try
         {

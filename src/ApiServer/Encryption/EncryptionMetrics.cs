@@ -69,7 +69,7 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
     public void UseKey(string direction, string provider, string hash) =>
         Count(new(KeyUses, direction, provider, hash));
 
-    /// <summary>By this hash one sees whether all masters have the same file.</summary>
+    /// <summary>The hash shows whether all masters have the same file.</summary>
     public void Describe(Func<string> hash) => meter().CreateObservableGauge(
         "apiserver_encryption_config_controller_last_config_info",
         () => new Measurement<long>(1, new KeyValuePair<string, object?>("hash", hash())),

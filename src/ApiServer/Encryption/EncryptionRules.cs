@@ -12,7 +12,9 @@ namespace Keelson.ApiServer.Encryption;
 /// </summary>
 internal sealed class EncryptionRules
 {
-    /// <summary>Users define folders. Beyond so many, each value costs a search.</summary>
+    /// <summary>
+    /// Limit of cached key folders, since users can define any number. Beyond it, each value costs a search.
+    /// </summary>
     private const int FoldersMax = 10_000;
 
     /// <summary>Of a group and a plural.</summary>

@@ -4,8 +4,8 @@ using Keelson.ApiServer.Storage;
 namespace Keelson.ApiServer.Encryption;
 
 /// <summary>
-/// The keys of one resource. The first writes; each that has a value's prefix may read it, and what another than the
-/// first has read is stale (apiserver, pkg/storage/value/transformer.go).
+/// The keys of one resource. The first encrypts. Any key whose prefix a value has may decrypt it; the value is stale if
+/// that is not the first key (apiserver, pkg/storage/value/transformer.go).
 /// </summary>
 internal sealed class ProviderChain(string resource, ProviderKey[] keys, EncryptionMetrics metrics) : IValueCipher
 {
@@ -48,7 +48,7 @@ internal sealed class ProviderChain(string resource, ProviderKey[] keys, Encrypt
                 return (plain with { IsStale = plain.IsStale || one != keys[0] }, one.Provider);
             }
 
-            // Two keys may have one name.
+            // Two keys may have the same name, so keep trying.
             failed ??= (plain, one.Provider);
         }
 

@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Encryption;
 /// </summary>
 internal sealed class ResourceEncryption : IValueTransformer
 {
-    /// <summary>Clients and the server itself repeat what has failed.</summary>
+    /// <summary>Limits repeated log messages: clients and the server itself retry what has failed.</summary>
     private static readonly TimeSpan LogPause = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
@@ -27,7 +27,7 @@ internal sealed class ResourceEncryption : IValueTransformer
     private readonly ILogger _logger;
     private volatile EncryptionRules? _rules;
 
-    /// <summary>From a changed file, while one of its plugins does not work.</summary>
+    /// <summary>The rules of a changed file, held back while one of its plugins does not work.</summary>
     private EncryptionRules? _waiting;
     private long _loggedAt;
     private string? _refusal;
@@ -48,7 +48,7 @@ internal sealed class ResourceEncryption : IValueTransformer
 
     public string? LastFault { get; private set; }
 
-    /// <summary>A file that is reloaded may get a plugin, and the checks of a server stay the same.</summary>
+    /// <summary>A reloaded file may add a plugin, but a server's set of health checks cannot change.</summary>
     public bool HasHealthCheck => _options?.Reloads == true || _rules?.Plugins.Count > 0;
 
     public bool Concerns(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
@@ -63,7 +63,9 @@ internal sealed class ResourceEncryption : IValueTransformer
     public async Task<bool> IsWellAsync(CancellationToken cancellation) =>
         _rules is not { } rules || await FindFaultAsync(rules).WaitAsync(cancellation) is null;
 
-    /// <summary>Gets the first keys of plugins. Without them the server starts too, and is not ready.</summary>
+    /// <summary>
+    /// Fetches the first keys from the plugins. If that fails the server still starts, but is not ready.
+    /// </summary>
     public async Task StartAsync()
     {
         if (_rules is { } rules)

@@ -5,12 +5,12 @@ using Keelson.ApiServer.Storage;
 
 namespace Keelson.ApiServer.Encryption;
 
-/// <summary>Says of which resource a key of the store holds an object.</summary>
+/// <summary>Maps a key of the store to the resource of its object.</summary>
 internal sealed class StoredResources(ServedKinds builtIn)
 {
     /// <summary>
-    /// A kind that is a view of another lies in that one's folder. What waits in a folder of pending changes is an
-    /// object too, and gets the same protection.
+    /// A kind that is a view of another is stored in that one's folder. Pending changes are objects too, and get the
+    /// same protection.
     /// </summary>
     private readonly FrozenDictionary<string, ResourceName> _byFolder = builtIn.All
         .Where(static kind => kind.ViewOf("") is null)

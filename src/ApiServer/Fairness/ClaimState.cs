@@ -6,7 +6,7 @@ internal enum ClaimState
     Waiting,
     Seated,
 
-    /// <summary>It has given its seat back, but may go on, as a watch does.</summary>
+    /// <summary>It has released its seat, but may keep running, as a watch does.</summary>
     Standing,
 
     /// <summary>Refused: no seat was free, and the level has no queues.</summary>
@@ -15,6 +15,6 @@ internal enum ClaimState
     /// <summary>Refused: too many wait already.</summary>
     QueueFull,
 
-    /// <summary>Refused: it has waited as long as it may, or its client has gone.</summary>
+    /// <summary>Refused: its wait timed out, or its client disconnected.</summary>
     GivenUp,
 }

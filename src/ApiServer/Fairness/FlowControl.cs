@@ -14,7 +14,7 @@ internal sealed class FlowControl
 {
     private const int SeriesMax = 1000;
 
-    /// <summary>A request waits a quarter of its time at most, so that enough is left to serve it.</summary>
+    /// <summary>A request waits at most a quarter of its timeout, so that enough is left to serve it.</summary>
     private const int WaitDivisor = 4;
 
     private readonly Lock _lock = new();
@@ -43,7 +43,9 @@ internal sealed class FlowControl
             "The seats that each priority level can always have.");
     }
 
-    /// <summary>Mandatory objects count even while they are deleted; schemas without a level do not.</summary>
+    /// <summary>
+    /// Mandatory objects apply even while they are deleted; schemas whose level is missing are ignored.
+    /// </summary>
     public void Configure(IEnumerable<FlowSchema> schemas, IEnumerable<PriorityLevelConfiguration> levels)
     {
         Dictionary<string, PriorityLevelConfiguration> all =
@@ -65,7 +67,7 @@ internal sealed class FlowControl
     }
 
     /// <summary>Returns when the request has a seat or is refused.</summary>
-    /// <param name="http">Its response is told which objects decided.</param>
+    /// <param name="http">Its response gets headers that identify the schema and the level.</param>
     /// <param name="user">Who it is made for.</param>
     /// <param name="info">What it asks for.</param>
     /// <param name="timeout">Of the whole request.</param>

@@ -39,7 +39,7 @@ internal sealed class FlowObjects : IAdmissionPlugin
         _levels.Changed += Apply;
     }
 
-    /// <summary>Is told of every change; null if requests are not sorted.</summary>
+    /// <summary>Notified of every change; null if flow control is off.</summary>
     public FlowControl? Control { get; set; }
 
     public IObjectFollower Follower => new ObjectFollowers(_levels, _schemas);
@@ -47,7 +47,7 @@ internal sealed class FlowObjects : IAdmissionPlugin
     /// <summary>It is made later, since this is one of its plugins.</summary>
     public required Func<ObjectWriter> Writer { get; init; }
 
-    /// <summary>A user's write is answered when it counts, and the statuses say what follows from it.</summary>
+    /// <summary>Delays the response to a user's write until it is in effect and the statuses reflect it.</summary>
     public async ValueTask SettleAsync(WriteRequest write, Revision revision)
     {
         if (write.Kind.Description.Group != FlowSchema.Definition.Group)

@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Fairness;
 /// <param name="Series">Counts its requests when the first one comes; null if there are too many series.</param>
 internal sealed record FlowRoute(FlowSchema Schema, PriorityLevel Level, string LevelUid, Lazy<FlowSeries?> Series)
 {
-    /// <summary>What tells the request's flow from the schema's others.</summary>
+    /// <summary>The flow distinguisher: it separates the request's flow from the schema's other flows.</summary>
     public string Distinguish(UserInfo user, RequestInfo info) => Schema.Spec.DistinguisherMethod?.Type switch
     {
         DefaultFlows.ByUser => user.Name,

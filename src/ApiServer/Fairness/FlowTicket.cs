@@ -19,7 +19,7 @@ internal sealed class FlowTicket(FlowControl control, FlowSeries? series, SeatCl
 
     public FlowTurns Turns => claim?.Flow.Turns ?? FlowTurns.Unlimited;
 
-    /// <summary>Gives the seat back while the request goes on, in its flow's turns.</summary>
+    /// <summary>Releases the seat while the request keeps running, limited only by its flow's turns.</summary>
     public void Vacate() => Leave(isEnd: false);
 
     public void Dispose() => Leave(isEnd: true);

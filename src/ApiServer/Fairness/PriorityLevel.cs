@@ -12,7 +12,7 @@ internal sealed class PriorityLevel(string name, LevelLimits limits)
 
     public int Waiting { get; set; }
 
-    /// <summary>How long its latest requests had their seats, on average.</summary>
+    /// <summary>How long its recent requests held their seats, on average.</summary>
     public double MeanSeconds { get; set; }
 
     /// <summary>The flows that have requests, by their schema and distinguisher.</summary>

@@ -13,11 +13,11 @@ internal sealed class RequestFlow(PriorityLevel level, (string, string) key, int
 
     public LinkedList<SeatClaim> Waiting { get; } = new();
 
-    /// <summary>Its place in the level's backlog, while it has waiting requests.</summary>
+    /// <summary>Its node in the level's backlog, while it has waiting requests.</summary>
     public LinkedListNode<RequestFlow>? Place { get; set; }
 
     public int Seats { get; set; }
 
-    /// <summary>Those that wait, those that have a seat, and open watches.</summary>
+    /// <summary>Counts waiting requests, seated ones, and open watches.</summary>
     public int Requests { get; set; }
 }

@@ -7,12 +7,12 @@ internal sealed class SeatClaim(RequestFlow flow)
 
     public ClaimState State { get; set; }
 
-    /// <summary>Its place in the flow's queue, while it waits.</summary>
+    /// <summary>Its node in the flow's queue, while it waits.</summary>
     public LinkedListNode<SeatClaim>? Place { get; set; }
 
     /// <summary>Completes when a request that had to wait gets its seat.</summary>
     public TaskCompletionSource? Seated { get; set; }
 
-    /// <summary>For a refused request: when its flow's queue will be empty.</summary>
+    /// <summary>For a refused request: the estimated time until its flow's queue is empty.</summary>
     public int RetryAfterSeconds { get; set; }
 }

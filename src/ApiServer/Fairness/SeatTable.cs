@@ -8,8 +8,8 @@ namespace Keelson.ApiServer.Fairness;
 internal sealed class SeatTable(int threadsOfFlow)
 {
     /// <summary>
-    /// A flow may have three times as many seats as are still free, so that one alone leaves a quarter to those who
-    /// come later (Choudhury and Hahne, "Dynamic queue length thresholds", 1998).
+    /// A flow may have three times as many seats as are still free, so that a single flow leaves a quarter for later
+    /// ones (Choudhury and Hahne, "Dynamic queue length thresholds", 1998).
     /// </summary>
     private const long SeatsPerFreeSeat = 3;
 
@@ -91,7 +91,7 @@ internal sealed class SeatTable(int threadsOfFlow)
         level.MeanSeconds += Smoothing * (elapsed.TotalSeconds - level.MeanSeconds);
         if (level.Used == 0 && FindPoorest(level) is { } next)
         {
-            // Also at a level that was deleted.
+            // This also serves a level that was deleted.
             SeatFirst(next);
         }
 
@@ -139,7 +139,7 @@ internal sealed class SeatTable(int threadsOfFlow)
     private static void Refuse(SeatClaim claim, ClaimState reason)
     {
         RequestFlow flow = claim.Flow;
-        // A flow without a seat shares those of the level with all that wait.
+        // A flow without a seat shares the level's seats with all waiting requests.
         double rounds = flow.Seats > 0
             ? (flow.Waiting.Count + 1.0) / flow.Seats
             : (flow.Level.Waiting + 1.0) / Math.Max(1, flow.Level.Used);
@@ -148,7 +148,7 @@ internal sealed class SeatTable(int threadsOfFlow)
             (int)Math.Clamp(Math.Ceiling(rounds * flow.Level.MeanSeconds), 1, RetryAfterSecondsMax);
     }
 
-    /// <summary>Among flows with equally few seats, the one that was served longest ago.</summary>
+    /// <summary>The waiting flow with the fewest seats; on a tie, the one that was served longest ago.</summary>
     private static RequestFlow? FindPoorest(PriorityLevel level)
     {
         RequestFlow? poorest = null;
@@ -203,7 +203,9 @@ internal sealed class SeatTable(int threadsOfFlow)
             || seats < SeatsPerFreeSeat * (level.Idle + FindBorrowable(level));
     }
 
-    /// <summary>A lender takes its seats back at once; then nobody borrows until the debt is paid.</summary>
+    /// <summary>
+    /// A lender gets its seats back at once; then nobody may borrow until the excess seats are released.
+    /// </summary>
     private long FindBorrowable(PriorityLevel borrower)
     {
         long offered = 0;

@@ -27,7 +27,7 @@ internal sealed class EventHub : IAsyncDisposable
     private readonly LateObjects _late;
     private readonly CancellationTokenSource _stopping = new();
 
-    /// <summary>Replaced, never changed. A frozen one would take milliseconds to make, for each new kind.</summary>
+    /// <summary>Copy-on-write. A FrozenDictionary would take milliseconds to build for each new kind.</summary>
     private volatile Dictionary<string, KindFeed> _feeds;
     private Task _running = Task.CompletedTask;
     private long _keptBytes;
@@ -75,7 +75,10 @@ internal sealed class EventHub : IAsyncDisposable
         return _feeds.TryGetValue(prefix, out KindFeed? feed) ? feed : AddFeed(kind, prefix);
     }
 
-    /// <summary>Drops the feeds of kinds that are not in the set, and wakes watches to see whether theirs is.</summary>
+    /// <summary>
+    /// Drops the feeds of kinds that are not in the set, and wakes watches so that they check whether their kind is
+    /// still served.
+    /// </summary>
     public void Keep(ServedKinds kinds)
     {
         WakeAll();
@@ -178,7 +181,7 @@ internal sealed class EventHub : IAsyncDisposable
             Publish(now.Revision);
         }
 
-        // What watches have missed is in the store's history, or they must end.
+        // Watches read the events they missed from the store's history, or end if it is compacted.
         WakeAll();
         return true;
     }

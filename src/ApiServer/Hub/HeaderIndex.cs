@@ -104,7 +104,7 @@ internal sealed class HeaderIndex(ServedKind kind, EventLog log, ObjectStorage s
 
     private async Task BuildAsync(CancellationToken cancellation)
     {
-        // The caller holds the lock.
+        // The caller holds the lock, so continue outside it.
         await Task.Yield();
         try
         {

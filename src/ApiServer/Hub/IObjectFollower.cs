@@ -12,8 +12,8 @@ internal interface IObjectFollower
     ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation);
 
     /// <summary>
-    /// Applies the next change, of any served kind. One that waited for a key comes after later changes of other
-    /// objects (<see cref="LateObjects"/>).
+    /// Applies the next change, of any served kind. One that had to wait for its decryption key comes after later
+    /// changes of other objects (<see cref="LateObjects"/>).
     /// </summary>
     void Apply(ServedKind kind, StoreEvent happened);
 }

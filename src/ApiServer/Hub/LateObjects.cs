@@ -5,11 +5,11 @@ using Keelson.Etcd;
 namespace Keelson.ApiServer.Hub;
 
 /// <summary>
-/// Objects whose last change the followers have not got, because the hub could not decrypt it at once and waits for
-/// nobody. They are read until that succeeds; meanwhile followers keep what they knew. There is at most one entry for
-/// each stored object.
+/// Objects whose last change has not reached the followers, because the hub never waits and could not decrypt it at
+/// once. They are read again until that succeeds; meanwhile followers keep the previous state. There is at most one
+/// entry for each stored object.
 /// </summary>
-/// <param name="storage">Fetches keys when it reads.</param>
+/// <param name="storage">Fetches decryption keys when it reads.</param>
 /// <param name="taking">The hub's lock, under which followers get changes.</param>
 /// <param name="apply">Gives a change to the followers.</param>
 /// <param name="time">For pauses.</param>
@@ -88,7 +88,7 @@ internal sealed class LateObjects(
 
         lock (taking)
         {
-            // The hub is about to see any other revision.
+            // If the revision differs, the hub is about to see that change anyway.
             if (_missing.TryGetValue(key, out var late) && late.Revision == stored.ModRevision)
             {
                 _missing.Remove(key);

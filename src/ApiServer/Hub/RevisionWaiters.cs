@@ -35,7 +35,7 @@ internal sealed class RevisionWaiters(TimeProvider time)
         }
 
         Release(reached());
-        // Unlike the task's own wait, this one does not pass through the thread pool, where no simulation can follow.
+        // Unlike Task.WaitAsync, this does not pass through the thread pool, which a simulation cannot control.
         await using ITimer timer = time.CreateTimer(
             _ => waiter.TrySetResult(false), null, timeout, Timeout.InfiniteTimeSpan);
         await using CancellationTokenRegistration ending =

@@ -25,7 +25,7 @@ internal sealed class StoreEvent
     /// <summary>The same for the object before the change.</summary>
     public bool WasEncrypted { get; private init; }
 
-    /// <summary>As the store told it, but decrypted.</summary>
+    /// <summary>As the store sent it, but decrypted.</summary>
     public WatchEvent Change => _change;
 
     /// <summary>Of the change; deletions have a revision too.</summary>
@@ -77,8 +77,8 @@ internal sealed class StoreEvent
             };
     }
 
-    /// <summary>A copy without what <see cref="DecryptNow"/> has left encrypted.</summary>
-    /// <param name="transformer">The same.</param>
+    /// <summary>A copy in which the parts that <see cref="DecryptNow"/> left encrypted are decrypted too.</summary>
+    /// <param name="transformer">The one that was used then.</param>
     /// <param name="hasSelectors">Without them only a deletion needs the object before the change.</param>
     /// <param name="cancellation">Ends the wait for a key.</param>
     public async ValueTask<ApiResult<StoreEvent>> DecryptAsync(

@@ -6,7 +6,7 @@ using Keelson.Objects.Patches;
 
 namespace Keelson.ApiServer.Managers;
 
-/// <summary>What a manager wants of an object: the body of a server-side apply.</summary>
+/// <summary>The body of a server-side apply: a field manager's intent for an object.</summary>
 /// <param name="Value">It fits the kind's schema.</param>
 /// <param name="Forces">Fields of others are taken over instead of reported.</param>
 internal sealed record AppliedConfiguration(JsonElement Value, bool Forces)

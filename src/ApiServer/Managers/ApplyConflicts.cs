@@ -5,10 +5,14 @@ using Keelson.Objects.Owners;
 
 namespace Keelson.ApiServer.Managers;
 
-/// <summary>Names the owners in the way of an apply (apimachinery, util/managedfields/internal/conflict.go).</summary>
+/// <summary>
+/// Reports the managers that conflict with an apply (apimachinery, util/managedfields/internal/conflict.go).
+/// </summary>
 internal static class ApplyConflicts
 {
-    /// <summary>The list of paths ends at this length: each repeats the steps that it shares with others.</summary>
+    /// <summary>
+    /// The list of paths is cut at this length, since each path repeats the prefix that it shares with others.
+    /// </summary>
     private const int CharactersMax = 256 * 1024;
 
     public static StatusError Refuse(List<(OwnerName Owner, FieldSet Fields)> conflicts)

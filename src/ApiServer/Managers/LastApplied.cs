@@ -8,8 +8,8 @@ using Keelson.Objects.Patches;
 namespace Keelson.ApiServer.Managers;
 
 /// <summary>
-/// Lets kubectl change between its own apply, which remembers in an annotation, and the server's (apimachinery,
-/// util/managedfields/internal: lastappliedmanager.go, lastappliedupdater.go).
+/// Lets kubectl switch between client-side apply, which keeps its state in an annotation, and server-side apply
+/// (apimachinery, util/managedfields/internal: lastappliedmanager.go, lastappliedupdater.go).
 /// </summary>
 internal static class LastApplied
 {
@@ -40,7 +40,7 @@ internal static class LastApplied
         }
     }
 
-    /// <summary>Keeps the annotation true, if the object has it.</summary>
+    /// <summary>Keeps the annotation up to date, if the object has it.</summary>
     public static void Renew(KubernetesObject value, AppliedConfiguration applied, ManagedWrite write)
     {
         if (Find(value, write) is null)

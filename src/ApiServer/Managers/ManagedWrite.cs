@@ -25,10 +25,12 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
 
     public FieldFilter Filter => ResetFields.Of(Kind, request.Subresource);
 
-    /// <summary>What there is before an object is created.</summary>
+    /// <summary>The empty object that a creation is compared with.</summary>
     public KubernetesObject Blank() => (KubernetesObject)ObjectJson.Read(Kind, "{}"u8);
 
-    /// <summary>The other versions that owners use. Those of a version that the kind has lost are forgotten.</summary>
+    /// <summary>
+    /// The other versions that owners use. Owners in a version that the kind no longer has are dropped.
+    /// </summary>
     public IReadOnlyList<KindDescription> OtherVersionsOf(OwnerList owners)
     {
         HashSet<string>? names = null;
@@ -51,7 +53,7 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
         return known;
     }
 
-    /// <summary>What differs between two objects, as another version names it.</summary>
+    /// <summary>The differences between two objects, in the field names of another version.</summary>
     public async ValueTask<ApiResult<FieldChanges>> CompareAsync(
         KubernetesObject before, KubernetesObject after, KindDescription version)
     {

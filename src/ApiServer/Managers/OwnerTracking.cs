@@ -7,7 +7,7 @@ using Keelson.Objects.Owners;
 namespace Keelson.ApiServer.Managers;
 
 /// <summary>
-/// Keeps managedFields true through creations, updates and patches (apimachinery, util/managedfields/internal:
+/// Keeps managedFields up to date through creations, updates and patches (apimachinery, util/managedfields/internal:
 /// fieldmanager.go, skipnonapplied.go). An object that was stored without them gets them with its first apply.
 /// </summary>
 internal static class OwnerTracking
@@ -37,7 +37,7 @@ internal static class OwnerTracking
     }
 
     /// <summary>
-    /// A write that changes nothing but the times of owners changes nothing (apiserver,
+    /// A write that changes only the timestamps in managedFields is a no-op (apiserver,
     /// pkg/endpoints/handlers/fieldmanager/equality.go).
     /// </summary>
     public static void KeepTimes(KubernetesObject value, KubernetesObject before)
@@ -56,7 +56,7 @@ internal static class OwnerTracking
     }
 
     /// <summary>
-    /// Takes back what a plugin did to managedFields if they cannot be read any more (apiserver,
+    /// Reverts a plugin's changes to managedFields if they are no longer valid (apiserver,
     /// pkg/endpoints/handlers/fieldmanager/admission.go).
     /// </summary>
     public static void Repair(KubernetesObject replacement, KubernetesObject original, WriteRequest request)
@@ -77,7 +77,9 @@ internal static class OwnerTracking
     private static bool HaveSameTimes(List<ManagedFieldsEntry> left, List<ManagedFieldsEntry> right) =>
         left.Zip(right).All(static pair => pair.First.Time == pair.Second.Time);
 
-    /// <summary>A client may replace or clear the entries. If it sends none or wrong ones, the stored stay.</summary>
+    /// <summary>
+    /// A client may replace or clear the entries. If it sends none or invalid ones, the stored entries are kept.
+    /// </summary>
     private static OwnerList Choose(List<ManagedFieldsEntry>? sent, List<ManagedFieldsEntry>? stored)
     {
         if (sent is [] || (sent is [var only] && only.DeepEquals(new ManagedFieldsEntry())))
@@ -104,7 +106,7 @@ internal static class OwnerTracking
         FieldChanges changes = FieldChanges.Between(before ?? write.Blank(), value).Through(write.Filter);
         foreach (KindDescription version in write.OtherVersionsOf(owners))
         {
-            // If a conversion fails the write goes on, on the guess that the fields have the same names there.
+            // If a conversion fails the write continues, assuming that the fields have the same names in that version.
             FieldChanges? there = before is null ? null : (await write.CompareAsync(before, value, version)).Value;
             owners.Take(version.ApiVersion, there ?? changes, MergeType.Of(version.Schema), name);
         }

@@ -14,7 +14,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
     /// <summary>Owns what an object had when it had no managedFields.</summary>
     private const string EarlierWriters = "before-first-apply";
 
-    /// <summary>Counts as owned, so that the metadata stay when their last label goes.</summary>
+    /// <summary>Counts as owned, so that the metadata is not pruned when its last label is removed.</summary>
     private static readonly FieldSet Name = FieldSet.OfPaths("metadata.name");
 
     private readonly OwnerName _name = new(write.Manager, write.Subresource, UpdatedVersion: null);

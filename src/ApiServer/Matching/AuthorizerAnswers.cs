@@ -6,14 +6,14 @@ using Keelson.Cel.Values;
 namespace Keelson.ApiServer.Matching;
 
 /// <summary>
-/// Answers what expressions ask the authorizer. They cannot wait for a webhook: such an evaluation stops, and begins
-/// again once the answer is here.
+/// Answers the authorizer calls of CEL expressions. An expression cannot wait for a webhook, so its evaluation stops
+/// and is restarted once the answer has arrived.
 /// </summary>
 internal sealed class AuthorizerAnswers(Authorizer authorizer, WriteRequest write)
 {
     private Dictionary<AccessQuestion, CelDecision>? _known;
 
-    /// <summary>Null if it has to be asked for.</summary>
+    /// <summary>Null if the answer needs a call to a webhook.</summary>
     public CelDecision? Find(AccessQuestion question)
     {
         AccessRequest request = RequestOf(question);

@@ -21,7 +21,7 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
     public IReadOnlyDictionary<string, CelProgram>? Variables { get; init; }
 
     /// <summary>Null if the budget did not suffice. An error has upstream's whole message.</summary>
-    /// <param name="expressions">A missing one gives null.</param>
+    /// <param name="expressions">A null expression evaluates to null.</param>
     /// <param name="budget">Pays for the variables too.</param>
     public async ValueTask<CelValue[]?> EvaluateAsync(
         IReadOnlyList<AdmissionExpression?> expressions, CelBudget budget)
@@ -34,7 +34,7 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
             AdmissionExpression? expression = expressions[index];
             CelResult? found = expression?.Program?.Evaluate(
                 bindings ??= Bind(answers = new(Services.Authorizer(), Shown.Submission.Write), budget), budget);
-            // Each question costs so much that an expression has few.
+            // Authorizer calls cost so much of the budget that an expression makes only a few.
             while (found?.Question is { } question)
             {
                 await answers!.AskAsync(question);
@@ -59,7 +59,7 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
     }
 
     /// <summary>
-    /// Whether all match conditions hold. One that is false counts more than the errors of others (apiserver,
+    /// Whether all match conditions hold. A false one takes precedence over errors in others (apiserver,
     /// pkg/admission/plugin/webhook/matchconditions).
     /// </summary>
     /// <param name="conditions">Compiled.</param>

@@ -17,7 +17,9 @@ internal sealed class Inspection(Submission submission, MatchServices services)
 
     public Submission Submission => submission;
 
-    /// <summary>The form in which the request is wanted, or neither that nor an error if it is not.</summary>
+    /// <summary>
+    /// The group and version in which the filter matches the request; both results are null if it does not match.
+    /// </summary>
     public ValueTask<(ServedKind? Form, StatusError? Error)> MatchAsync(RequestFilter filter) =>
         filter.FindForm(submission, _others) is not { } form ? default
         : filter.Spaces is null || (submission.Write.Namespace.Length == 0 && !submission.IsOfNamespaces)
@@ -78,7 +80,7 @@ internal sealed class Inspection(Submission submission, MatchServices services)
     private async ValueTask<(ServedKind? Form, StatusError? Error)> MatchSpaceAsync(
         RequestFilter filter, ServedKind form)
     {
-        // A namespace that is being written counts with the labels that it is to have.
+        // A namespace that is being written is matched by its new labels.
         ApiResult<Namespace> space = submission is { Value: Namespace sent, Path.Subresource: "" } ? sent
             : submission.Before is Namespace stored ? stored
             : await ReadSpaceAsync();

@@ -51,7 +51,8 @@ internal sealed class RequestFilter
         }));
 
     /// <summary>
-    /// The group and version in which the request is wanted; null if it is not. Its namespace is not looked at.
+    /// The group and version in which the filter matches the request; null if it does not. The namespace selector is
+    /// not checked.
     /// </summary>
     /// <param name="submission">The request.</param>
     /// <param name="others">The same resource in its other groups and versions.</param>

@@ -70,7 +70,7 @@ internal sealed class CustomSchemas(SpecificationVersion version)
     private static bool Has(DocumentNode? schema, string flag) =>
         (schema as DocumentObject)?.Find(flag) == DocumentScalar.True;
 
-    /// <summary>OpenAPI 2 cannot say everything. What it would make too strict is left open.</summary>
+    /// <summary>OpenAPI 2 cannot express everything. Schemas that would become too strict are relaxed.</summary>
     private static void Loosen(DocumentObject schema)
     {
         bool isOpen = Has(schema, "nullable") || Has(schema, Preserves);

@@ -9,9 +9,9 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.ApiServer.Outbound;
 
 /// <summary>
-/// Recognises a server by a caBundle as Go does (crypto/x509: Verify). There every certificate of the bundle is an
-/// anchor, also one that has not signed itself. And a certificate may have the subject of its authority, as those of
-/// Knative's and Tekton's webhooks do; OpenSSL takes such a one for self-signed.
+/// Verifies a server against a caBundle as Go does (crypto/x509: Verify). In Go every certificate of the bundle is a
+/// trust anchor, even one that is not self-signed. And a certificate may have the same subject as its CA, as those of
+/// Knative's and Tekton's webhooks do; OpenSSL treats such a certificate as self-signed.
 /// </summary>
 internal sealed class BundleTrust
 {
@@ -34,7 +34,7 @@ internal sealed class BundleTrust
         }
     }
 
-    /// <summary>Without a bundle the machine's own roots count. One that cannot be read trusts nobody.</summary>
+    /// <summary>Without a bundle the system's roots are used. With an unreadable bundle no server is trusted.</summary>
     public static SslClientAuthenticationOptions Apply(byte[]? bundle, SslClientAuthenticationOptions tls)
     {
         var trust = new BundleTrust(bundle ?? []);
@@ -110,7 +110,7 @@ internal sealed class BundleTrust
             : faults.HasFlag(X509ChainStatusFlags.NotValidForUsage)
                 ? throw Refuse("certificate specifies an incompatible key usage")
             : (faults & ~Unanchored) == 0 && HasAnchor(chain) ? true
-            // OpenSSL has checked the signature with the certificate's own key.
+            // OpenSSL took it for self-signed, and checked the signature with the certificate's own key.
             : (faults & ~(Unanchored | X509ChainStatusFlags.NotSignatureValid)) == 0 && IsSigned(shown) ? true
             : throw Refuse("certificate signed by unknown authority");
     }

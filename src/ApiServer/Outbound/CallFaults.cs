@@ -5,7 +5,8 @@ using Keelson.Objects.Rules;
 namespace Keelson.ApiServer.Outbound;
 
 /// <summary>
-/// Why a call failed, in Go's words: installers wait while they see them, and guides for trouble are sorted by them.
+/// Why a call failed, worded as in Go: installers retry while they see these messages, and troubleshooting guides are
+/// organized by them.
 /// </summary>
 internal static class CallFaults
 {

@@ -4,12 +4,12 @@ using Keelson.Objects.ApiregistrationV1;
 namespace Keelson.ApiServer.Outbound;
 
 /// <summary>
-/// Remembers the pods of services for a moment, so that a busy webhook costs few reads. That a service has none is not
-/// remembered: a webhook is reached as soon as it is ready.
+/// Briefly caches the endpoints of services, so that a busy webhook costs few reads. An empty result is not cached, so
+/// a webhook is reached as soon as it is ready.
 /// </summary>
 internal sealed class RecentPlaces(ServiceLookup lookup, TimeProvider time)
 {
-    /// <summary>A larger memory is cleared.</summary>
+    /// <summary>The cache is cleared when it grows beyond this.</summary>
     private const int KnownMax = 1000;
 
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(1);

@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Outbound;
 /// </summary>
 /// <param name="Authorities">Host and port of each; empty if there is a fault.</param>
 /// <param name="Reason">Why there is none, as the condition of an APIService says it.</param>
-/// <param name="Message">The same for people.</param>
+/// <param name="Message">The condition's message.</param>
 internal sealed record ServicePlaces(IReadOnlyList<string> Authorities, string Reason = "", string Message = "")
 {
     public const string ServiceLabel = "kubernetes.io/service-name";

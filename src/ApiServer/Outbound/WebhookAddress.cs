@@ -2,7 +2,7 @@ using Keelson.Objects.ApiregistrationV1;
 
 namespace Keelson.ApiServer.Outbound;
 
-/// <summary>Where a webhook is reached, and how it is recognised.</summary>
+/// <summary>Where a webhook is reached, and how its certificate is verified.</summary>
 /// <param name="Url">For a service, with the name that its certificate must have.</param>
 /// <param name="Service">Null if the URL's host is dialled.</param>
 /// <param name="CaBundle">PEM; empty for the machine's own roots.</param>

@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Outbound;
 
 /// <summary>
 /// Posts reviews to webhooks, for admission and conversion (apiserver, pkg/util/webhook/client.go). Connections are
-/// kept, redirects are not followed, and no credentials are shown.
+/// reused, redirects are not followed, and no credentials are sent.
 /// </summary>
 /// <param name="storage">Has services and their slices.</param>
 /// <param name="random">Chooses among the pods of a service.</param>
@@ -24,7 +24,9 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     /// <summary>Upstream's. One client serves all webhooks with the same bundle.</summary>
     private const int ClientsMax = 200;
 
-    /// <summary>How many pods are tried that take no connection. Nothing has been sent to those.</summary>
+    /// <summary>
+    /// How many pods are tried if connecting fails. That is safe, since nothing has been sent to them.
+    /// </summary>
     private const int PodsMax = 3;
 
     private const int RefusalBytesMax = 2048;

@@ -1,6 +1,6 @@
 namespace Keelson.ApiServer.Outbound;
 
-/// <summary>What came of a call of a webhook.</summary>
+/// <summary>The result of a webhook call.</summary>
 /// <param name="Body">Null if the call failed.</param>
 /// <param name="Fault">Why, in the words of client-go.</param>
 internal sealed record WebhookReply(byte[]? Body, string Fault = "")
@@ -8,6 +8,6 @@ internal sealed record WebhookReply(byte[]? Body, string Fault = "")
     /// <summary>The HTTP status; zero if none arrived.</summary>
     public int Code { get; init; }
 
-    /// <summary>The call took all the time that it had.</summary>
+    /// <summary>The call timed out.</summary>
     public bool IsLate { get; init; }
 }

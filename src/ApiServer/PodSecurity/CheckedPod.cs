@@ -25,7 +25,7 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
 
     public static string Plural(string noun, int count) => count == 1 ? noun : $"{noun}s";
 
-    /// <summary>containers "a", "b"</summary>
+    /// <summary>Formats names as in: containers "a", "b"</summary>
     public static string List(string noun, string[] names) => $"{Plural(noun, names.Length)} {Quote(names)}";
 
     public static string Uses(string noun, string[] names) =>
@@ -37,7 +37,7 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
     /// <summary>The names of the containers that have what is forbidden.</summary>
     public string[] Where(Func<Container, bool> isBad) => [.. Containers.Where(isBad).Select(static one => one.Name)];
 
-    /// <summary>pod and container "a"; empty if nobody has what is forbidden.</summary>
+    /// <summary>Names the offenders, as in: pod and container "a". Empty if there are none.</summary>
     public string Who(bool isPodBad, Func<SecurityContext?, bool> isBad) => string.Join(
         " and ",
         (string[])
@@ -48,11 +48,11 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
                 : Array.Empty<string>(),
         ]);
 
-    /// <summary>Null if nobody has what is forbidden.</summary>
+    /// <summary>Null if neither the pod nor a container violates the control.</summary>
     public Violation? Find(string control, bool isPodBad, Func<SecurityContext?, bool> isBad, string rule) =>
         Who(isPodBad, isBad) is { Length: > 0 } who ? new(control, $"{who} {rule}") : null;
 
-    /// <summary>For a field with forbidden values, which the rule is told.</summary>
+    /// <summary>For a field with forbidden values; <c>rule</c> gets those that were found, for the message.</summary>
     public Violation? Find(
         string control,
         string? ofPod,

@@ -17,7 +17,7 @@ namespace Keelson.ApiServer.PodSecurity;
 /// </summary>
 internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPlugin
 {
-    /// <summary>So many pods are looked at when a namespace's level rises; upstream's number.</summary>
+    /// <summary>How many pods are checked when a namespace's level rises; upstream's number.</summary>
     private const int PodsMax = 3000;
 
     private static readonly StoredForm Pods = new(Pod.Definition);
@@ -33,7 +33,9 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
         _ => TemplateOf(request.Value) is { } one ? CheckAsync(one.Metadata, one.Spec, request) : default,
     };
 
-    /// <summary>Other changes of a pod are allowed even if it no longer meets the level.</summary>
+    /// <summary>
+    /// Whether the pod is new or its images change. Other updates are allowed even if it no longer meets the level.
+    /// </summary>
     private static bool IsNews(Pod pod, AdmissionRequest request) => request.Before is not Pod before
         || (request.Write.Subresource is not ("status" or "binding") && !ImagesOf(pod).SequenceEqual(ImagesOf(before)));
 
@@ -156,7 +158,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
             .GroupBy(static one => one.Controls, static one => one.Name).Select(Summarize)
             .Order(StringComparer.Ordinal))
         {
-            // It is told only once.
+            // Warnings are deduplicated, so this one is sent only once.
             request.Warn(
                 $"existing pods in namespace \"{space}\" violate the new PodSecurity enforce level \"{level}\"");
             request.Warn(pods);

@@ -15,7 +15,9 @@ internal readonly record struct SecurityLevel(int Strictness, int Minor)
 
     private static readonly string[] Names = ["privileged", "baseline", "restricted"];
 
-    /// <summary>What labels ask for. An unknown level enforces the strictest, and warns of nothing.</summary>
+    /// <summary>
+    /// The levels that the labels ask for. An unknown level means restricted for enforcement, and no warnings.
+    /// </summary>
     /// <param name="labels">Of the namespace.</param>
     /// <param name="faults">Receives what is wrong with them.</param>
     public static (SecurityLevel Enforce, SecurityLevel Warn) Of(

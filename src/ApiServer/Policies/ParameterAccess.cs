@@ -59,7 +59,7 @@ internal sealed class ParameterAccess(MatchServices services, ObjectCache<Valida
     private async ValueTask<bool> MayAsync(AccessRequest question, AdmissionRequest request) =>
         (await services.Authorizer().DecideAsync(question, request.Write.Cancellation)).IsAllowed;
 
-    /// <summary>What is not known yet may become anything.</summary>
+    /// <summary>A group or resource that is not known yet could be any, so the user needs access to "*".</summary>
     private AccessRequest Ask(AdmissionRequest request, string verb, ParamKind? kind) => new(request.Write.User, verb)
     {
         IsResource = true,

@@ -2,7 +2,7 @@ using Keelson.ApiServer.Matching;
 
 namespace Keelson.ApiServer.Policies;
 
-/// <summary>A validation that a request fails, or an error on the way to that.</summary>
+/// <summary>A validation that a request fails, or an error while evaluating it.</summary>
 internal sealed record PolicyFinding(string Message, string Reason)
 {
     public const string Invalid = "Invalid";
@@ -10,10 +10,10 @@ internal sealed record PolicyFinding(string Message, string Reason)
     /// <summary>The policy's failurePolicy decides whether it counts.</summary>
     public bool IsError { get; private init; }
 
-    /// <summary>If it counts it refuses the request, whatever the binding's actions.</summary>
+    /// <summary>Unless it is ignored, it denies the request, whatever the binding's actions.</summary>
     public bool IsDenial { get; init; }
 
-    /// <summary>Of the validation among the policy's.</summary>
+    /// <summary>The validation's index in the policy.</summary>
     public int Index { get; init; }
 
     public int Code => Reason switch
@@ -24,7 +24,7 @@ internal sealed record PolicyFinding(string Message, string Reason)
         _ => 422,
     };
 
-    /// <summary>As metrics have it.</summary>
+    /// <summary>The value of the metric label.</summary>
     public string ErrorType => !IsError ? "no_error"
         : Message == ExpressionInput.OverBudget ? "out_of_budget"
         : Message.StartsWith("compilation", StringComparison.Ordinal) ? "compile_error"

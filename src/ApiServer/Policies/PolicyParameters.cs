@@ -13,11 +13,11 @@ namespace Keelson.ApiServer.Policies;
 
 /// <summary>
 /// Finds the objects that a binding gives its policy (apiserver, pkg/admission/plugin/policy/generic: CollectParams).
-/// They are read from the store for each request, so a kind costs no memory for being named by a policy.
+/// They are read from the store for each request, so naming a kind in a policy costs no memory.
 /// </summary>
 internal sealed class PolicyParameters(MatchServices services)
 {
-    /// <summary>One evaluation for each. Of an error, only the message counts.</summary>
+    /// <summary>The policy is evaluated once for each object. Of an error, only the message is used.</summary>
     public async ValueTask<ApiResult<List<CelValue>>> FindAsync(
         ServedKind? kind, ParamRef? reference, Submission submission)
     {

@@ -3,7 +3,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Quotas;
 
 /// <summary>
-/// Where an object leaves the bounds of a limit range (kubernetes, plugin/pkg/admission/limitranger/admission.go).
+/// Finds where an object violates the bounds of a limit range (kubernetes,
+/// plugin/pkg/admission/limitranger/admission.go).
 /// </summary>
 /// <param name="item">The bounds.</param>
 /// <param name="own">Of one container, pod or claim.</param>

@@ -43,7 +43,7 @@ internal sealed class LimitRanger(ObjectCache<LimitRange> ranges) : IAdmissionPl
 
     private static void Complete(Pod pod, List<LimitRangeItem> items)
     {
-        // Of two defaults in one range the later counts.
+        // Of two defaults in one range the later wins.
         items.Reverse();
         List<string> notes = [];
         IEnumerable<(Container, string)> containers = (pod.Spec.Containers ?? []).Select(one => (one, "container"))

@@ -18,6 +18,6 @@ internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, 
     /// <summary>They come early in the chain: other plugins see the defaults of containers.</summary>
     public IReadOnlyList<IAdmissionPlugin> Plugins => [new LimitRanger(_ranges), _ranges, _quotas];
 
-    /// <summary>Quotas have the last word, when nothing changes the object any more.</summary>
+    /// <summary>Quotas are checked last, when nothing changes the object any more.</summary>
     public IClaimWriter Before(IClaimWriter next) => new QuotaWriter(storage, _quotas, next);
 }

@@ -1,8 +1,8 @@
 namespace Keelson.ApiServer.Quotas;
 
 /// <summary>
-/// Lets the writes of a namespace follow one another, in the order of their arrival. Each ends by its own deadline, so
-/// none waits for ever; and no more wait than the server has requests.
+/// Serializes the writes of a namespace, in the order of their arrival. Each write has its own deadline, so none waits
+/// for ever, and the queue is bounded by the server's limit of requests.
 /// </summary>
 internal sealed class NamespaceTurns
 {

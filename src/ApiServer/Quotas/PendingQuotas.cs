@@ -27,7 +27,7 @@ internal sealed class PendingQuotas(ObjectStorage storage)
         Encoding.UTF8.GetBytes(string.Join('\n', writes.Select(static write =>
             $"{write.Expected.Value} {Text(write.Key)} {Convert.ToBase64String(write.Value!.Value.Span)}"))));
 
-    /// <summary>Writes what is pending, if anything is. Several may do so at once: each write happens once.</summary>
+    /// <summary>Applies the pending writes, if any. Concurrent calls are safe: each write happens once.</summary>
     public async ValueTask<StatusError?> FinishAsync(string space, CancellationToken cancellation)
     {
         ApiResult<KeyReading> read = await storage.ReadAsync(KeyOf(space), cancellation);
@@ -46,7 +46,7 @@ internal sealed class PendingQuotas(ObjectStorage storage)
             }
         }
 
-        // Only a server that knows nothing of this key can have changed the last quota without removing it.
+        // If the last quota changed while this key stayed, the writer was a server that does not know the key.
         ApiResult<WriteOutcome> last = await storage.WriteAsync(writes[^1] with { Further = [end] }, cancellation);
         return last is { IsOK: true, Value.Happened: false }
             ? (await storage.WriteAsync(end, cancellation)).Error

@@ -47,7 +47,7 @@ internal static class QuotaCharge
         (quota.Status.Hard ?? []).Keys.Where(resource => QuotaUsage.Counts(value.Kind, resource))
             .Order(StringComparer.Ordinal);
 
-    /// <summary>What an object gives back is left to the controller.</summary>
+    /// <summary>Only increases are charged; the quota controller accounts for decreases.</summary>
     private static Dictionary<string, Quantity> Add(
         ResourceQuota quota, KubernetesObject value, KubernetesObject? before)
     {

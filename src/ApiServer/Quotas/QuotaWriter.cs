@@ -10,18 +10,20 @@ using Keelson.Objects.Quotas;
 namespace Keelson.ApiServer.Quotas;
 
 /// <summary>
-/// Stores an object in one transaction with what it uses of the quotas of its namespace. So none is exceeded, and none
-/// charged for an object that was not stored, however many servers write and wherever one fails.
+/// Stores an object in one transaction with its quota usage. So no quota is exceeded, or charged for an object that was
+/// not stored, however many servers write and at whatever point one fails.
 /// </summary>
 /// <param name="storage">Has the quotas.</param>
-/// <param name="known">Says where there are any.</param>
+/// <param name="known">Says which namespaces have quotas.</param>
 /// <param name="next">Does the write.</param>
 internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuota> known, IClaimWriter next)
     : IClaimWriter
 {
     private readonly PendingQuotas _pending = new(storage);
 
-    /// <summary>Of concurrent changes of a quota all but one would fail, so a server takes turns.</summary>
+    /// <summary>
+    /// Serializes this server's writes in a namespace: of concurrent changes of a quota, all but one would fail.
+    /// </summary>
     private readonly NamespaceTurns _turns = new();
 
     public ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted) =>
@@ -45,7 +47,7 @@ internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuo
         await _turns.EnterAsync(space);
         try
         {
-            // Something is pending only if another server is at work, or one has failed; the first attempt shows it.
+            // Writes are pending only if another server is busy or has failed. The first attempt fails then.
             if (admitted.IsRetry && await _pending.FinishAsync(space, admitted.Write.Cancellation) is { } error)
             {
                 return error;
@@ -103,7 +105,7 @@ internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuo
         ApiResult<WriteOutcome> outcome = await next.WriteAsync(write, admitted);
         if (outcome is { IsOK: true, Value.Happened: true } && later.Length > 0 && !write.IsDryRun)
         {
-            // The object is stored whatever comes of this.
+            // The object is already stored, so a failure here is ignored.
             _ = await _pending.FinishAsync(space, admitted.Write.Cancellation);
         }
 

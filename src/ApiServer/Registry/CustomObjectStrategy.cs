@@ -60,9 +60,7 @@ internal sealed class CustomObjectStrategy : ObjectStrategy
     public override IEnumerable<string> WarnOfNew(KubernetesObject value) =>
         DefinitionWarnings.OfFinalizers(value.Metadata.Finalizers ?? []);
 
-    /// <summary>
-    /// A status that is taken away gets its default at once, which upstream adds when it reads the object.
-    /// </summary>
+    /// <summary>A removed status is defaulted at once; upstream defaults it when it reads the object.</summary>
     private static void SetStatus(KubernetesObject value, KubernetesObject? from)
     {
         Dictionary<string, DocumentNode> members = ((CustomObject)value).Content.Members;

@@ -44,7 +44,7 @@ internal sealed class DefinitionStrategy : StatusStrategy<CustomResourceDefiniti
             return;
         }
 
-        // Unlike that of other kinds, this deletion is no new generation.
+        // Unlike for other kinds, this deletion does not increment the generation.
         metadata.Generation--;
         metadata.Finalizers = [.. (metadata.Finalizers ?? []).Union([Finalizer])];
         CustomResourceDefinitionCondition pending = DefinitionConditions.Of(

@@ -23,7 +23,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
     private readonly WritePreparation _preparation = new(life, admission);
     private readonly WriteCommit _commit = new(storage, admission);
 
-    /// <summary>Null if objects are stored alone.</summary>
+    /// <summary>Null if objects are stored without claims.</summary>
     public IClaimWriter? Claims { get => _commit.Claims; init => _commit.Claims = value; }
 
     /// <summary>Creates an object under its given or a generated name.</summary>
@@ -63,7 +63,9 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
     public ValueTask<ApiResult<WriteResult>> DeleteAsync(DeleteOptions options, WriteRequest request) =>
         WriteAsync(new WriteIntent { Delete = options }, request with { Options = options });
 
-    /// <summary>The client means a deleted object that had the same name. This error comes before all others.</summary>
+    /// <summary>
+    /// Whether the client's uid names a deleted object that had the same name. This error comes before all others.
+    /// </summary>
     private static bool IsAnother(KubernetesObject value, KubernetesObject before) =>
         value.Metadata.Uid.Length > 0 && value.Metadata.Uid != before.Metadata.Uid;
 
@@ -74,7 +76,10 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
         return first;
     }
 
-    /// <summary>An object that fits without managedFields is stored so, unless its client relies on them.</summary>
+    /// <summary>
+    /// An object that is too large is stored without managedFields, except in a server-side apply, which relies on
+    /// them.
+    /// </summary>
     private static bool MayDropOwners(WriteAttempt attempt) =>
         attempt is { Intent: { DropsOwners: false, Apply: null }, Admitted.Value.Metadata.ManagedFields: not null };
 
@@ -111,7 +116,8 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
         }
 
         int taken = 0;
-        // The same for all attempts: owners have times, and webhooks are asked again if the object differs.
+        // The same for all attempts: managedFields have timestamps, and webhooks are called again if the object
+        // differs.
         DateTimeOffset now = life.Now();
         AdmissionRequest? previous = null;
         bool creates = intent.Create is not null
@@ -159,7 +165,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
         {
             if (await _preparation.RunAsync(attempt) is { } refusal)
             {
-                // The refusal may follow from what a plugin remembered.
+                // The refusal may be due to a plugin's stale cache.
                 return attempt.Admitted.ReliesOnMemory ? default(ApiResult<WriteResult>?) : refusal;
             }
 

@@ -54,7 +54,7 @@ internal sealed class PodEviction(
                 return await EvictCountedAsync(pod, options, request);
             }
 
-            // A pending pod may be running by now, and then it counts, so it must be unchanged.
+            // A pending pod may have started since, and then counts for budgets: delete it only if unchanged.
             StatusError? error = await DeleteAsync(pod, IsOver(pod) ? null : pod, options, request);
             if (error?.Code != ConflictCode || options.Preconditions?.ResourceVersion is not null || tries == TriesMax)
             {

@@ -82,7 +82,9 @@ internal static class SystemObjects
 
     /// <param name="group">Of the served version.</param>
     /// <param name="version">Its name.</param>
-    /// <param name="managed">"onstart" if it is made once, "true" if it comes and goes with its kinds.</param>
+    /// <param name="managed">
+    /// "onstart" if it is created once, "true" if it is created and deleted with its kinds.
+    /// </param>
     public static APIService LocalService(string group, string version, string managed) => new()
     {
         Metadata = new()
@@ -105,7 +107,9 @@ internal static class SystemObjects
         return value;
     }
 
-    /// <summary>False if the creation should be retried. A quota that is used up must not keep a server down.</summary>
+    /// <summary>
+    /// False if the creation should be retried. A quota that is used up must not keep a server from starting.
+    /// </summary>
     private static async Task<bool> TryCreateAsync(ObjectWriter writer, KubernetesObject value, WriteRequest request)
     {
         ApiResult<WriteResult> created = await writer.CreateAsync(value, request);

@@ -11,7 +11,9 @@ internal sealed class WriteAttempt(WriteIntent intent, AdmissionRequest admitted
     /// <summary>The request, and the object before and after.</summary>
     public AdmissionRequest Admitted => admitted;
 
-    /// <summary>What is stored, or null; after a commit that came too late, what is stored instead.</summary>
+    /// <summary>
+    /// The stored value, or null. After a commit that lost to a concurrent write, the value that won.
+    /// </summary>
     public StoredValue? Current { get; set; }
 
     public bool IsNameGenerated { get; set; }

@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Registry;
 /// <summary>Stores a prepared object, in one transaction with what the plugins require and add.</summary>
 internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admission)
 {
-    /// <summary>Null if objects are stored alone.</summary>
+    /// <summary>Null if objects are stored without claims.</summary>
     public IClaimWriter? Claims { get; set; }
 
     /// <summary>Null if the object, or a key that a plugin required, has changed since it was read.</summary>

@@ -6,7 +6,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Registry;
 
 /// <summary>
-/// What a write wants, whatever is stored. An attempt changes its object, so each one asks for a new one.
+/// What a write is meant to do, independent of the stored state. An attempt modifies its object, so each attempt makes
+/// a new one.
 /// </summary>
 internal sealed record WriteIntent
 {

@@ -98,7 +98,7 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
         StatusError? refusal = await admission.MutateAsync(admitted);
         if (refusal is null && !ReferenceEquals(admitted.Value, sent))
         {
-            // A plugin that replaces the object has no more say in the server's metadata than the client.
+            // A plugin that replaces the object cannot set server-controlled metadata, any more than the client can.
             refusal = ObjectLifecycle.Receive(admitted.Value, before, request);
             OwnerTracking.Repair(admitted.Value, sent, request);
         }

@@ -21,8 +21,8 @@ internal sealed class ProxiedAnswer(Backend backend, string prefix) : Answer
     private const int BlockBytes = 16 * 1024;
 
     /// <summary>
-    /// Set for an aggregated server, which is told who has asked. It may not redirect, because clients would follow
-    /// with their credentials (CVE-2022-3172).
+    /// Set for an aggregated server, which gets the requesting user in headers. It may not redirect, because clients
+    /// would follow with their credentials (CVE-2022-3172).
     /// </summary>
     public UserInfo? User { get; init; }
 
@@ -61,7 +61,7 @@ internal sealed class ProxiedAnswer(Backend backend, string prefix) : Answer
         }
         catch (Exception exception) when (exception is IOException or InvalidDataException && http.Response.HasStarted)
         {
-            // The other server broke off. The client must not take the part for the whole.
+            // The other server broke off. The client must not mistake a partial response for a complete one.
             http.Abort();
         }
     }
@@ -135,7 +135,7 @@ internal sealed class ProxiedAnswer(Backend backend, string prefix) : Answer
             headers.Location = links.Rewrite(location);
         }
 
-        // Rewriting would move the bytes of a range.
+        // Partial content is not rewritten: that would shift its byte range.
         string encoding = headers.ContentEncoding.ToString();
         bool isPage = response.Content.Headers.ContentType?.MediaType == "text/html" && encoding is ("" or "gzip")
             && response.StatusCode != HttpStatusCode.PartialContent;
@@ -145,7 +145,7 @@ internal sealed class ProxiedAnswer(Backend backend, string prefix) : Answer
             headers.Remove("Content-Encoding");
         }
 
-        // A server may take long to say more than its headers.
+        // Send the headers now: the server may take long to send its body.
         await http.Response.StartAsync(cancellation);
         await http.Response.BodyWriter.FlushAsync(cancellation);
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellation);

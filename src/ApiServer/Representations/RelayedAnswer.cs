@@ -19,7 +19,7 @@ internal sealed class RelayedAnswer(HttpResponseMessage response) : Answer
             int count;
             while ((count = await source.ReadAsync(block, cancellation)) > 0)
             {
-                // Whoever follows a log wants each line when it is written.
+                // A client that follows a log wants each line as soon as it is written.
                 await http.Response.BodyWriter.WriteAsync(block.AsMemory(0, count), cancellation);
             }
         }

@@ -20,7 +20,7 @@ internal abstract class Representation
     /// <summary>Nothing of an object but its metadata is shown.</summary>
     public bool IsMetadataOnly { get; set; }
 
-    /// <summary>How much of a list waits in here for its end.</summary>
+    /// <summary>How many bytes of a list are buffered here until its end.</summary>
     public virtual long KeptBytes => 0;
 
     public abstract void WriteObject(PooledBuffer output, in StoredObject value);

@@ -40,7 +40,7 @@ internal sealed class WebSocketLogAnswer(HttpResponseMessage log) : Answer
     {
         await using Stream source = await log.Content.ReadAsStreamAsync(cancellation);
         byte[] block = new byte[WebSocketSession.BlockBytes];
-        // The first message is empty, and tells the client that the connection stands.
+        // The first message is empty, and tells the client that the connection is established.
         int count = 0;
         do
         {

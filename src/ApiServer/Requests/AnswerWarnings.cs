@@ -3,7 +3,8 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Requests;
 
 /// <summary>
-/// Adds warnings to an answer, each once: a write may be repeated, and those of a collection run side by side.
+/// Adds warnings to a response, without duplicates: a write may be retried, and the writes of a collection run
+/// concurrently.
 /// </summary>
 internal sealed class AnswerWarnings(HttpContext http)
 {

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Keelson.ApiServer.Requests;
 
-/// <summary>A value, or the error that took its place.</summary>
+/// <summary>A value or an error.</summary>
 internal readonly record struct ApiResult<T>
     where T : notnull
 {

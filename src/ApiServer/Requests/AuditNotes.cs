@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Requests;
 
-/// <summary>What the parts that work on a request tell its audit events. Only audited requests have them.</summary>
+/// <summary>Data that a request's handlers collect for its audit events. Only audited requests have it.</summary>
 /// <param name="wantsRequest">The events have the request's body.</param>
 /// <param name="wantsResponse">The events have the response's body.</param>
 internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)

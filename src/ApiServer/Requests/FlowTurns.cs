@@ -54,7 +54,7 @@ internal sealed class FlowTurns(int threads)
         return await running;
     }
 
-    /// <summary>What follows the await runs in a turn, which ends when it next has to wait.</summary>
+    /// <summary>The code after the await runs in a turn, which ends when that code next has to wait.</summary>
     public TurnAwaiter ResumeAsync() => new(this);
 
     public void GiveBack()

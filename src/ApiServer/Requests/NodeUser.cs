@@ -6,7 +6,9 @@ internal static class NodeUser
     private const string Group = "system:nodes";
     private const string Prefix = "system:node:";
 
-    /// <summary>False for users that are no nodes. A node that does not say which one it is has no name.</summary>
+    /// <summary>
+    /// False for users that are not nodes. The name is empty if the user name does not identify a node.
+    /// </summary>
     public static bool TryRead(UserInfo user, out string node)
     {
         bool isNode = user.Name.StartsWith(Prefix, StringComparison.Ordinal) && user.IsMember(Group);

@@ -4,8 +4,8 @@ using Keelson.Base.Seams;
 
 namespace Keelson.ApiServer.Requests;
 
-/// <summary>Names with a suffix by chance, and uids (apiserver, pkg/storage/names/generate.go).</summary>
-/// <param name="random">Repeats itself in simulations; null for numbers that nobody can guess.</param>
+/// <summary>Names with a random suffix, and uids (apiserver, pkg/storage/names/generate.go).</summary>
+/// <param name="random">Deterministic in simulations; null for cryptographic random numbers.</param>
 internal sealed class RandomNames(IRandom? random)
 {
     /// <summary>Without vowels, so that suffixes are no words.</summary>
@@ -14,7 +14,7 @@ internal sealed class RandomNames(IRandom? random)
     private const int SuffixLength = 5;
     private const int NameLengthMax = 63;
 
-    /// <summary>Long beginnings are cut.</summary>
+    /// <summary>Appends a random suffix; a long prefix is truncated.</summary>
     public string Begin(string beginning) =>
         beginning[..Math.Min(beginning.Length, NameLengthMax - SuffixLength)] + Suffix();
 

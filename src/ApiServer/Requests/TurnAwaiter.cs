@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Keelson.ApiServer.Requests;
 
-/// <summary>Continues its caller as a step of a flow.</summary>
+/// <summary>Resumes its caller in one of a flow's turns.</summary>
 internal readonly record struct TurnAwaiter(FlowTurns Turns) : INotifyCompletion
 {
     public bool IsCompleted => Turns == FlowTurns.Unlimited;

@@ -30,7 +30,8 @@ internal sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
     public bool IsMember(string group) => Groups.Contains(group);
 
     /// <summary>
-    /// A user whom somebody else vouches for, with the group of all such users (apiserver, pkg/authentication/group).
+    /// The user with the group system:authenticated, after an external authenticator has accepted it (apiserver,
+    /// pkg/authentication/group).
     /// </summary>
     public UserInfo AsAuthenticated() => this with
     {

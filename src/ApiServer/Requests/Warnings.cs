@@ -28,7 +28,7 @@ internal static class Warnings
             return;
         }
 
-        // A long one is cut only if there is no room for it.
+        // A long warning is truncated only if it would exceed the limit for all warnings.
         int before = http.Response.Headers.Warning.Sum(warning => warning?.Length ?? 0);
         text = text.Length <= CharactersMax || before + text.Length <= AllCharactersMax ? text : text[..CharactersMax];
         if (before + text.Length <= AllCharactersMax)

@@ -6,8 +6,9 @@ using Keelson.Objects.Patches;
 namespace Keelson.ApiServer.Resources;
 
 /// <summary>
-/// How one version of a custom kind meets the store, which has all objects in one version, or in the versions that were
-/// that one when they were written. What needs a webhook is converted before the synchronous methods see it.
+/// Reads and writes the stored objects of a custom kind in one of its versions. Each object is stored in the storage
+/// version of the time when it was written. Conversions that need a webhook happen before the synchronous methods are
+/// called.
 /// </summary>
 internal sealed class CustomForm(KindDescription kind, CustomVersions versions) : StoredForm(kind)
 {
@@ -35,14 +36,14 @@ internal sealed class CustomForm(KindDescription kind, CustomVersions versions) 
 
         if (stored.Value != value)
         {
-            // Readers take an object of today's shape for complete.
+            // Readers assume that an object with the current shape has all its defaults.
             ObjectDefaults.Apply(stored.Value);
         }
 
         return Encode(stored.Value);
     }
 
-    /// <summary>The writer sees what the next reader will, and is told if that lacks something.</summary>
+    /// <summary>The writer gets what the next reader will get, and a warning if the conversion lost a field.</summary>
     public override async ValueTask<ApiResult<ReadOnlyMemory<byte>>> ShowAsync(
         ReadOnlyMemory<byte> stored, KubernetesObject value, WriteRequest request)
     {

@@ -4,7 +4,7 @@ namespace Keelson.ApiServer.Resources;
 internal static class PodTokens
 {
     /// <summary>
-    /// An hour, and seven seconds by which upstream recognises such tokens (kubernetes, pkg/serviceaccount:
+    /// An hour plus seven seconds, the value by which upstream recognises such tokens (kubernetes, pkg/serviceaccount:
     /// WarnOnlyBoundTokenExpirationPeriod).
     /// </summary>
     public const long Seconds = 3607;

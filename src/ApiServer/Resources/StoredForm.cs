@@ -92,7 +92,7 @@ internal class StoredForm
     public virtual ValueTask<ApiResult<IReadOnlyList<StoredValue>>> ConvertAsync(
         IReadOnlyList<StoredValue> values, CancellationToken cancellation) => new(values.ToArray());
 
-    /// <summary>Whether a stored value is what clients receive, but for its version.</summary>
+    /// <summary>Whether a stored value is already what clients receive, except for its resourceVersion.</summary>
     public bool IsOwn(ReadOnlySpan<byte> stored) => stored.StartsWith(_storedHead);
 
     /// <summary>A version of this kind; null if it has none of that name.</summary>

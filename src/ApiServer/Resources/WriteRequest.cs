@@ -38,7 +38,9 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     /// </summary>
     public ApiDocument? Options { get; init; }
 
-    /// <summary>Who gets the fields that the write sets; null if managedFields do not note it.</summary>
+    /// <summary>
+    /// The field manager that owns the fields which the write sets; null if managedFields do not record it.
+    /// </summary>
     public string? Manager { get; init; }
 
     /// <summary>Set for an update or a patch: whether its user may create the object, should it be missing.</summary>

@@ -1,8 +1,8 @@
 namespace Keelson.ApiServer.Storage;
 
 /// <summary>
-/// Stands between objects and the store (apiserver, pkg/storage/value/transformer.go). Transformations never wait, so
-/// that the hub can use them.
+/// Encrypts values on their way to the store and decrypts them on their way back (apiserver,
+/// pkg/storage/value/transformer.go). Transformations never wait, so that the hub can use them.
 /// </summary>
 internal interface IValueTransformer
 {
@@ -16,7 +16,7 @@ internal interface IValueTransformer
 
     Transformed Decrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored);
 
-    /// <summary>Whether the programs that have keys are a health check of the server.</summary>
+    /// <summary>Whether the server has a health check for the KMS plugins.</summary>
     bool HasHealthCheck { get; }
 
     Task<bool> IsWellAsync(CancellationToken cancellation);

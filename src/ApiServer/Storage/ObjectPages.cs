@@ -9,10 +9,12 @@ namespace Keelson.ApiServer.Storage;
 /// </summary>
 internal sealed class ObjectPages(ObjectStorage storage, string prefix)
 {
-    /// <summary>Aimed at for each page, from the size of the last one.</summary>
+    /// <summary>The target size of a page. The number of keys is estimated from the previous page.</summary>
     private const int PageBytes = 1 << 20;
 
-    /// <summary>Many lists of one flow get smaller pages: these add up, and others wait meanwhile.</summary>
+    /// <summary>
+    /// Pages are smaller when one flow runs many lists: their memory adds up, and other requests wait for them.
+    /// </summary>
     private const int CrowdedDivisor = 8;
 
     private const int FirstKeys = 32;
@@ -64,7 +66,9 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
         return read;
     }
 
-    /// <summary>Shows each value that is left; its memory is valid during the call. Null if all were shown.</summary>
+    /// <summary>
+    /// Calls the visitor for each remaining value, whose memory is valid during the call. Null on success.
+    /// </summary>
     public async ValueTask<StatusError?> VisitAsync(Action<StoredValue> visit)
     {
         while (HasMore)

@@ -41,8 +41,8 @@ internal sealed class ObjectStorage
     }
 
     /// <summary>
-    /// Whether an object lies under another key than the one that writes now, or in clear. An update that changes
-    /// nothing must then write it all the same (apiserver, pkg/storage/etcd3/store.go: GuaranteedUpdate).
+    /// Whether an object is encrypted with a key other than the current write key, or not at all. Even an update that
+    /// changes nothing must then write it (apiserver, pkg/storage/etcd3/store.go: GuaranteedUpdate).
     /// </summary>
     /// <param name="read">As a read gave it.</param>
     /// <param name="cancellation">Ends the wait.</param>
@@ -56,7 +56,7 @@ internal sealed class ObjectStorage
         RpcResult<RangeReply> result =
             await _store.RangeAsync(new RangeCommand(KeyBounds.Single(read.Key)), cancellation);
         using RangeReply? found = result.Value;
-        // In doubt it is written: a rotation must not pass over an object and report success.
+        // When in doubt, write it: a key rotation must not skip an object and report success.
         return found?.Values is not [var stored]
             || await Transformer!.DecryptAsync(stored, cancellation) is not { Fault: null, IsStale: false };
     }
@@ -156,12 +156,12 @@ internal sealed class ObjectStorage
     }
 
     /// <summary>
-    /// Watches all changes below a prefix after a revision, with previous values. They come as they are stored: only
-    /// the caller knows which it needs, and whether it may wait for their keys.
+    /// Watches all changes below a prefix after a revision, with previous values. They are not decrypted: only the
+    /// caller knows which it needs, and whether it may wait for their keys.
     /// </summary>
     /// <param name="prefix">Empty for all keys.</param>
     /// <param name="after">The last revision that the caller has.</param>
-    /// <param name="progressInterval">How often to ask how far the watch is; null for never.</param>
+    /// <param name="progressInterval">How often to request a progress notification; null for never.</param>
     /// <param name="cancellation">Ends the watch.</param>
     public IAsyncEnumerable<WatchReply> WatchAsync(
         ReadOnlyMemory<byte> prefix,

@@ -4,10 +4,12 @@ using Keelson.Etcd;
 
 namespace Keelson.ApiServer.Storage;
 
-/// <summary>Applies a transformer to what the store gives and takes. Without one all stays as it is.</summary>
+/// <summary>
+/// Applies a transformer to the values that are read from and written to the store. Without one they stay unchanged.
+/// </summary>
 internal static class StoredValues
 {
-    /// <summary>A key that was fetched can be forgotten before it is used, but hardly twice.</summary>
+    /// <summary>A fetched key can be evicted from the cache before it is used, but hardly twice.</summary>
     private const int FetchesMax = 3;
 
     public static bool Concerns(this IValueTransformer? transformer, StoredValue? stored) =>

@@ -3,13 +3,15 @@ namespace Keelson.ApiServer.Storage;
 /// <summary>A value after its encryption or decryption, or why there is none.</summary>
 internal readonly record struct Transformed(ReadOnlyMemory<byte> Value)
 {
-    /// <summary>Null if there is a value. Clients and the log get it, so it has nothing of a key or a value.</summary>
+    /// <summary>
+    /// Null if there is a value. It goes to clients and the log, so it never contains key material or data.
+    /// </summary>
     public string? Fault { get; init; }
 
     /// <summary>The value was not stored as a write would store it now.</summary>
     public bool IsStale { get; init; }
 
-    /// <summary>Set beside the fault if another program has the key: fetches it, for the next attempt.</summary>
+    /// <summary>Set along with the fault if a KMS plugin has the key: fetches it for the next attempt.</summary>
     public Func<Task>? FetchKey { get; init; }
 
     public static Transformed Failed(string fault) => new() { Fault = fault };

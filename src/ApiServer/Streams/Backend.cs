@@ -13,7 +13,7 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
     /// <summary>Names the protocols that are spoken within SPDY.</summary>
     public const string ProtocolHeader = "X-Stream-Protocol-Version";
 
-    /// <summary>Refusals are short; a server cannot fill the memory with one.</summary>
+    /// <summary>Refusals are short; the limit keeps a server from filling the memory with one.</summary>
     private const int RefusalCharactersMax = 50_000;
 
     /// <summary>Escapes the path of a request, which has been unescaped except for its slashes.</summary>
@@ -24,7 +24,7 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
     /// <summary>The body of the answer to a GET.</summary>
     /// <param name="bytesMax">A longer one is a failure.</param>
     /// <param name="user">Who asks; null if the certificate says that.</param>
-    /// <param name="cancellation">Gives it up.</param>
+    /// <param name="cancellation">Cancels it.</param>
     /// <exception cref="HttpRequestException">The server cannot be reached, or has refused.</exception>
     public async Task<byte[]> ReadAsync(int bytesMax, UserInfo? user, CancellationToken cancellation)
     {

@@ -23,7 +23,7 @@ internal sealed class ChannelTranslator(WebSocket socket, ProgramStreams wanted)
     /// <summary>The second byte of such a message names a channel that the client closes.</summary>
     private const byte Close = 255;
 
-    /// <summary>By channel.</summary>
+    /// <summary>Indexed by channel.</summary>
     private static readonly string[] StreamTypes = ["stdin", "stdout", "stderr", "error", "resize"];
 
     /// <summary>The ids of the streams to the node, by channel; 0 for those that are not wanted.</summary>
@@ -39,7 +39,7 @@ internal sealed class ChannelTranslator(WebSocket socket, ProgramStreams wanted)
 
     private async Task SendAllAsync(Backend backend, CancellationToken cancellation)
     {
-        // Clients wait for a first message to learn that the connection stands.
+        // Clients wait for a first message to learn that the connection is established.
         await SendAsync(wanted.HasOutput ? Output : wanted.HasErrors ? Errors : Status, default, cancellation);
         byte[] status;
         try
@@ -78,7 +78,7 @@ internal sealed class ChannelTranslator(WebSocket socket, ProgramStreams wanted)
             if (channel == Status && status.Length < StatusBytesMax)
             {
                 await status.WriteAsync(frame.Data, cancellation);
-                // It follows all output. A runtime may never close its streams while input waits that nobody reads.
+                // The status follows all output. A runtime may never close its streams while it has unread input.
                 if (ProgramStatus.IsComplete(status.ToArray()))
                 {
                     break;

@@ -12,7 +12,7 @@ internal static class Dialer
     /// <summary>A connection keeps the certificate that it was made with, which must not expire under it.</summary>
     private static readonly TimeSpan ReuseMax = TimeSpan.FromDays(1);
 
-    /// <param name="tls">How to recognise servers, and to be recognised.</param>
+    /// <param name="tls">The trusted CAs and the client certificate.</param>
     /// <param name="connectMax">How long a server may take to accept a connection; null for the usual time.</param>
     /// <param name="connect">Null for TCP to the request's address.</param>
     public static HttpMessageInvoker CreateClient(
@@ -23,7 +23,7 @@ internal static class Dialer
         {
             SslOptions = tls,
             UseProxy = false,
-            // One user's cookies are not for the next, and a node must not send this server's rights elsewhere.
+            // Cookies must not leak between users, and a node must not redirect this server's credentials elsewhere.
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
@@ -31,7 +31,7 @@ internal static class Dialer
             PooledConnectionLifetime = ReuseMax,
             ConnectCallback = connect,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
-            // A character for each byte, whatever the server meant.
+            // Latin-1 keeps every byte, whatever encoding the server meant.
             ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
         }));
 }

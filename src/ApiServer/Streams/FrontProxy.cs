@@ -3,8 +3,8 @@ using Keelson.ApiServer.Requests;
 namespace Keelson.ApiServer.Streams;
 
 /// <summary>
-/// How an aggregated server learns who has asked: it trusts headers from the holder of this server's certificate
-/// (client-go, transport/round_trippers.go: SetAuthProxyHeaders).
+/// Tells an aggregated server who the user is. It trusts these headers from the holder of this server's front proxy
+/// certificate (client-go, transport/round_trippers.go: SetAuthProxyHeaders).
 /// </summary>
 internal static class FrontProxy
 {
@@ -13,7 +13,7 @@ internal static class FrontProxy
     public const string GroupHeader = "X-Remote-Group";
     public const string ExtraPrefix = "X-Remote-Extra-";
 
-    /// <summary>A line break in a name would let its owner write headers, and so be anybody.</summary>
+    /// <summary>A line break in a name would let the user inject headers, and so impersonate anyone.</summary>
     public static bool CanName(UserInfo user) => user.Groups.Append(user.Name).Append(user.Uid)
         .Concat(user.Extra.Values.SelectMany(static values => values)).All(static text => !text.Any(char.IsControl));
 

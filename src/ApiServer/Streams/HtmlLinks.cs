@@ -26,7 +26,7 @@ internal sealed class HtmlLinks(Func<string, string> rewrite)
     /// <summary>What ends the value; 0 if it has no quotes.</summary>
     private char _quote;
 
-    /// <summary>The text that ends what is skipped, and how much of it has come.</summary>
+    /// <summary>The terminator of the skipped section, and how much of it has been matched.</summary>
     private (string Text, int Matched) _end;
 
     private enum Place
@@ -41,7 +41,7 @@ internal sealed class HtmlLinks(Func<string, string> rewrite)
         Skipped,
     }
 
-    /// <summary>Holds back only the beginning of a link whose end has not come.</summary>
+    /// <summary>Buffers only a link that is still incomplete.</summary>
     public void Write(ReadOnlySpan<byte> piece, IBufferWriter<byte> output)
     {
         int written = 0;
@@ -70,7 +70,7 @@ internal sealed class HtmlLinks(Func<string, string> rewrite)
         output.Write(piece[written..]);
     }
 
-    /// <summary>Writes what was held back as it came.</summary>
+    /// <summary>Writes the buffered bytes unchanged.</summary>
     public void Finish(IBufferWriter<byte> output)
     {
         output.Write(CollectionsMarshal.AsSpan(_link));

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Keelson.ApiServer.Streams;
 
-/// <summary>The body of a client's request, of which another server gets each piece when it comes.</summary>
+/// <summary>The body of a client's request, streamed to another server piece by piece.</summary>
 internal sealed class PassedBody(Stream body) : HttpContent
 {
     private const int BlockBytes = 16 * 1024;

@@ -27,7 +27,7 @@ internal static class ProgramStatus
     /// <summary>Success and exit codes are passed on; any other failure becomes one of this server.</summary>
     public static byte[] OfNode(byte[] said)
     {
-        // Silence is no success: the connection broke, and the output may lack its end.
+        // An empty status is a failure: the connection broke, and the output may be truncated.
         if (said.Length == 0)
         {
             return OfFailure("the node closed the connection before the program had ended");

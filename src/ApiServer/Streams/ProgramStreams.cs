@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Streams;
 /// <summary>Which streams of a program in a container a client wants.</summary>
 internal sealed record ProgramStreams(bool HasInput, bool HasOutput, bool HasErrors, bool HasTerminal)
 {
-    /// <summary>A terminal has one output for both.</summary>
+    /// <summary>A terminal merges stderr into stdout.</summary>
     public static ProgramStreams Of(HttpRequest request) => new(
         request.IsTrue("stdin"),
         request.IsTrue("stdout"),

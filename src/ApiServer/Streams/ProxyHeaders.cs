@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Streams;
 /// <summary>Which headers pass between a client and the server behind the proxy.</summary>
 internal static class ProxyHeaders
 {
-    /// <summary>These concern one connection (RFC 9110, section 7.6.1), or this server alone.</summary>
+    /// <summary>Hop-by-hop headers (RFC 9110, section 7.6.1), and those meant for this server alone.</summary>
     private static readonly HashSet<string> Own = new(StringComparer.OrdinalIgnoreCase)
     {
         "Authorization", "Connection", "Expect", "Host", "Keep-Alive", "Proxy-Authenticate", "Proxy-Authorization",

@@ -13,7 +13,7 @@ internal sealed class SpdyClient(Stream connection)
     private const int HeadBytes = 8;
     private const int BlockBytes = 32 * 1024;
 
-    /// <summary>A bit that data frames lack, and the version. Data frames begin with their stream.</summary>
+    /// <summary>The control bit and the version. Data frames begin with their stream id instead.</summary>
     private const uint Control = 0x8003_0000;
 
     private const uint Open = Control | 1;
@@ -22,7 +22,7 @@ internal sealed class SpdyClient(Stream connection)
     private const uint Ping = Control | 6;
     private const int LastFlag = 1 << 24;
 
-    /// <summary>Full while a frame is written.</summary>
+    /// <summary>An async lock: the channel is full while a frame is written.</summary>
     private readonly Channel<bool> _turn = Channel.CreateBounded<bool>(1);
 
     private readonly byte[] _block = new byte[BlockBytes];

@@ -3,7 +3,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.ApiServer.Tokens;
 
-/// <summary>The kinds of objects whose end can end a token.</summary>
+/// <summary>The kinds that a token can be bound to; deleting the object invalidates the token.</summary>
 internal static class BoundKinds
 {
     private static readonly KindDescription[] All = [Pod.Definition, Secret.Definition, Node.Definition];

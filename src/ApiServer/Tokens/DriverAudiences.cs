@@ -4,7 +4,7 @@ using Keelson.Objects.StorageV1;
 namespace Keelson.ApiServer.Tokens;
 
 /// <summary>
-/// For whom the CSI drivers of a pod's volumes want its tokens (kubernetes,
+/// The audiences for which the CSI drivers of a pod's volumes request its tokens (kubernetes,
 /// plugin/pkg/admission/noderestriction/admission.go: podReferencesAudience).
 /// </summary>
 internal sealed class DriverAudiences(ObjectReader objects)

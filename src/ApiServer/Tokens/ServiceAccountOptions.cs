@@ -19,9 +19,9 @@ public sealed record ServiceAccountOptions
     /// <summary>Where others are told to fetch the keys; null for this server.</summary>
     public Uri? KeysUrl { get; init; }
 
-    /// <summary>Whoever asks for a longer life gets this one. Zero for no limit.</summary>
+    /// <summary>Longer requested lifetimes are reduced to this. Zero for no limit.</summary>
     public TimeSpan LifeMax { get; init; }
 
-    /// <summary>The tokens of pods last a year, for programs that never read theirs again.</summary>
+    /// <summary>The tokens of pods last a year, for programs that never reload their token.</summary>
     public bool ExtendsLife { get; init; } = true;
 }

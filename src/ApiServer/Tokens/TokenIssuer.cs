@@ -16,7 +16,7 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
     private const long SecondsMin = 600;
 
     /// <summary>
-    /// Clients that never read their token again get along with one for a year: pods ask for it with
+    /// Clients that never reload their token get one that lasts a year. Pods request it with
     /// <see cref="PodTokens.Seconds"/>.
     /// </summary>
     private static readonly TimeSpan LongLife = TimeSpan.FromDays(365);

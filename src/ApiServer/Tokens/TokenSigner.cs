@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Tokens;
 /// <summary>Signs and verifies the tokens of service accounts (RFC 7519).</summary>
 internal sealed class TokenSigner : IDisposable
 {
-    /// <summary>Unless options name another. kubeadm's and the recorded server's.</summary>
+    /// <summary>The default. kubeadm uses the same, as does the recorded kube-apiserver.</summary>
     public const string Issuer = "https://kubernetes.default.svc";
 
     private const string Algorithm = SecurityAlgorithms.RsaSha256;
@@ -34,8 +34,8 @@ internal sealed class TokenSigner : IDisposable
         _key = key;
         _time = time;
         Options = options ?? new();
-        // The library's own factory keeps what it made by the key's name, for all signers of the process. It would give
-        // this one the key of a server that has been stopped, if both have the same data.
+        // The library's default factory caches signature providers by key id for the whole process. It would give this
+        // signer the key of a stopped server if both have the same data.
         _verifying = new(key) { KeyId = VerifyingKeys.IdOf(key), CryptoProviderFactory = new CryptoProviderFactory() };
         _accepted = Options.KeyFiles.SelectMany(VerifyingKeys.Read).Prepend(_verifying)
             .DistinctBy(static one => one.KeyId).ToArray();
@@ -71,7 +71,7 @@ internal sealed class TokenSigner : IDisposable
     }
 
     /// <param name="token">As the client sent it.</param>
-    /// <param name="audiences">Whoever wants to accept it.</param>
+    /// <param name="audiences">The audiences that the caller accepts.</param>
     /// <returns>Null if the token is not ours, was changed, or is not valid now.</returns>
     public async Task<VerifiedToken?> VerifyAsync(string token, IReadOnlyList<string> audiences)
     {
@@ -83,7 +83,7 @@ internal sealed class TokenSigner : IDisposable
             IssuerSigningKeys = _accepted,
             LifetimeValidator = IsValidNow,
         });
-        // The signature is checked first, so this token is ours, and the client may learn whom it is for.
+        // The signature is checked first, so this token is ours, and the error may reveal its audiences.
         bool isForOthers = result.Exception is SecurityTokenInvalidAudienceException;
         if (!result.IsValid && !isForOthers)
         {
@@ -97,11 +97,11 @@ internal sealed class TokenSigner : IDisposable
             : null;
     }
 
-    /// <summary>The same for a token from a secret, which has other claims and neither audience nor end.</summary>
+    /// <summary>The same for a legacy token from a secret, which has other claims, no audience and no expiry.</summary>
     /// <returns>Claims that are bound to the secret by its name; null if it is no such token of ours.</returns>
     public async ValueTask<TokenClaims?> VerifyOfSecretAsync(string token)
     {
-        // Most tokens are others, and are not worth a calculation.
+        // Most tokens are of other types; skip the signature check for them.
         if (token.Split('.') is not [_, var payload, _] || !Base64Url.IsValid(payload)
             || Base64Url.DecodeFromChars(payload).AsSpan().IndexOf(OfSecrets) < 0)
         {

@@ -30,7 +30,7 @@ internal sealed record NodeReading(
                 .. ElementsOf(Find(pod, "containers")).Select(static one =>
                     new ContainerMetrics { Name = TextOf(Find(one, "name")), Usage = UsageOf(one) }),
             ];
-            // An autoscaler would take a part of a pod for the whole.
+            // Skip a partly measured pod: an autoscaler would take it for the whole.
             if (containers.Count > 0 && containers.TrueForAll(static one => one.Usage is not null))
             {
                 pods[TextOf(Find(Find(pod, "podRef"), "uid"))] = containers;
@@ -59,7 +59,7 @@ internal sealed record NodeReading(
                 : new NodeMetrics { Metadata = metadata, Timestamp = Time, Window = window, Usage = Node };
         }
 
-        // A node knows a static pod by another uid than its mirror has.
+        // A node reports a static pod under a different uid than its mirror pod has.
         string uid = known.Annotations?.GetValueOrDefault("kubernetes.io/config.mirror") ?? known.Uid;
         return (Pods.GetValueOrDefault(known.Uid) ?? Pods.GetValueOrDefault(uid)) is { } containers
             ? new PodMetrics { Metadata = metadata, Timestamp = Time, Window = window, Containers = containers }

@@ -6,12 +6,12 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Usage;
 
 /// <summary>
-/// Asks nodes what they use, only when somebody wants to know: a cluster without autoscalers spends nothing on it.
+/// Asks nodes for their resource usage, but only on demand: a cluster without autoscalers spends nothing on it.
 /// Requests that come close together share one reading.
 /// </summary>
 /// <param name="read">A node's page /stats/summary; null if the node has no agent that can be asked.</param>
 /// <param name="time">The clock.</param>
-/// <param name="logger">Hears of nodes that do not answer.</param>
+/// <param name="logger">Logs nodes that do not answer.</param>
 internal sealed class NodeReadings(
     Func<Node, CancellationToken, Task<byte[]?>> read, TimeProvider time, ILogger logger) : IDisposable
 {
@@ -76,7 +76,7 @@ internal sealed class NodeReadings(
 
     private async Task<NodeReading?> MeasureAsync(Node node, Entry entry, TimeSpan? window)
     {
-        // The caller holds the lock.
+        // The caller holds the lock, so continue outside it.
         await Task.Yield();
         try
         {

@@ -32,7 +32,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
     /// <summary>A query parameter; empty if missing.</summary>
     public string Query(string name) => Http.Request.Parameter(name);
 
-    /// <summary>A large body comes after the first turn has ended, so the caller goes on in another.</summary>
+    /// <summary>A large body arrives after the first turn has ended, so the caller resumes in a new turn.</summary>
     public async ValueTask<ApiResult<PooledBuffer>> ReadBodyAsync()
     {
         ApiResult<PooledBuffer> body = await RequestBody.ReadAsync(Http, Cancellation);
@@ -84,7 +84,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
             Options = RequestOptions.Read(this, dryRun),
             Warnings = new AnswerWarnings(Http),
             Audit = AuditNotes.Of(Http),
-            // An eviction changes its pod on behalf of nobody.
+            // An eviction changes its pod without a field manager.
             Manager = Info.Verb is "update" or "patch" || (Info.Verb == "create" && Info.Subresource.Length == 0)
                 ? ManagerNames.Of(Query("fieldManager"), Http.Request.Headers.UserAgent.ToString())
                 : null,

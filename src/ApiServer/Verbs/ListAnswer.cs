@@ -76,7 +76,7 @@ internal sealed class ListAnswer : Answer
         using var memory = new GrowingShare(_call.Unsent);
         while (_source.HasMore && !IsFull)
         {
-            // A write to a client that has gone does not fail, and a store in this process does not ask.
+            // A write to a disconnected client does not fail, and an in-process store ignores the token.
             cancellation.ThrowIfCancellationRequested();
             if (_call.Representation.IsStreamed && _content.Length >= PieceBytes)
             {

@@ -20,7 +20,7 @@ internal sealed class NodeLink : IDisposable
 
     private readonly HttpMessageInvoker _agents;
 
-    /// <param name="tls">How to recognise nodes, and to be recognised.</param>
+    /// <param name="tls">The trusted CAs and the client certificate.</param>
     /// <param name="connectMax">How long a node may take to accept a connection; null for the usual time.</param>
     public NodeLink(SslClientAuthenticationOptions tls, TimeSpan? connectMax = null)
     {
@@ -31,7 +31,7 @@ internal sealed class NodeLink : IDisposable
     /// <summary>Any certificate is accepted from a node that has named none.</summary>
     public bool TrustsUnknown { get; init; }
 
-    /// <summary>By name, the nodes in this process that have no port and yet say what they use.</summary>
+    /// <summary>In-process nodes that have no port but still report their usage, by name.</summary>
     public ConcurrentDictionary<string, Func<byte[]>> Summaries { get; } = new(StringComparer.Ordinal);
 
     /// <summary>What a pod's node answers; null if the node has no agent that can be reached.</summary>
@@ -81,11 +81,11 @@ internal sealed class NodeLink : IDisposable
             ? new Backend(
                 _agents,
                 new Uri($"https://{new IPEndPoint(address, port)}{path}"),
-                // A node whose certificate no common authority has signed is named by the certificate.
+                // A node whose certificate no shared CA has signed is identified by its fingerprint.
                 node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation))
             : null;
 
-    /// <summary>At the node's agent (kubernetes, pkg/registry/core/pod/strategy.go: streamParams).</summary>
+    /// <summary>The path on the node's agent (kubernetes, pkg/registry/core/pod/strategy.go: streamParams).</summary>
     private static string PathOf(Pod pod, ApiCall call)
     {
         HttpRequest request = call.Http.Request;
@@ -100,7 +100,7 @@ internal sealed class NodeLink : IDisposable
             var part => $"/{part}/{place}/{container}"
                 + QueryString.Create(ProgramStreams.Of(request).ToParameters().Concat(Passed("command", "command"))),
         };
-        // .NET leaves it as it is, and a kubelet drops each parameter that has one (Go, net/url: ParseQuery).
+        // .NET does not escape ";", and a kubelet drops each parameter that has one (Go, net/url: ParseQuery).
         return path.Replace(";", "%3B", StringComparison.Ordinal);
     }
 

@@ -24,15 +24,18 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
 
     private bool IsChecked => Validation != "Ignore";
 
-    /// <summary>A JSON patch can test and copy what it does not name, and an escape can hide a name.</summary>
+    /// <summary>
+    /// Whether the patch may touch managedFields. A JSON patch can test and copy fields that it does not name, and an
+    /// escape can hide a name.
+    /// </summary>
     private bool MayConcernOwners => format == PatchFormat.Json
         || patch.Span.IndexOf("managedFields"u8) >= 0 || patch.Span.IndexOf("\\u"u8) >= 0;
 
     /// <summary>Returns the patched object; an <see cref="ObjectChange"/>.</summary>
     public ApiResult<KubernetesObject> Apply(KubernetesObject before)
     {
-        // The owners of fields are often half of an object, and a result without them keeps the stored ones. But an
-        // error may quote the whole object.
+        // managedFields are often half of an object, and a result without them keeps the stored ones, so try without
+        // them first. An error may quote the whole object, so a failed patch is repeated with them.
         return before.Metadata.ManagedFields is not null && !MayConcernOwners
             && Apply(before, JsonValues.WriteFields) is { IsOK: true } patched
             ? patched

@@ -24,8 +24,8 @@ internal sealed record ProxiedName(string Scheme, string Name, string Port)
         : null;
 
     /// <summary>
-    /// Whoever may write a node or a pod's status must not thereby reach what listens on the API server's own machine
-    /// or link (Go, net: IsGlobalUnicast).
+    /// Write access to a node or a pod's status must not give access to the API server's loopback or link-local
+    /// addresses (Go, net: IsGlobalUnicast).
     /// </summary>
     public static bool IsAllowed(IPAddress address)
     {

@@ -34,7 +34,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         return port is null ? Invalid(call) : new IPEndPoint(address, port.Value);
     }
 
-    /// <summary>One of the ready endpoints, by chance. Without a port, the one that has no name.</summary>
+    /// <summary>A random ready endpoint. Without a port, the unnamed one is used.</summary>
     public async ValueTask<ApiResult<IPEndPoint>> FindServiceAsync(ProxiedName target, ApiCall call)
     {
         string portName = target.Port;
@@ -88,7 +88,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         return Unavailable($"no endpoints available for service \"{call.Info.Name}\"");
     }
 
-    /// <summary>Whoever may write endpoints reaches no more by that than the pods of their namespace.</summary>
+    /// <summary>Write access to endpoints must not give access to anything but the pods of their namespace.</summary>
     private async ValueTask<bool> IsOfItsPodAsync(EndpointAddress endpoint, ApiCall call) =>
         endpoint.TargetRef is { Name.Length: > 0 } named && named.Namespace == call.Info.Namespace
         && await ReadAsync(Pod.Definition, named.Name, call) is { IsOK: true, Value: Pod pod }

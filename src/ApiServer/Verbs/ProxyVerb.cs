@@ -23,7 +23,7 @@ internal sealed class ProxyVerb(
 {
     private readonly ProxyLocations _locations = new(objects, random);
 
-    /// <summary>It shows no certificate and, as upstream's, knows none to expect.</summary>
+    /// <summary>It sends no client certificate and, like upstream's, does not verify the server's.</summary>
     private readonly HttpMessageInvoker _client = Dialer.CreateClient(
         new SslClientAuthenticationOptions
         {
@@ -51,7 +51,7 @@ internal sealed class ProxyVerb(
         ApiResult<Backend> backend = kind.Description == Node.Definition
             ? await FindNodeAsync(target, path, call)
             : await FindPodAsync(target, path, call);
-        // Without the slash, a browser would look for the relative links of a page beside the proxy.
+        // Without the trailing slash, a browser would resolve a page's relative links outside the proxy path.
         return !backend.IsOK ? backend.Error
             : rest.HasValue || info.Verb != "get" || ProxiedAnswer.IsUpgrade(call.Http)
                 ? new ProxiedAnswer(backend.Value, prefix)
@@ -84,7 +84,7 @@ internal sealed class ProxyVerb(
             return ProxyLocations.Invalid(call);
         }
 
-        // An agent proves who it is, so it may be at any address, such as that of a cluster on one machine.
+        // An agent is authenticated by its certificate, so any address is allowed, such as a single-machine cluster's.
         if (port == agentPort)
         {
             return nodes.AgentOf(node, path) is { } agent ? agent : NodeLink.Unreachable(target.Name);

@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Verbs;
 
 /// <summary>
-/// Shows exec, attach, port forwarding and the proxy to webhooks and policies, as the operation CONNECT (apiserver,
-/// pkg/endpoints/handlers/rest.go: ConnectResource). What a webhook changes is written back to the request.
+/// Passes exec, attach, port forwarding and proxy requests to webhooks and policies, as the operation CONNECT
+/// (apiserver, pkg/endpoints/handlers/rest.go: ConnectResource). What a webhook changes is written back to the request.
 /// </summary>
 internal sealed class ReviewedConnection(IResourceVerb verb, ISubmissionReview review) : IResourceVerb
 {
@@ -74,7 +74,7 @@ internal sealed class ReviewedConnection(IResourceVerb verb, ISubmissionReview r
         };
     }
 
-    /// <summary>The node refuses what is no number.</summary>
+    /// <summary>The node refuses ports that are not numbers.</summary>
     private static IEnumerable<int> PortsOf(HttpRequest request) => request.Query["ports"]
         .SelectMany(static list => list?.Split(',') ?? [])
         .Select(static text => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : 0);

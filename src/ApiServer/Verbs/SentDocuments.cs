@@ -8,7 +8,9 @@ namespace Keelson.ApiServer.Verbs;
 /// <summary>Reads bindings, evictions and requests for tokens, and shows them to webhooks and policies.</summary>
 internal sealed class SentDocuments(ISubmissionReview review)
 {
-    /// <summary>The writes that carry the document out are not shown again: they must not have a path.</summary>
+    /// <summary>
+    /// Webhooks must not see the writes that carry out the document as well, so those must have no <c>Path</c>.
+    /// </summary>
     public async ValueTask<ApiResult<KubernetesObject>> ReadAsync(
         ApiCall call, ServedKind asked, WriteRequest request, KindDescription kind)
     {

@@ -81,7 +81,7 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         // Without a version and without initial events, the watch begins now.
         source.Position = source.Position.Value == 0 ? source.Hub.Reached : source.Position;
         _bookmarkAt = FindNextBookmark();
-        // A kind that is withdrawn still tells what happened until then: the last deletions before its own.
+        // A withdrawn kind still sends its events up to that point, such as the deletions of its last objects.
         for (long last = long.MaxValue; source.Hub.Now < EndsAt && source.Position.Value < last;)
         {
             last = source.Kind.IsWithdrawn ? Math.Min(last, source.Hub.Reached.Value) : last;

@@ -16,7 +16,9 @@ internal sealed class WatchSource(
     /// <summary>Limit of concurrent reads of the store's history, which are expensive.</summary>
     private const int BehindMax = 32;
 
-    /// <summary>There may be no event that says that the watch is no longer behind.</summary>
+    /// <summary>
+    /// Progress notifications are needed because no event may come to show that the watch has caught up.
+    /// </summary>
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
 
     private static readonly SemaphoreSlim Behind = new(BehindMax);
@@ -80,7 +82,7 @@ internal sealed class WatchSource(
         happened.ReadHeaders(kind, _ownHeaders);
     }
 
-    /// <summary>The hub waits for no key, so the watches that need one do.</summary>
+    /// <summary>The hub never waits for a decryption key, so the watches that need one wait here.</summary>
     private async ValueTask<StatusError?> DecryptEventsAsync()
     {
         for (int index = 0; index < _events.Count; index++)
@@ -165,7 +167,7 @@ internal sealed class WatchSource(
                         : null;
                 }
 
-                // The first reply only confirms the watch. Later ones without events say how far it is.
+                // The first reply only confirms the watch. Later ones without events report its progress.
                 if (isCreated && batch.Header.Revision >= Feed.Log.CompleteAfter)
                 {
                     Position = batch.Header.Revision;

@@ -2,12 +2,12 @@ namespace Keelson.ApiServer.Webhooks;
 
 /// <summary>
 /// Keeps requests from piling up in front of a webhook that has stopped answering. While it is open, a call is made if
-/// no other is waiting, and otherwise one each second; the rest fail at once. The first call that is not late closes
-/// it, so a webhook that has come back is not kept waiting.
+/// no other is waiting, and otherwise one each second; the rest fail at once. The first call that does not time out
+/// closes it, so a webhook that has come back is not kept waiting.
 /// </summary>
 internal sealed class CircuitBreaker
 {
-    /// <summary>So many late calls in a row open it.</summary>
+    /// <summary>This many timeouts in a row open it.</summary>
     public const int LateMax = 3;
 
     private static readonly TimeSpan TrialPause = TimeSpan.FromSeconds(1);

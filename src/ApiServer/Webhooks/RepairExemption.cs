@@ -7,8 +7,9 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Webhooks;
 
 /// <summary>
-/// The writes that go on if a webhook cannot be called, whatever its failure policy: those by which the cluster's own
-/// components stay alive and bring the webhook's pods back. A webhook that answers decides on them as on all others.
+/// The writes that are admitted if a webhook cannot be called, whatever its failure policy: those that the cluster's
+/// own components need to stay alive and to bring the webhook's pods back. A webhook that answers decides on them as on
+/// all others.
 /// </summary>
 internal sealed class RepairExemption(ObjectReader objects)
 {

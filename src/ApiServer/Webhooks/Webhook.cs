@@ -24,7 +24,7 @@ internal sealed class Webhook(KubernetesObject configuration, ValidatingWebhook 
 
     public bool IsMutating => configuration is MutatingWebhookConfiguration;
 
-    /// <summary>As metrics have it.</summary>
+    /// <summary>The value of the metric label.</summary>
     public string Type => IsMutating ? "admit" : "validating";
 
     public bool IsReinvoked { get; private init; }

@@ -41,7 +41,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
         return refusal ?? await MutateAsync(submission, rounds);
     }
 
-    /// <summary>All at once. Of several refusals, that of the first webhook in the order is told.</summary>
+    /// <summary>Calls all webhooks concurrently. If several refuse, the first in their order is reported.</summary>
     public async ValueTask<StatusError?> ValidateAsync(Inspection inspection)
     {
         List<(Webhook Hook, ShownRequest Shown)>? wanted = null;
@@ -98,7 +98,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
         return null;
     }
 
-    /// <summary>Neither a request nor an error if the webhook is not to be called.</summary>
+    /// <summary>Both results are null if the webhook is not to be called.</summary>
     private async ValueTask<(ShownRequest? Shown, StatusError? Error)> SelectAsync(Webhook hook, Inspection inspection)
     {
         (ServedKind? form, StatusError? error) = await inspection.MatchAsync(hook.Filter);
@@ -119,7 +119,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
         return (holds ? shown.Value : null, error);
     }
 
-    /// <summary>Who is to be called again (apiserver, pkg/admission/plugin/webhook/mutating).</summary>
+    /// <summary>Tracks which webhooks need reinvocation (apiserver, pkg/admission/plugin/webhook/mutating).</summary>
     private sealed class Rounds(Webhook[] hooks)
     {
         /// <summary>Of those that may be called again: whether the object has changed since their last call.</summary>

@@ -10,7 +10,9 @@ namespace Keelson.ApiServer.Webhooks;
 internal sealed class WebhookCalls(
     MatchServices services, WebhookCaller caller, RandomNames names, WebhookEvents events)
 {
-    /// <summary>A call that ends without an answer after this time is late, also if the client gave up first.</summary>
+    /// <summary>
+    /// A call that ends unanswered after this time counts as timed out, even if the client gave up first.
+    /// </summary>
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(5);
 
     /// <summary>How long an exempt write waits for a webhook that has stopped answering.</summary>
@@ -19,8 +21,8 @@ internal sealed class WebhookCalls(
     private readonly RepairExemption _exemption = new(new ObjectReader(services.Storage));
 
     /// <summary>
-    /// The verdict has no failure: that has become a denial, or is ignored. If the writer repeats an attempt and the
-    /// webhook would be asked the same, its earlier answer counts.
+    /// The verdict never has a failure: the failure policy has turned it into a denial, or ignored it. If a write is
+    /// retried and the webhook would get the same request, its earlier answer is reused.
     /// </summary>
     /// <param name="hook">It wants the request.</param>
     /// <param name="shown">In the webhook's form.</param>

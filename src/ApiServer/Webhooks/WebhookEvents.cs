@@ -10,8 +10,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Webhooks;
 
 /// <summary>
-/// Tells of a webhook's trouble in the log and in events about its configuration, each kind of it once a minute at
-/// most. No request waits for that.
+/// Reports a webhook's failures in the log and as events on its configuration, each type at most once a minute. No
+/// request waits for that.
 /// </summary>
 internal sealed class WebhookEvents(MatchServices services, RandomNames names)
 {
@@ -55,7 +55,7 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
         {
             await foreach (Event one in _waiting.Reader.ReadAllAsync(stop))
             {
-                // The log has it if the store does not take it.
+                // If the event cannot be stored, the log still has the message.
                 await writer.CreateAsync(one, request);
             }
         }

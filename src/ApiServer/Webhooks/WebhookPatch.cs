@@ -51,7 +51,7 @@ internal static class WebhookPatch
         }
     }
 
-    /// <summary>The client was authorized for that name.</summary>
+    /// <summary>A webhook must not rename the object: the client was authorized for the original name.</summary>
     private static bool IsRenamed(ShownRequest shown, ApiDocument changed) =>
         shown.Submission.Write.Name.Length > 0
         && (shown.Value, changed) is (KubernetesObject old, KubernetesObject next)

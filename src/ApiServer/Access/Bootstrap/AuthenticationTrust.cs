@@ -10,8 +10,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Access.Bootstrap;
 
 /// <summary>
-/// Publishes who signs the certificates of clients and of this server as a proxy. Programs that serve an API of their
-/// own, such as metrics-server, end at their start without it (kubernetes,
+/// Publishes the CAs of client certificates and of this server's front proxy certificate. Aggregated API servers, such
+/// as metrics-server, exit at startup without them (kubernetes,
 /// pkg/controlplane/controller/clusterauthenticationtrust).
 /// </summary>
 /// <param name="writer">Writes the ConfigMap.</param>
@@ -28,10 +28,10 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
     private readonly string _clients = certificates.Clients.Certificate.ExportCertificatePem();
     private readonly string _proxies = certificates.FrontProxies.Certificate.ExportCertificatePem();
 
-    /// <summary>Those in front of this server; null if there are none.</summary>
+    /// <summary>Authenticating proxies in front of this server; null if there are none.</summary>
     public RequestHeaders? OtherProxies { get; init; }
 
-    /// <summary>Writes nothing if all is there. A failure is left to the next time.</summary>
+    /// <summary>Writes nothing if the ConfigMap is complete. A failed write is retried in the next interval.</summary>
     public async Task WriteAsync(CancellationToken stop)
     {
         var request = new WriteRequest(kinds.Find(ConfigMap.Definition), Space, Name)
@@ -107,7 +107,7 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
             : $"{known.TrimEnd()}\n{authority}\n".TrimStart();
     }
 
-    /// <summary>To a list in JSON.</summary>
+    /// <summary>Adds a name to an entry that holds a JSON array.</summary>
     private static void AddName(Dictionary<string, string> data, string key, string name)
     {
         string known = data.GetValueOrDefault(key, "").Trim();

@@ -8,15 +8,15 @@ using Keelson.Objects.Rules;
 namespace Keelson.ApiServer.Access.Configuration;
 
 /// <summary>
-/// Reads the documents of apiserver.config.k8s.io, whose versions have the same fields. An unknown or repeated field is
-/// a mistake: a rule that is overlooked lets people in.
+/// Reads the documents of apiserver.config.k8s.io, whose versions have the same fields. An unknown or duplicate field
+/// is an error: a rule that is silently ignored could grant access.
 /// </summary>
 internal static class ConfigurationText
 {
     private const string Group = "apiserver.config.k8s.io";
 
     /// <param name="text">YAML or JSON.</param>
-    /// <param name="type">Is named as the kind.</param>
+    /// <param name="type">Its name is the expected kind.</param>
     /// <exception cref="FormatException">It is no such document.</exception>
     public static T Parse<T>(byte[] text, JsonTypeInfo<T> type)
     {
@@ -61,7 +61,7 @@ internal static class ConfigurationText
         return repeated.Count > 0 ? throw Invalid(kind, "a field is given twice") : document as DocumentObject ?? new();
     }
 
-    /// <summary>A field without a value is as good as none.</summary>
+    /// <summary>A field without a value counts as missing.</summary>
     private static DocumentNode Prune(DocumentNode node, string kind)
     {
         if (node is DocumentList list)

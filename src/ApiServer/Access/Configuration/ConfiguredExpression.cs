@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Access.Configuration;
 /// <summary>An expression of a configuration, compiled.</summary>
 internal sealed record ConfiguredExpression(string Source, CelProgram Program)
 {
-    /// <summary>Null if it has a fault, which is noted.</summary>
+    /// <summary>Null if the expression is invalid; the error is added to the faults.</summary>
     /// <param name="source">As the file has it.</param>
     /// <param name="environment">Has its variable.</param>
     /// <param name="field">Where the file has it.</param>

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Access.Configuration;
 
 /// <summary>
-/// A configuration that may change while the server runs. Its content is compared, so it also works behind links that
-/// are swapped. While new content cannot be used, the former stays in effect.
+/// A configuration file that is reloaded while the server runs. Changes are detected by content, so swapped symlinks
+/// work too. While the new content is invalid, the previous one stays in effect.
 /// </summary>
 /// <exception cref="IOException">It cannot be read at the start.</exception>
 internal sealed class FollowedFile(string path, ILogger logger)
@@ -15,7 +15,7 @@ internal sealed class FollowedFile(string path, ILogger logger)
     /// <summary>What is in effect.</summary>
     public byte[] Content { get; private set; } = File.ReadAllBytes(path);
 
-    /// <summary>Not for two callers at once.</summary>
+    /// <summary>Must not be called concurrently.</summary>
     /// <param name="take">Puts new content into effect, or throws an exception that says why not.</param>
     public async Task LookAsync(Func<byte[], Task> take)
     {
@@ -33,7 +33,7 @@ internal sealed class FollowedFile(string path, ILogger logger)
         }
         catch (Exception exception)
         {
-            // Whatever is wrong with this content, the next must still be looked at.
+            // Whatever is wrong with this content, later versions of the file must still be loaded.
             if (exception.Message != _fault)
             {
                 _fault = exception.Message;

@@ -5,9 +5,9 @@ using Keelson.Objects.Selection;
 namespace Keelson.ApiServer.Access.Delegation;
 
 /// <summary>
-/// A question as webhooks get it (apiserver, plugin/pkg/authorizer/webhook/webhook.go). Selectors come parsed, so that
-/// the webhook cannot understand them otherwise than this server. What cannot be said is left out, which only widens
-/// the question.
+/// The SubjectAccessReview spec that webhooks get (apiserver, plugin/pkg/authorizer/webhook/webhook.go). Selectors are
+/// sent parsed, so that the webhook cannot interpret them differently from this server. Requirements that cannot be
+/// expressed are left out, which only widens the access that is asked for.
 /// </summary>
 internal static class AccessSpecs
 {
@@ -72,7 +72,7 @@ internal static class AccessSpecs
         }
         catch (FormatException)
         {
-            // The request is refused for it later, if it is allowed.
+            // If the request is authorized, the invalid selector is refused later.
             return [];
         }
     }

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Access.Delegation;
 
 /// <summary>
-/// The authorizers that a file or flags name, in their order. It follows that file (kubernetes,
+/// The authorizers that a file or flags name, in their order. The file is reloaded when it changes (kubernetes,
 /// pkg/kubeapiserver/authorizer).
 /// </summary>
 internal sealed class AuthorizerChain
@@ -35,7 +35,7 @@ internal sealed class AuthorizerChain
             ? null
             : new AuthorizerChain(options, time, logger);
 
-    /// <summary>Takes a changed file. What its webhooks have answered is forgotten then.</summary>
+    /// <summary>Reloads the file if it has changed, which drops the cached answers of its webhooks.</summary>
     public Task LookAsync() => _file?.LookAsync(TakeAsync) ?? Task.CompletedTask;
 
     private static AuthorizerStep[] OfModes(AccessOptions options, TimeProvider time, ILogger logger)

@@ -2,7 +2,7 @@ namespace Keelson.ApiServer.Access.Delegation;
 
 /// <summary>One of the authorizers that are asked in turn.</summary>
 /// <param name="Type">One of the constants.</param>
-/// <param name="Hook">Set for that type alone.</param>
+/// <param name="Hook">Set only for the type Webhook.</param>
 internal sealed record AuthorizerStep(string Type, WebhookAuthorizer? Hook = null)
 {
     public const string Node = "Node";

@@ -10,13 +10,13 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Access.Delegation;
 
 /// <summary>
-/// Posts reviews to a webhook that a kubeconfig names (apiserver, pkg/util/webhook/webhook.go). What a failing webhook
-/// says is not passed on: it may repeat the review, with a token in it.
+/// Posts reviews to a webhook that a kubeconfig names (apiserver, pkg/util/webhook/webhook.go). The response of a
+/// failing webhook is not passed on: it may echo the review, which can contain a token.
 /// </summary>
 /// <param name="webhook">Its address, and a handler that has the credentials.</param>
 /// <param name="version">Of the reviews: "v1" or "v1beta1".</param>
 /// <param name="time">For pauses.</param>
-/// <param name="logger">Hears when the webhook fails.</param>
+/// <param name="logger">Logs failures of the webhook.</param>
 internal sealed class ReviewClient(
     (Uri Url, HttpMessageHandler Handler) webhook, string version, TimeProvider time, ILogger logger)
 {
@@ -41,7 +41,7 @@ internal sealed class ReviewClient(
     /// <summary>The answered review, or why there is none.</summary>
     /// <param name="kind">Of the review.</param>
     /// <param name="review">JSON, in version v1.</param>
-    /// <param name="cancellation">Gives it up.</param>
+    /// <param name="cancellation">Cancels it.</param>
     public async Task<(ApiDocument? Answer, string Fault)> PostAsync(
         KindDescription kind, byte[] review, CancellationToken cancellation)
     {
@@ -130,7 +130,7 @@ internal sealed class ReviewClient(
             exception is HttpRequestException or IOException or OperationCanceledException or FormatException)
         {
             string why = late.IsCancellationRequested ? "context deadline exceeded" : CallFaults.Of(exception);
-            // A connection that was kept may have ended just now.
+            // A pooled connection may have just been closed.
             return (
                 new(null, $"Post \"{_shown}\": {why}"),
                 exception.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset }

@@ -16,7 +16,7 @@ internal sealed class TokenWebhook : IAuthenticator
         ReviewWebhookOptions webhook = options.TokenWebhook!;
         _client = new ReviewClient(options.ReadKubeconfig(webhook.Kubeconfig), webhook.Version, time, logger);
         _own = options.ServiceAccounts.Audiences;
-        // An error may be gone at the next request.
+        // Errors are not cached: they may be transient.
         _known = new(time, answer => answer.User is not null ? (true, webhook.AcceptedFor)
             : (false, answer.Fault.Length == 0 ? webhook.RefusedFor : TimeSpan.Zero));
     }
@@ -38,7 +38,7 @@ internal sealed class TokenWebhook : IAuthenticator
             return new TokenAnswer(User: null) { Fault = fault.Replace(spec.Token, "...", StringComparison.Ordinal) };
         }
 
-        // A webhook that knows nothing of audiences speaks of tokens for the API server.
+        // If the webhook returns no audiences, the token is valid for those of the API server.
         string[] common = [.. spec.Audiences!.Intersect(status.Audiences is { Count: > 0 } named ? named : _own)];
         var found = new Requests.UserInfo(user.Username, user.Groups ?? [])
         {

@@ -14,7 +14,7 @@ internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOption
         decision.IsAllowed,
         decision.Error is not null ? TimeSpan.Zero : decision.IsAllowed ? options.AcceptedFor : options.RefusedFor));
 
-    /// <summary>It is asked only if none of them is false.</summary>
+    /// <summary>The webhook is called only if none of them is false.</summary>
     public IReadOnlyList<ConfiguredExpression> Conditions { get; init; } = [];
 
     /// <summary>Otherwise the next authorizer decides when the webhook or a condition fails.</summary>
@@ -32,7 +32,9 @@ internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOption
         return await _known.GetAsync(question, limit => AskAsync(question, limit), cancellation);
     }
 
-    /// <summary>Null if the webhook is to be asked. A false condition counts more than the errors of others.</summary>
+    /// <summary>
+    /// Null if the webhook is to be called. A false condition takes precedence over errors in other conditions.
+    /// </summary>
     private AccessDecision? Exclude(UserInfo user, SubjectAccessReviewSpec spec)
     {
         CelBindings bindings = RequestVariable.Bind(user, spec);

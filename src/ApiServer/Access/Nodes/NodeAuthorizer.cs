@@ -7,7 +7,7 @@ using Keelson.Objects.Selection;
 namespace Keelson.ApiServer.Access.Nodes;
 
 /// <summary>
-/// Keeps a node to what is its own: itself, its pods, and what these need (kubernetes,
+/// Restricts a node to its own Node object, its pods, and the objects that they need (kubernetes,
 /// plugin/pkg/auth/authorizer/node/node_authorizer.go).
 /// </summary>
 internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, EventHub hub)
@@ -19,12 +19,15 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Eve
     private static readonly NodeVerdict Allowed = new(true);
     private static readonly NodeVerdict Refused = new(false);
 
-    /// <summary>What all nodes may do alike. The role has no binding: it would not keep nodes apart.</summary>
+    /// <summary>
+    /// Rules that are the same for all nodes. The role has no binding, which could not tell one node from another.
+    /// </summary>
     private readonly List<PolicyRule> _common =
         BootstrapText.Load().OfType<ClusterRole>().First(static role => role.Metadata.Name == "system:node").Rules!;
 
     /// <summary>
-    /// Learns of all pods that were bound before the call; not of the last ones if the store or the hub is late.
+    /// Waits until the graph has all pods that were bound before the call. It may miss the latest ones if the store or
+    /// the hub lags.
     /// </summary>
     public async ValueTask CatchUpAsync(CancellationToken cancellation)
     {
@@ -64,7 +67,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Eve
         request.Verb is not ("get" or "create" or "update" or "patch" or "delete")
             ? "can only get, create, update, patch, or delete a node lease"
         : request.Namespace != LeaseSpace ? $"can only access leases in the \"{LeaseSpace}\" system namespace"
-        // Admission compares the name of a new one.
+        // For a creation, admission checks the name.
         : request.Verb != "create" && request.Name != node
             ? "can only access node lease with the same name as the requesting node"
         : Allowed;
@@ -80,7 +83,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Eve
     private static NodeVerdict DecideNode(string node, AccessRequest request) =>
         (request.Subresource, request.Verb) switch
         {
-            // Admission keeps a node to its own object.
+            // Admission restricts a node to its own object.
             ("", "create" or "update" or "patch") or ("status", "update" or "patch") => Allowed,
             ("", "get" or "list" or "watch") => request.Name == node ? Allowed
                 : request.Name.Length == 0 ? $"node '{node}' cannot read all nodes, only its own Node object"
@@ -108,7 +111,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Eve
         ("", "list" or "watch") => Selects(request, "spec.nodeName", node) ? Allowed
             : request.Name.Length > 0 ? DecideRelated(node, LinkedKind.Pod, request)
             : "can only list/watch pods with spec.nodeName field selector",
-        // Admission keeps a node to its own pods.
+        // Admission restricts a node to its own pods.
         ("", "create" or "delete") or ("status", "update" or "patch") or ("eviction", "create") => Allowed,
         _ => Refused,
     };

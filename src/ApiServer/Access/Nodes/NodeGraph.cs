@@ -26,11 +26,11 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
     private readonly Lock _gate = new();
     private readonly NodeLinks _links = new();
 
-    /// <summary>Keys that have changed while the graph was read; null if nobody has asked for it.</summary>
+    /// <summary>Keys that changed while the graph was being read; null until the graph is first needed.</summary>
     private HashSet<string>? _changed;
     private Task<bool>? _reading;
 
-    /// <summary>The hub begins anew, and may have missed events.</summary>
+    /// <summary>The hub restarts its watch, and may have missed events.</summary>
     public ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)
     {
         lock (_gate)
@@ -89,7 +89,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
 
     private async Task<bool> BeginReadingAsync(HashSet<string> changed)
     {
-        // The caller holds the lock.
+        // The caller holds the lock, so continue outside it.
         await Task.Yield();
         bool isRead = await ReadAsync(changed);
         lock (_gate)
@@ -107,7 +107,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
         {
             var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(kind.Description))
             {
-                // One node's request begins what all need.
+                // All nodes share this read, so the request that started it must not cancel it.
                 Cancellation = CancellationToken.None,
             };
             if (await pages.VisitAsync(stored => Take(kind, stored, changed)) is not null)
@@ -119,7 +119,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
         return true;
     }
 
-    /// <summary>What has changed meanwhile is newer than what was read.</summary>
+    /// <summary>Skips keys that changed during the read: the graph already has a newer state of them.</summary>
     private void Take(ServedKind kind, StoredValue stored, HashSet<string> changed)
     {
         string key = Encoding.UTF8.GetString(stored.Key.Span);

@@ -6,7 +6,7 @@ using Keelson.Objects.StorageV1;
 
 namespace Keelson.ApiServer.Access.Nodes;
 
-/// <summary>Which objects belong to which nodes, as far as they were put in. Not safe for parallel use.</summary>
+/// <summary>Which objects belong to which nodes, among the objects added so far. Not thread-safe.</summary>
 internal sealed class NodeLinks
 {
     private static readonly string PodPrefix = ObjectKeys.PrefixOf(Pod.Definition);
@@ -30,10 +30,10 @@ internal sealed class NodeLinks
     }
 
     /// <summary>
-    /// A change cannot concern the links, so that the object need not be read. Most changes are of pods' statuses: what
-    /// a pod on a node refers to only changes by ephemeral containers, and other pods have no node.
+    /// Whether a change cannot affect the links, so that the object need not be decoded. Most changes are pod status
+    /// updates: a bound pod gains references only through ephemeral containers, and an unbound pod has no links.
     /// </summary>
-    /// <param name="key">Where the object lies.</param>
+    /// <param name="key">The object's key.</param>
     /// <param name="stored">Its bytes.</param>
     public bool IsSettled(string key, ReadOnlySpan<byte> stored) =>
         stored.StartsWith("{"u8) && key.StartsWith(PodPrefix, StringComparison.Ordinal)

@@ -10,21 +10,23 @@ namespace Keelson.ApiServer.Access.Oidc;
 internal sealed class IdTokenVerifier(
     IssuerKeys keys, IReadOnlyList<string> audiences, IReadOnlyList<string> algorithms, TimeProvider time)
 {
-    /// <summary>None has a shared secret, for which a forger could take the public key.</summary>
+    /// <summary>No HMAC algorithms: a forger could use the public key as the shared secret.</summary>
     public static readonly string[] AllAlgorithms =
         ["ES256", "ES384", "ES512", "PS256", "PS384", "PS512", "RS256", "RS384", "RS512"];
 
-    /// <summary>The issuer's clock may be ahead by so much, as for kube-apiserver.</summary>
+    /// <summary>The allowed clock skew of the issuer, as in kube-apiserver.</summary>
     private static readonly TimeSpan Leeway = TimeSpan.FromMinutes(1);
 
     private static readonly JsonWebTokenHandler Handler = new();
 
-    /// <summary>The library's own would keep something for every key that it has ever seen.</summary>
+    /// <summary>
+    /// The library's default factory would cache a signature provider for every key that it has ever seen.
+    /// </summary>
     private static readonly CryptoProviderFactory Forgetful = new() { CacheSignatureProviders = false };
 
     public IssuerKeys Keys => keys;
 
-    /// <summary>Null if it is good. What is cheap is checked first; the text has no part of the token.</summary>
+    /// <summary>Null if the token is valid. Cheap checks come first; the message never quotes the token.</summary>
     public async Task<string?> FindFaultAsync(string token, ClaimSet claims)
     {
         ClaimSet? header = ClaimSet.Decode(token.AsSpan(0, token.IndexOf('.', StringComparison.Ordinal)));

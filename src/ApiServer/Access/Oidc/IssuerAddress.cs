@@ -18,7 +18,7 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Aut
     {
         var place = new Uri(
             DiscoveryUrl.Length > 0 ? DiscoveryUrl : $"{Url.TrimEnd('/')}/.well-known/openid-configuration");
-        // Keys are fetched too seldom to keep a connection. Proxies of the environment count, as in Go.
+        // Keys are fetched too rarely to keep a connection. Proxy environment variables apply, as in Go.
         using var http = new HttpClient(new SocketsHttpHandler
         {
             SslOptions = BundleTrust.Apply(Encoding.ASCII.GetBytes(Authorities), new SslClientAuthenticationOptions()),
@@ -45,7 +45,7 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Aut
         }
     }
 
-    /// <summary>Secret keys are left out: one that is published proves nothing.</summary>
+    /// <summary>Symmetric keys are left out: a published secret proves nothing.</summary>
     private static SecurityKey[] ReadKeys(byte[] document, Uri url)
     {
         try

@@ -7,10 +7,14 @@ namespace Keelson.ApiServer.Access.Oidc;
 /// <summary>The keys of an issuer, as it last published them. They stay while it cannot be reached.</summary>
 internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogger logger)
 {
-    /// <summary>Between two fetches. Anybody can ask for one, by a token with an unknown key.</summary>
+    /// <summary>
+    /// The minimum time between two fetches. Anyone can trigger one, by sending a token with an unknown key.
+    /// </summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    /// <summary>Then a key that the issuer has withdrawn ends, even if no token brings a new one.</summary>
+    /// <summary>
+    /// Keys are fetched again at this age, so that a withdrawn key stops working even if no token names a new one.
+    /// </summary>
     public static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan FetchMax = TimeSpan.FromSeconds(10);
@@ -56,7 +60,7 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
         }
         catch (Exception exception)
         {
-            // The library throws more than it documents when it meets odd keys.
+            // The library throws undocumented exceptions for unusual keys.
             if (exception.Message != _fault)
             {
                 logger.IssuerUnreachable(address.Url, exception.Message);

@@ -162,7 +162,7 @@ internal sealed class JwtRules
         }
 
         CheckDistinct(mappings.Extra, field.Child("extra"), "key", static one => one.Key);
-        // At many issuers anybody can enter the address of somebody else.
+        // Many issuers let anyone enter somebody else's email address.
         object[] checking = [name, .. mappings.Extra, .. section.ClaimValidationRules];
         if (Reads(name, "email") && !checking.Any(part => Reads(part, "email_verified")))
         {

@@ -6,8 +6,8 @@ using static Keelson.ApiServer.Access.Configuration.AuthenticationConfiguration;
 namespace Keelson.ApiServer.Access.Oidc;
 
 /// <summary>
-/// Accepts ID tokens of the issuers that a file or flags name, and follows that file (kubernetes,
-/// pkg/kubeapiserver/options/authentication.go). An issuer that is down holds up only its own tokens.
+/// Accepts ID tokens of the issuers that a file or flags name, and reloads that file (kubernetes,
+/// pkg/kubeapiserver/options/authentication.go). An issuer that is down delays only its own tokens.
 /// </summary>
 internal sealed class OidcAuthenticator : IAuthenticator
 {
@@ -17,7 +17,9 @@ internal sealed class OidcAuthenticator : IAuthenticator
     private readonly FollowedFile? _file;
     private volatile OidcIssuer[] _issuers = [];
 
-    /// <summary>The keys that the last configuration named, even if it waits for them.</summary>
+    /// <summary>
+    /// The key sets of the last configuration that was read, even if it is still waiting for them to take effect.
+    /// </summary>
     private IssuerKeys[] _named = [];
 
     /// <exception cref="FormatException">The configuration is invalid.</exception>
@@ -33,7 +35,7 @@ internal sealed class OidcAuthenticator : IAuthenticator
             : Compile(first);
     }
 
-    /// <summary>Null if the file does not say who needs no credentials.</summary>
+    /// <summary>Null if the file has no section on anonymous requests.</summary>
     public AnonymousSection? Anonymous { get; }
 
     public async ValueTask<TokenAnswer?> FindAsync(
@@ -47,14 +49,14 @@ internal sealed class OidcAuthenticator : IAuthenticator
         // Google leaves the scheme out.
         string? named = claims.FindText("iss");
         string? url = named == "accounts.google.com" ? $"https://{named}" : named;
-        // These tokens are for the API server, whatever it is called (apiserver, pkg/authentication/authenticator).
+        // These tokens are valid for all of the API server's audiences (apiserver, pkg/authentication/authenticator).
         string[] common = [.. _options.ServiceAccounts.Audiences.Intersect(audiences)];
         return common.Length > 0 && Array.Find(_issuers, one => one.Keys.Address.Url == url) is { } issuer
             ? await issuer.FindAsync(token, claims, cancellation) with { Audiences = common }
             : null;
     }
 
-    /// <summary>Takes a changed file, and begins to fetch keys that are missing or old.</summary>
+    /// <summary>Reloads the file if it has changed, and starts fetching keys that are missing or old.</summary>
     public async Task LookAsync()
     {
         Array.ForEach(_issuers, static issuer => _ = issuer.Keys.MaintainAsync());
@@ -94,7 +96,9 @@ internal sealed class OidcAuthenticator : IAuthenticator
         },
     };
 
-    /// <summary>A mistake in an address locks nobody out: the file counts once its new issuers have answered.</summary>
+    /// <summary>
+    /// The file takes effect only once its new issuers have answered, so that a mistyped URL locks nobody out.
+    /// </summary>
     private async Task TakeAsync(byte[] content)
     {
         AuthenticationConfiguration next = Parse(content);

@@ -5,7 +5,9 @@ namespace Keelson.ApiServer.Access.Oidc;
 /// <summary>Accepts the tokens of one issuer, by one version of the configuration.</summary>
 internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenAnswer> map, TimeProvider time)
 {
-    /// <summary>As for the tokens of service accounts, but never past a token's end.</summary>
+    /// <summary>
+    /// How long a result is cached: as for service account tokens, but never past the token's expiry.
+    /// </summary>
     private static readonly TimeSpan KnownFor = TimeSpan.FromSeconds(10);
 
     private readonly AnswerCache<(TokenAnswer Answer, TimeSpan Life)> _known =
@@ -15,7 +17,7 @@ internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenA
 
     /// <param name="token">As the client sent it.</param>
     /// <param name="claims">What it says, unchecked.</param>
-    /// <param name="cancellation">Gives the request up.</param>
+    /// <param name="cancellation">Cancels the request.</param>
     public async ValueTask<TokenAnswer> FindAsync(string token, ClaimSet claims, CancellationToken cancellation) =>
         (await _known.GetAsync(Encoding.UTF8.GetBytes(token), _ => CheckAsync(token, claims), cancellation)).Answer;
 

@@ -10,7 +10,7 @@ using static Keelson.ApiServer.Access.Configuration.AuthenticationConfiguration;
 namespace Keelson.ApiServer.Access.Oidc;
 
 /// <summary>
-/// Turns the claims of one verified token into a user, if they and the user keep the rules (apiserver,
+/// Turns the claims of one verified token into a user, if the claims and the user pass the validation rules (apiserver,
 /// plugin/pkg/authenticator/token/oidc/oidc.go).
 /// </summary>
 /// <param name="section">Has passed <see cref="JwtRules"/>.</param>
@@ -42,7 +42,7 @@ internal sealed class UserMapping(
         return _fault is null ? new TokenAnswer(user.AsAuthenticated()) : new(User: null) { Fault = $"oidc: {_fault}" };
     }
 
-    /// <summary>The first fault counts.</summary>
+    /// <summary>Only the first fault is reported.</summary>
     private string Refuse(string why)
     {
         _fault ??= why;
@@ -58,7 +58,7 @@ internal sealed class UserMapping(
                 : Refuse("empty username via CEL expression is not allowed");
         }
 
-        // Upstream takes an empty name, which would make one user of all who have none.
+        // Upstream accepts an empty name, which would merge all users without a name into one.
         return ReadText(source.Claim, $"username claims \"{source.Claim}\"") is not { Length: > 0 } name
                 ? Refuse($"the username claim \"{source.Claim}\" is empty")
             : source.Claim == "email" && claims.Find("email_verified") is { } verified
@@ -79,8 +79,8 @@ internal sealed class UserMapping(
     }
 
     /// <summary>
-    /// A user must not pass without groups that the issuer keeps at another address: a rule may refuse one of them
-    /// (OpenID Connect Core 1.0, section 5.6.2).
+    /// Whether the claim is a distributed one. A user must not be accepted without such groups, since a rule may refuse
+    /// one of them (OpenID Connect Core 1.0, section 5.6.2).
     /// </summary>
     private bool IsElsewhere(string claim) =>
         claims.Find(claim) is null && (claims.Find("_claim_names") as DocumentObject)?.Find(claim) is not null;

@@ -2,16 +2,18 @@ using Keelson.ApiServer.Tokens;
 
 namespace Keelson.ApiServer.Access.Options;
 
-/// <summary>Who else vouches for users, and who decides what they may do (docs/operations/security.md).</summary>
+/// <summary>External authenticators and authorizers (docs/operations/security.md).</summary>
 public sealed record AccessOptions
 {
-    /// <summary>An AuthenticationConfiguration, which is followed while the server runs; null for none.</summary>
+    /// <summary>An AuthenticationConfiguration, which is reloaded while the server runs; null for none.</summary>
     public string? AuthenticationFile { get; init; }
 
     /// <summary>One issuer, instead of that file.</summary>
     public OidcOptions? Oidc { get; init; }
 
-    /// <summary>Whether clients need no credentials. Null leaves it to that file, and else they need none.</summary>
+    /// <summary>
+    /// Whether anonymous requests are accepted. Null leaves it to that file; if that does not say, they are accepted.
+    /// </summary>
     public bool? AllowsAnonymous { get; init; }
 
     /// <summary>Is asked about the tokens that nobody else accepts; null for none.</summary>
@@ -22,13 +24,13 @@ public sealed record AccessOptions
 
     public ServiceAccountOptions ServiceAccounts { get; init; } = new();
 
-    /// <summary>An AuthorizationConfiguration, which is followed while the server runs; null for none.</summary>
+    /// <summary>An AuthorizationConfiguration, which is reloaded while the server runs; null for none.</summary>
     public string? AuthorizationFile { get; init; }
 
     /// <summary>The types of authorizers in their order, instead of that file. Empty for Node and RBAC.</summary>
     public IReadOnlyList<string> AuthorizationModes { get; init; } = [];
 
-    /// <summary>That of the mode Webhook.</summary>
+    /// <summary>The webhook of the authorization mode Webhook.</summary>
     public ReviewWebhookOptions? AuthorizationWebhook { get; init; }
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Keelson.ApiServer.Access.Options;
 
-/// <summary>A proxy in front of the server that signs users in, and names them in headers.</summary>
+/// <summary>An authenticating proxy in front of the server, which names users in headers.</summary>
 /// <param name="ClientCaFile">The authorities of the proxy's certificate. They must not sign those of users.</param>
 /// <param name="AllowedNames">The common names that its certificate may have.</param>
 /// <param name="UsernameHeaders">The first that has a value counts.</param>

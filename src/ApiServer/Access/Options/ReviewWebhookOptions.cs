@@ -3,6 +3,6 @@ namespace Keelson.ApiServer.Access.Options;
 /// <summary>A webhook that answers TokenReviews or SubjectAccessReviews.</summary>
 /// <param name="Kubeconfig">The file that says where it is.</param>
 /// <param name="Version">Of the reviews: "v1" or "v1beta1".</param>
-/// <param name="AcceptedFor">How long a yes is remembered.</param>
-/// <param name="RefusedFor">How long other answers are.</param>
+/// <param name="AcceptedFor">How long a positive answer is cached.</param>
+/// <param name="RefusedFor">How long other answers are cached.</param>
 public sealed record ReviewWebhookOptions(string Kubeconfig, string Version, TimeSpan AcceptedFor, TimeSpan RefusedFor);

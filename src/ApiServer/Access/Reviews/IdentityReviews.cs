@@ -16,8 +16,7 @@ internal static class IdentityReviews
     }
 
     /// <summary>
-    /// Authenticates a token for another server. A token from a file is for nobody in particular, so no audience is
-    /// confirmed.
+    /// Authenticates a token for another server. A static token has no audience, so none is confirmed for it.
     /// </summary>
     public static async ValueTask<ApiResult<KubernetesObject>> AnswerAsync(
         TokenReview review, Authentication authentication, CancellationToken cancellation)

@@ -7,8 +7,8 @@ namespace Keelson.ApiServer.Encryption.Configuration;
 
 /// <summary>
 /// The file of --encryption-provider-config, with upstream's rules (apiserver,
-/// pkg/apis/apiserver/validation/validation_encryption.go). A typing error can put a key anywhere, so faults name
-/// places and quote nothing.
+/// pkg/apis/apiserver/validation/validation_encryption.go). A typo can put a secret key anywhere, so errors give field
+/// paths and never quote values.
 /// </summary>
 internal sealed partial class EncryptionConfiguration
 {
@@ -57,7 +57,7 @@ internal sealed partial class EncryptionConfiguration
 
     private static FormatException Invalid(string fault) => new($"the encryption configuration is invalid: {fault}");
 
-    /// <summary>Ends before any name that is long enough for a key.</summary>
+    /// <summary>Matches a JSON path up to the first name that is long enough to be a secret key.</summary>
     [GeneratedRegex(@"^\$(\.[A-Za-z]{1,12}(?=$|[.\[])|\[\d+\])*")]
     private static partial Regex PlainPath();
 

@@ -5,15 +5,15 @@ internal sealed record KmsSettings
 {
     private const string Scheme = "unix:";
 
-    /// <summary>Upstream takes v1 if it is missing.</summary>
+    /// <summary>Upstream defaults to v1.</summary>
     public string? ApiVersion { get; set; }
 
-    /// <summary>Stands in each value that the plugin protects.</summary>
+    /// <summary>Stored in each value that the plugin protects.</summary>
     public string? Name { get; set; }
 
     public string? Endpoint { get; set; }
 
-    /// <summary>Of each call, as Go writes it.</summary>
+    /// <summary>The timeout of each call, as a Go duration.</summary>
     public string? Timeout { get; set; }
 
     /// <summary>Only v1 has it.</summary>

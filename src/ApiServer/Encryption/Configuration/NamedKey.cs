@@ -5,13 +5,13 @@ namespace Keelson.ApiServer.Encryption.Configuration;
 /// <summary>A class, because a record would print its secret.</summary>
 internal sealed class NamedKey
 {
-    /// <summary>Stands in each value that the key has encrypted.</summary>
+    /// <summary>Stored in each value that the key has encrypted.</summary>
     public string? Name { get; set; }
 
     /// <summary>In base64.</summary>
     public string? Secret { get; set; }
 
-    /// <summary>Null if it is no base64. Go reads line breaks in it, but no spaces.</summary>
+    /// <summary>Null if it is not base64. Like Go, this accepts line breaks but no spaces.</summary>
     public byte[]? Decode() => Secret is not null && !Secret.AsSpan().ContainsAny(' ', '\t') && Base64.IsValid(Secret)
         ? Convert.FromBase64String(Secret)
         : null;

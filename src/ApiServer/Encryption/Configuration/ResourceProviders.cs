@@ -5,7 +5,7 @@ internal sealed class ResourceProviders
 {
     public string[]? Resources { get; set; }
 
-    /// <summary>The first writes, and all read.</summary>
+    /// <summary>The first one encrypts; all of them can decrypt.</summary>
     public ProviderChoice[]? Providers { get; set; }
 
     /// <param name="earlier">The resources of earlier entries; gets this one's.</param>

@@ -10,12 +10,12 @@ using Calls = Keelson.ApiServer.Encryption.Kms.Messages.KeyManagementService.Key
 namespace Keelson.ApiServer.Encryption.Kms;
 
 /// <summary>
-/// Calls of a plugin. Each has a connection of its own: calls are rare, and a plugin that comes back is reached at
-/// once. Each gives an answer or a fault within the timeout.
+/// The client of a KMS plugin. Each call has its own connection: calls are rare, and a restarted plugin is reached at
+/// once. Each returns an answer or an error within the timeout.
 /// </summary>
 internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
 {
-    /// <summary>A deadline must be a date.</summary>
+    /// <summary>Keeps the deadline within the range of a date.</summary>
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(1);
 
     public Task<(StatusResponse? Answer, string? Fault)> StatusAsync() =>

@@ -9,14 +9,14 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Encryption.Kms;
 
 /// <summary>
-/// KMS v2. Values are encrypted here, under a random seed that the plugin has sealed and that is stored with each.
-/// When the plugin names another key, a new seed is made. Times are upstream's (apiserver,
-/// pkg/server/options/encryptionconfig/config.go), but for the first seed.
+/// KMS v2. Values are encrypted here, under a random seed that the plugin has encrypted and that is stored with each
+/// value. When the plugin reports another key, a new seed is made. The intervals are upstream's (apiserver,
+/// pkg/server/options/encryptionconfig/config.go), except while there is no seed yet.
 /// </summary>
 internal sealed class KmsProvider : IValueCipher
 {
     /// <summary>
-    /// Writes go on for so long after the plugin has last named the seed's key. Who changes the key therefore knows
+    /// Writes use a seed for this long after the plugin last reported its key. So an operator who rotates the key knows
     /// when no server uses the old one any more.
     /// </summary>
     private static readonly TimeSpan SeedLife = TimeSpan.FromMinutes(3);
@@ -88,7 +88,7 @@ internal sealed class KmsProvider : IValueCipher
         };
     }
 
-    /// <summary>Null if the plugin works. Many checks cause few calls.</summary>
+    /// <summary>Null if the plugin works. The result is cached, so frequent checks cause few calls.</summary>
     public Task<string?> CheckAsync() => ProbeAsync(CheckWhenWell, CheckWhenIll);
 
     /// <summary>Begins to ask the plugin for its key, if that is due.</summary>
@@ -106,13 +106,13 @@ internal sealed class KmsProvider : IValueCipher
 
     private async Task<string?> ProbeAsync()
     {
-        // The caller holds the lock.
+        // The caller holds the lock, so continue outside it.
         await Task.Yield();
         long asked = _time.GetTimestamp();
         (StatusResponse? status, string? fault) = await _plugin.StatusAsync();
         if (status is not null)
         {
-            // A plugin that calls itself ill may still name its key.
+            // A plugin that reports itself unhealthy may still report its key.
             fault = SealedValues.FaultOfKeyId(status.KeyId) ?? await FollowAsync(status.KeyId, asked);
             fault = FindFault(status) ?? fault;
         }
@@ -133,7 +133,9 @@ internal sealed class KmsProvider : IValueCipher
             ? $"its API version has changed from {_version} to {status.Version}"
         : null;
 
-    /// <summary>Null if writes use the key from now on; otherwise the old seed lasts as long as it would.</summary>
+    /// <summary>
+    /// Switches writes to a seed under this key; null on success. On failure the old seed stays until it expires.
+    /// </summary>
     private async Task<string?> FollowAsync(string keyId, long asked)
     {
         if (_seed is { } known && known.Head.KeyId == keyId)
@@ -163,8 +165,8 @@ internal sealed class KmsProvider : IValueCipher
         return null;
     }
 
-    /// <param name="Head">What each value has beside its data.</param>
-    /// <param name="Secret">The same, opened.</param>
+    /// <param name="Head">What is stored with each value besides its data.</param>
+    /// <param name="Secret">The decrypted seed.</param>
     /// <param name="ConfirmedAt">When the plugin was last asked, and named this key.</param>
     private sealed record Seed(SealedValue Head, OpenedSecret Secret, long ConfirmedAt);
 }

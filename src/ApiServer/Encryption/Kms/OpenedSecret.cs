@@ -1,6 +1,6 @@
 namespace Keelson.ApiServer.Encryption.Kms;
 
-/// <summary>What a plugin made of a sealed secret.</summary>
+/// <summary>The result of having a plugin decrypt a secret.</summary>
 /// <param name="Cipher">Null if there is a fault.</param>
 /// <param name="KeyHash">Of the id of the plugin's key.</param>
 /// <param name="Fault">Null if there is a cipher.</param>

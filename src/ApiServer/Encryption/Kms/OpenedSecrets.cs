@@ -3,21 +3,21 @@ using Keelson.ApiServer.Encryption.Kms.Messages;
 namespace Keelson.ApiServer.Encryption.Kms;
 
 /// <summary>
-/// The secrets that a plugin has opened, by the heads of their values: all but the data. Each start of a server makes
-/// one, so there are few, and the plugin is asked once for each however many wait.
+/// Caches the secrets that a plugin has decrypted, by the head of their values (everything but the data). Each start of
+/// a server makes one secret, so there are few. Concurrent callers share one call to the plugin.
 /// </summary>
 internal sealed class OpenedSecrets(KmsPlugin plugin, EncryptionMetrics metrics, TimeProvider time)
 {
     private const int CountMax = 10_000;
 
-    /// <summary>For so long a failure stands for all who need the same secret.</summary>
+    /// <summary>How long a failure is cached for all callers that need the same secret.</summary>
     private static readonly TimeSpan FaultLife = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<SealedValue, OpenedSecret> _known = [];
     private readonly Queue<SealedValue> _order = new();
 
-    /// <summary>Requests and the hub add one each, and wait for it.</summary>
+    /// <summary>Calls in flight. Each request and the hub add at most one, and wait for it.</summary>
     private readonly Dictionary<SealedValue, Task> _asked = [];
 
     /// <summary>Null if the plugin must be asked.</summary>
@@ -68,7 +68,7 @@ internal sealed class OpenedSecrets(KmsPlugin plugin, EncryptionMetrics metrics,
 
     private async Task AskAsync(SealedValue head)
     {
-        // The caller holds the lock.
+        // The caller holds the lock, so continue outside it.
         await Task.Yield();
         metrics.Miss();
         (DecryptResponse? answer, string? fault) = await plugin.DecryptAsync(head);
