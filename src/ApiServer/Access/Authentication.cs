@@ -59,8 +59,7 @@ internal sealed class Authentication(
     public async ValueTask<TokenAnswer> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
-        // A webhook may accept a token that an earlier authenticator refused (apiserver,
-        // pkg/authentication/token/union).
+        // A webhook may accept what others refuse (apiserver, pkg/authentication/token/union).
         string faults = "";
         foreach (IAuthenticator authenticator in token.Length <= TokenLengthMax ? authenticators : [])
         {

@@ -22,8 +22,7 @@ internal sealed class DefinitionApiServices(
     /// <summary>False if a write failed.</summary>
     public async Task<bool> WriteAllAsync(CancellationToken stop)
     {
-        // Read the cache first, so that an APIService that another server creates meanwhile is not taken for a
-        // leftover.
+        // Read the cache first, so that a service that another server adds meanwhile is not taken for a leftover.
         IReadOnlyList<APIService> all = registered.In("");
         await catalog.CatchUpAsync(stop);
         HashSet<(string Group, string Version)> wanted =

@@ -116,8 +116,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
         }
 
         int taken = 0;
-        // The same for all attempts: managedFields have timestamps, and webhooks are called again if the object
-        // differs.
+        // One time for all attempts: managedFields record it, and a changed object means new webhook calls.
         DateTimeOffset now = life.Now();
         AdmissionRequest? previous = null;
         bool creates = intent.Create is not null
