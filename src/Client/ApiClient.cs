@@ -33,8 +33,8 @@ public sealed class ApiClient(IApiConnection connection)
         Connect(As(user, ConfigurationFiles.ReadKubeconfig(path, null)));
 
     /// <summary>
-    /// A client that goes to another API server of the cluster when its own fails. Watches go on there without a gap,
-    /// and wait while no server is ready. A write that may have been received is not repeated.
+    /// A client that fails over to another API server of the cluster. Watches resume there without a gap, and wait
+    /// while no server is ready. A write that may have been received is not retried.
     /// </summary>
     /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
     public static ApiClient Connect(ClientOptions options)
@@ -49,7 +49,7 @@ public sealed class ApiClient(IApiConnection connection)
     public static ApiClient InCluster() => Connect(ConfigurationFiles.ReadInCluster(
         Environment.GetEnvironmentVariable, ConfigurationFiles.ServiceAccountFolder));
 
-    /// <summary>A client whose writes stand in managedFields under this name instead of the program's.</summary>
+    /// <summary>A client whose writes are recorded in managedFields under this name instead of the program's.</summary>
     public ApiClient WithFieldManager(string manager) =>
         new(new ManagerConnection(Connection, manager)) { DefaultNamespace = DefaultNamespace };
 
@@ -75,7 +75,7 @@ public sealed class ApiClient(IApiConnection connection)
 
     /// <param name="space">Empty for all namespaces.</param>
     /// <param name="options">Selectors and version; null for everything.</param>
-    /// <param name="cancellation">Gives the request up.</param>
+    /// <param name="cancellation">Cancels the request.</param>
     public async Task<ObjectList<T>> ListAsync<T>(
         string space = "", ListOptions? options = null, CancellationToken cancellation = default)
         where T : KubernetesObject, IDescribedKind =>
@@ -114,20 +114,20 @@ public sealed class ApiClient(IApiConnection connection)
     /// <param name="target">The object that the patch is for; only its kind, namespace and name count.</param>
     /// <param name="patch">As JSON.</param>
     /// <param name="type">The form of the patch.</param>
-    /// <param name="cancellation">Gives the request up.</param>
+    /// <param name="cancellation">Cancels the request.</param>
     public async Task<T> PatchAsync<T>(
         T target, ReadOnlyMemory<byte> patch, PatchType type, CancellationToken cancellation = default)
         where T : KubernetesObject =>
         (T)await Connection.SendAsync(At(ApiVerb.Patch, target) with { Patch = patch, PatchType = type }, cancellation);
 
     /// <summary>
-    /// Server-side apply: sets the fields that the object has, removes those that the manager applied before and it
-    /// lacks now, and creates it if need be.
+    /// Server-side apply: sets the fields that the object has, removes those that the manager applied before and now
+    /// omits, and creates it if need be.
     /// </summary>
     /// <param name="value">A new object with only what the manager wants, not one that was read.</param>
-    /// <param name="manager">The same for all applies of one concern.</param>
+    /// <param name="manager">The field manager; use the same name for all applies with the same purpose.</param>
     /// <param name="force">Takes over fields of others, as operators should; otherwise that is a conflict.</param>
-    /// <param name="cancellation">Gives the request up.</param>
+    /// <param name="cancellation">Cancels the request.</param>
     public async Task<T> ApplyAsync<T>(
         T value, string manager, bool force = false, CancellationToken cancellation = default)
         where T : KubernetesObject => (T)await Connection.SendAsync(Apply(value, manager, force), cancellation);
@@ -184,10 +184,10 @@ public sealed class ApiClient(IApiConnection connection)
             cancellation);
     }
 
-    /// <summary>Deletes an object, or begins to: one with finalizers or a grace period goes later.</summary>
+    /// <summary>Deletes an object, or starts to: one with finalizers or a grace period is removed later.</summary>
     /// <param name="target">Only its kind, namespace and name count.</param>
     /// <param name="options">Grace period, dependents, preconditions; null for the kind's own.</param>
-    /// <param name="cancellation">Gives the request up.</param>
+    /// <param name="cancellation">Cancels the request.</param>
     public async Task DeleteAsync(
         KubernetesObject target, DeleteOptions? options = null, CancellationToken cancellation = default) =>
         await Connection.SendAsync(At(ApiVerb.Delete, target) with { Body = options }, cancellation);
@@ -205,7 +205,7 @@ public sealed class ApiClient(IApiConnection connection)
     /// <param name="space">Empty for cluster-scoped objects.</param>
     /// <param name="selection">Selectors; null for everything in the namespace.</param>
     /// <param name="options">As for a single object.</param>
-    /// <param name="cancellation">Gives the request up.</param>
+    /// <param name="cancellation">Cancels the request.</param>
     public async Task DeleteCollectionAsync(
         KindDescription kind,
         string space,
@@ -217,8 +217,8 @@ public sealed class ApiClient(IApiConnection connection)
             cancellation);
 
     /// <summary>
-    /// All kinds that the server has, those of custom resources and other servers behind it included, each in its
-    /// preferred version. Their objects are read as <see cref="PartialObjectMetadata"/>.
+    /// All kinds that the server has, including custom resources and aggregated APIs, each in its preferred version.
+    /// Their objects are read as <see cref="PartialObjectMetadata"/>.
     /// </summary>
     public async Task<IReadOnlyList<KindDescription>> DiscoverAsync(CancellationToken cancellation = default)
     {

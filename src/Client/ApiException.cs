@@ -14,7 +14,7 @@ public sealed class ApiException(Status status)
     /// <summary>For programs: "AlreadyExists", for example.</summary>
     public string Reason => Status.Reason;
 
-    /// <summary>When the server wants to be asked again; null if it does not say.</summary>
+    /// <summary>How long the server asks the client to wait before a retry; null if it does not say.</summary>
     public TimeSpan? RetryAfter =>
         Status.Details is { RetryAfterSeconds: > 0 and var seconds } ? TimeSpan.FromSeconds(seconds) : null;
 
@@ -25,14 +25,16 @@ public sealed class ApiException(Status status)
     /// <summary>The object has changed since it was read.</summary>
     public bool IsConflict => Reason == "Conflict";
 
-    /// <summary>Nothing new is taken in the namespace, because it is being deleted.</summary>
+    /// <summary>Nothing can be created in the namespace, because it is being deleted.</summary>
     public bool IsNamespaceTerminating =>
         Status.Details?.Causes?.Exists(static cause => cause.Reason == "NamespaceTerminating") == true;
 
     /// <summary>The version that a list or a watch began at is no longer available.</summary>
     public bool IsExpired => Reason is "Expired" or "Gone";
 
-    /// <summary>Whether a request failed because the server is away or busy, so that it may succeed later.</summary>
+    /// <summary>
+    /// Whether a request failed because the server is unreachable or busy, so that it may succeed later.
+    /// </summary>
     public static bool IsTransient(Exception exception) =>
         exception is HttpRequestException or HttpIOException or ApiException { Code: 429 or >= 500 }
             or IOException { InnerException: System.Net.Sockets.SocketException or IOException };

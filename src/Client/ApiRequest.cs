@@ -16,7 +16,7 @@ public sealed record ApiRequest(ApiVerb Verb, KindDescription Kind)
     /// <summary>"status", for example; empty for the whole object.</summary>
     public string Subresource { get; init; } = "";
 
-    /// <summary>Where the document is, escaped and with its query, if not where the kind's objects are.</summary>
+    /// <summary>Overrides the path of the kind's objects; escaped and with its query.</summary>
     public string Path { get; init; } = "";
 
     /// <summary>The object of a creation or an update, the options of a deletion.</summary>

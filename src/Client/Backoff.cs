@@ -4,12 +4,11 @@ using Keelson.Base;
 namespace Keelson.Client;
 
 /// <summary>
-/// Pauses that grow while trouble lasts: from 0.8 to 30 seconds, and up to twice that by chance, so that clients do not
-/// all come back at once. Two minutes without a pause mean that the server is well again (client-go,
-/// tools/cache/reflector.go).
+/// Exponential backoff from 0.8 to 30 seconds, with jitter of up to as much again, so that clients do not all retry at
+/// once. It is reset after two minutes without a pause (client-go, tools/cache/reflector.go).
 /// </summary>
-/// <param name="time">Also gives the seed of the chance, so that a run in virtual time can be repeated.</param>
-/// <param name="name">Tells those apart that begin at the same time.</param>
+/// <param name="time">Also seeds the jitter, so that a run in virtual time is repeatable.</param>
+/// <param name="name">Gives different jitter to backoffs that start at the same time.</param>
 internal sealed class Backoff(TimeProvider time, string name)
 {
     private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(800), TimeSpan.FromSeconds(30));
@@ -19,7 +18,7 @@ internal sealed class Backoff(TimeProvider time, string name)
     private TimeSpan _next = Pause.First;
     private long _last = time.GetTimestamp();
 
-    /// <summary>A duration between the given one and that much more by chance.</summary>
+    /// <summary>The duration plus a random extra of up to <c>factor</c> times the duration.</summary>
     public TimeSpan Jitter(TimeSpan duration, double factor = 1) => duration * (1 + (_random.NextDouble() * factor));
 
     public TimeSpan Next()

@@ -19,7 +19,7 @@ public sealed record ClientOptions
     /// <summary>Several clients may share them.</summary>
     public ApiServers Servers { get; init; } = new();
 
-    /// <summary>Hears when the client goes to another server, and when none is ready.</summary>
+    /// <summary>Logs when the client fails over to another server, and when none is ready.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

@@ -9,7 +9,7 @@ public sealed record ListRequest(KindDescription Kind)
     /// <summary>Empty for all namespaces and for cluster-scoped objects.</summary>
     public string Namespace { get; init; } = "";
 
-    /// <summary>Where the list is, if not where the kind's objects are: "/apis", for example.</summary>
+    /// <summary>Overrides the path of the kind's objects: "/apis", for example.</summary>
     public string Path { get; init; } = "";
 
     /// <summary>Selectors, version, size of a page.</summary>

@@ -12,6 +12,8 @@ public enum PatchType
     /// <summary>RFC 6902: a list of operations.</summary>
     Json,
 
-    /// <summary>Server-side apply: all that one manager wants of the object, which is created if need be.</summary>
+    /// <summary>
+    /// Server-side apply: one field manager's whole intent for the object, which is created if necessary.
+    /// </summary>
     Apply,
 }

@@ -1,12 +1,12 @@
 namespace Keelson.Client;
 
-/// <summary>Lets things happen so many at once, and then so many in a second. Not safe for parallel use.</summary>
+/// <summary>A rate limiter that allows a burst, and then a steady rate per second. Not thread-safe.</summary>
 internal sealed class TokenBucket(TimeProvider time, double perSecond, int burst)
 {
     private double _free = burst;
     private long _last = time.GetTimestamp();
 
-    /// <summary>Takes a place if one is free.</summary>
+    /// <summary>Takes a token if one is available.</summary>
     public bool TryTake()
     {
         Refill();
@@ -15,7 +15,7 @@ internal sealed class TokenBucket(TimeProvider time, double perSecond, int burst
         return isFree;
     }
 
-    /// <summary>Takes the next place, which may be one of the future.</summary>
+    /// <summary>Takes the next token, which may only become available in the future.</summary>
     /// <returns>How long it is until then.</returns>
     public TimeSpan Reserve()
     {

@@ -8,7 +8,7 @@ public readonly record struct WatchEvent<T>(WatchEventType Type, T Object)
 {
     private const string InitialEventsEnd = "k8s.io/initial-events-end";
 
-    /// <summary>The bookmark behind the objects that existed when the watch began.</summary>
+    /// <summary>The bookmark that follows the objects that existed when the watch began.</summary>
     public bool EndsInitialEvents =>
         Type == WatchEventType.Bookmark && Object.Metadata.Annotations?.GetValueOrDefault(InitialEventsEnd) == "true";
 }

@@ -3,8 +3,8 @@ using Keelson.Base;
 namespace Keelson.Client.Caches;
 
 /// <summary>
-/// Finds out when somebody changes a cached object, which others read at the same time. It keeps a copy of each object,
-/// and so needs as much memory as the cache.
+/// Detects mutations of cached objects, which others read concurrently. It keeps a copy of each object, and so needs as
+/// much memory as the cache.
 /// </summary>
 internal sealed class ChangeDetector<T>
     where T : KubernetesObject
@@ -36,7 +36,9 @@ internal sealed class ChangeDetector<T>
         Compare(delta.After, after, handler.GetType().Name);
     }
 
-    /// <summary>Readers hear of it at their next call, since the cache can no longer be trusted.</summary>
+    /// <summary>
+    /// Makes readers fail at their next call after a mutation, since the cache can no longer be trusted.
+    /// </summary>
     /// <exception cref="InvariantException">Somebody changed a cached object.</exception>
     public void ThrowIfFound()
     {

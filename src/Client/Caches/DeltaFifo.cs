@@ -1,8 +1,8 @@
 namespace Keelson.Client.Caches;
 
 /// <summary>
-/// A handler's backlog: objects in the order of their first change, each with all that a handler has to be told of it.
-/// An object is in the queue exactly while there is something to tell. One task may take from it.
+/// A handler's backlog: objects in the order of their first change, each with its undelivered deltas. An object is in
+/// the queue exactly while it has some. Only one task may take from it.
 /// </summary>
 internal sealed class DeltaFifo<T>
     where T : KubernetesObject
@@ -36,7 +36,7 @@ internal sealed class DeltaFifo<T>
         }
     }
 
-    /// <summary>Adds an entry without deltas: whoever takes it has taken all that was there before.</summary>
+    /// <summary>Adds a marker without deltas: once it is taken, all earlier entries have been taken.</summary>
     public void AddMark()
     {
         lock (_lock)

@@ -1,9 +1,9 @@
 namespace Keelson.Client.Caches;
 
 /// <summary>
-/// What a handler has not been told yet about one object: a change, then a deletion, then the addition of a new object
-/// under the same name. Each of the three may be missing. Further changes are folded in, so that a slow handler's
-/// backlog does not grow with them. No deletion is swallowed: its last object may be all that somebody waits for.
+/// The undelivered changes of one object: a change, then a deletion, then the addition of a new object under the same
+/// name. Each of the three may be missing. Further changes are merged in, so that a slow handler's backlog does not
+/// grow with them. No deletion is dropped: its last state may be all that a handler waits for.
 /// </summary>
 internal readonly record struct Deltas<T>
     where T : KubernetesObject
@@ -16,7 +16,7 @@ internal readonly record struct Deltas<T>
 
     private T? Added { get; init; }
 
-    /// <summary>These, and then one more.</summary>
+    /// <summary>These deltas with one more merged in.</summary>
     public Deltas<T> Then(Delta<T> next) => next.After switch
     {
         null => ThenDeleted(next.Before!),
@@ -24,7 +24,7 @@ internal readonly record struct Deltas<T>
         { } after => this with { Before = After is null ? next.Before : Before, After = after },
     };
 
-    /// <summary>What to tell, in order.</summary>
+    /// <summary>The deltas to deliver, in order.</summary>
     public IEnumerable<Delta<T>> List()
     {
         if (After is not null)
@@ -43,9 +43,7 @@ internal readonly record struct Deltas<T>
         }
     }
 
-    /// <summary>
-    /// An earlier deletion and addition become an update, as after a list that missed the time between.
-    /// </summary>
+    /// <summary>An earlier deletion and addition become an update, as after a relist that missed both.</summary>
     private Deltas<T> ThenDeleted(T last) => Added is null
         ? this with { Deleted = last }
         : new Deltas<T> { Before = After is null ? Deleted : Before, After = Added, Deleted = last };

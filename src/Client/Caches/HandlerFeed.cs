@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.Client.Caches;
 
-/// <summary>Tells one handler of changes, at the handler's own pace.</summary>
+/// <summary>Delivers changes to one handler, at the handler's own pace.</summary>
 internal sealed class HandlerFeed<T>(IObjectHandler<T> handler, ChangeDetector<T>? detector, ILogger logger)
     where T : KubernetesObject
 {
@@ -11,10 +11,10 @@ internal sealed class HandlerFeed<T>(IObjectHandler<T> handler, ChangeDetector<T
 
     public void Add(ObjectKey key, Delta<T> delta) => _backlog.Add(key, delta);
 
-    /// <summary>Everything that the cache began with has been added.</summary>
+    /// <summary>Marks the end of the cache's initial objects.</summary>
     public void EndInitial() => _backlog.AddMark();
 
-    /// <summary>Waits until the handler knows everything that the cache began with.</summary>
+    /// <summary>Waits until the handler has received all initial objects.</summary>
     public Task WaitForInitialAsync(CancellationToken cancellation) => _told.WaitAsync(0, cancellation);
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -36,7 +36,7 @@ internal sealed class HandlerFeed<T>(IObjectHandler<T> handler, ChangeDetector<T
         }
     }
 
-    /// <summary>A handler that fails must still hear of what comes next.</summary>
+    /// <summary>A handler that throws still gets the later changes.</summary>
     private void Tell(Delta<T> delta)
     {
         try

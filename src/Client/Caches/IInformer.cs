@@ -6,7 +6,7 @@ internal interface IInformer
     /// <summary>Does nothing if it is running.</summary>
     void Start();
 
-    /// <summary>Waits until the cache is full, and all handlers so far know what it has.</summary>
+    /// <summary>Waits until the cache has synced, and all handlers added so far have received its objects.</summary>
     Task WaitForSyncAsync(CancellationToken cancellation);
 
     /// <summary>Waits for the end of everything that runs, after it was stopped.</summary>

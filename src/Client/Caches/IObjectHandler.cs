@@ -1,9 +1,8 @@
 namespace Keelson.Client.Caches;
 
 /// <summary>
-/// Hears what changes in a cache, after the cache has changed. Calls come one at a time, and those about one object in
-/// order. States that nobody has been told of yet may be skipped. The objects are shared: a handler must not change
-/// them.
+/// Notified of changes after the cache has applied them. Calls come one at a time, and in order for each object.
+/// Intermediate states may be skipped. The objects are shared: a handler must not change them.
 /// </summary>
 public interface IObjectHandler<T>
     where T : KubernetesObject

@@ -9,7 +9,7 @@ public sealed class Indexer<T> : ILister<T>
     private readonly ObjectIndex<T> _spaces = new(static value => [value.Metadata.Namespace]);
     private readonly Dictionary<string, ObjectIndex<T>> _indexes = new(StringComparer.Ordinal);
 
-    /// <summary>Null if nobody looks for changed objects.</summary>
+    /// <summary>Null if mutation detection is off.</summary>
     internal ChangeDetector<T>? Detector { get; init; }
 
     public T? Find(string space, string name)

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Client.Caches;
 
 /// <summary>
-/// What a reflector fills: the objects first, then the backlogs of the handlers. Changes come from one task; readers
-/// and new handlers at any time.
+/// The target of a reflector: it updates the objects first, then the backlogs of the handlers. Changes come from one
+/// task; reads and new handlers may come at any time.
 /// </summary>
 internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     where T : KubernetesObject
@@ -40,7 +40,7 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
         return feed;
     }
 
-    /// <summary>Takes over a whole list: what it does not have is gone.</summary>
+    /// <summary>Replaces the contents with a whole list; objects that the list lacks count as deleted.</summary>
     public void Replace(ObjectList<KubernetesObject> list)
     {
         lock (_lock)
@@ -86,11 +86,11 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
         }
     }
 
-    /// <summary>0 for a server whose versions are no numbers.</summary>
+    /// <summary>0 for a server whose versions are not numbers.</summary>
     private static long ParseVersion(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long version) ? version : 0;
 
-    /// <summary>A list repeats objects that have not changed; nobody is told of those.</summary>
+    /// <summary>A list repeats objects that have not changed; handlers are not notified of those.</summary>
     private void Set(T value)
     {
         ObjectMeta metadata = value.Metadata;
@@ -101,7 +101,7 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     }
 
     /// <param name="value">Names the object.</param>
-    /// <param name="last">Its last state, if the server told.</param>
+    /// <param name="last">Its last state, if the server sent it.</param>
     private void Remove(T value, T? last)
     {
         if (Objects.Remove(ObjectKey.Of(value)) is { } before)

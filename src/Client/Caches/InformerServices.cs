@@ -5,8 +5,8 @@ namespace Keelson.Client.Caches;
 /// <summary>What all informers of a process share.</summary>
 /// <param name="Connection">The server, as the user who may read.</param>
 /// <param name="Time">For pauses and the length of watches.</param>
-/// <param name="Logger">Hears of trouble.</param>
-/// <param name="DetectsChanges">Whether to find out who changes cached objects.</param>
+/// <param name="Logger">Logs failures.</param>
+/// <param name="DetectsChanges">Whether to detect mutations of cached objects.</param>
 /// <param name="Stop">Ends all informers.</param>
 internal sealed record InformerServices(
     IApiConnection Connection, TimeProvider Time, ILogger Logger, bool DetectsChanges, CancellationToken Stop)

@@ -12,7 +12,7 @@ internal static class ListPages
     /// <param name="request">What to list, from which version on.</param>
     /// <param name="size">Objects on a page; 0 for one list.</param>
     /// <param name="cancellation">Gives the requests up.</param>
-    /// <returns>The list, and whether the server divided it.</returns>
+    /// <returns>The list, and whether the server paginated it.</returns>
     public static async Task<(ObjectList<KubernetesObject> List, bool IsPaged)> ReadAsync(
         IApiConnection connection, ListRequest request, int size, CancellationToken cancellation)
     {
@@ -32,7 +32,7 @@ internal static class ListPages
             }
             catch (ApiException exception) when (exception.IsExpired)
             {
-                // The first page is too old to be continued: everything at once cannot become so.
+                // The continue token has expired. Fall back to a list without pages, which cannot expire.
                 return (await connection.ListAsync(Limited(request, 0), cancellation), true);
             }
 
@@ -49,7 +49,7 @@ internal static class ListPages
         return request with { Options = options };
     }
 
-    /// <summary>The token says which version to go on with, and the server refuses another.</summary>
+    /// <summary>The token already has the version, and the server refuses a request that also names one.</summary>
     private static ListRequest Next(ListRequest request, int size, string token)
     {
         ListRequest next = Limited(request, size);

@@ -12,12 +12,14 @@ internal sealed class Reflector<T>(
     IApiConnection connection, ListRequest request, InformerCache<T> cache, TimeProvider time, ILogger logger)
     where T : KubernetesObject
 {
-    /// <summary>Of a watch, and up to twice that by chance: otherwise all watches would end at the same time.</summary>
+    /// <summary>
+    /// The minimum timeout of a watch. Jitter makes it up to twice as long, so that watches do not all end together.
+    /// </summary>
     private static readonly TimeSpan ShortestWatch = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The first list may be old, as client-go's is, except one of pods. A master that is behind would give a node that
-    /// has just started a pod which has ended, and whose successor runs elsewhere.
+    /// The first list may be stale, as in client-go, except for pods. A lagging master could give a newly started node
+    /// a pod that has ended, and whose successor runs elsewhere.
     /// </summary>
     private readonly string _firstVersion = request.Kind == Pod.Definition ? "" : "0";
 
@@ -30,7 +32,7 @@ internal sealed class Reflector<T>(
     private bool _isVersionLost;
 
     /// <summary>
-    /// The server divides even a list that may be old, so that nothing is gained by asking for a whole one.
+    /// The server paginates even lists that may be stale, so nothing is gained by asking for a whole one.
     /// </summary>
     private bool _isPaged;
 
@@ -61,7 +63,7 @@ internal sealed class Reflector<T>(
         exception.IsExpired
         || exception.Status.Details?.Causes?.Exists(static cause => cause.Reason == "ResourceVersionTooLarge") == true;
 
-    /// <summary>The version of the cache is still good: the server is only away or busy.</summary>
+    /// <summary>The version of the cache is still valid: the server is only unreachable or busy.</summary>
     private static bool MayResume(Exception exception) =>
         exception is HttpRequestException or ApiException { Code: 429 };
 

@@ -1,6 +1,6 @@
 namespace Keelson.Client.Caches;
 
-/// <summary>How far something has come, and who waits for it to come further.</summary>
+/// <summary>A version watermark that callers can wait for.</summary>
 internal sealed class RisingMark
 {
     private readonly Lock _lock = new();
@@ -19,8 +19,8 @@ internal sealed class RisingMark
     }
 
     /// <summary>
-    /// Also goes back, as a server does when its data is restored from a backup. Then nobody goes on waiting, because
-    /// what they wait for may never come.
+    /// May also move back, as when a server is restored from a backup. That releases all waiters, because their
+    /// versions may never come.
     /// </summary>
     public void Set(long version)
     {

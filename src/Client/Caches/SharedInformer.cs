@@ -44,7 +44,7 @@ public sealed class SharedInformer<T> : IInformer
 
     public ILister<T> Lister => _cache.Objects;
 
-    /// <summary>The cache has had everything that the server had.</summary>
+    /// <summary>The cache has received its first complete list.</summary>
     public bool HasSynced => _cache.Version.Reached >= 0;
 
     /// <summary>
@@ -105,7 +105,7 @@ public sealed class SharedInformer<T> : IInformer
             }
             catch (OperationCanceledException)
             {
-                // That is how they end.
+                // Cancellation is their normal end.
             }
         }
     }

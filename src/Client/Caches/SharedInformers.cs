@@ -12,8 +12,8 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     private readonly CancellationTokenSource _stop = new();
 
     /// <summary>
-    /// Finds out who changes cached objects, which are shared: the next reader of the cache fails then, and says who it
-    /// was. It doubles the memory of the caches.
+    /// Detects mutations of cached objects, which are shared: the next read of the cache then fails, and names the
+    /// culprit. It doubles the memory of the caches.
     /// </summary>
     public bool DetectsChanges { get; init; } = BuildKind.IsDebug();
 
@@ -71,12 +71,13 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     }
 
     /// <summary>
-    /// Waits until all caches are full, and the handlers know what is in them. Caches that were not started never are.
+    /// Waits until all caches have synced, and the handlers have received their objects. A cache that was not started
+    /// never syncs.
     /// </summary>
     public Task WaitForSyncAsync(CancellationToken cancellation) => WaitForSyncAsync(List(), cancellation);
 
     /// <summary>
-    /// The same without the kinds that others have added to the server: what serves those may be broken for long.
+    /// The same, but only for built-in kinds: whatever serves an added kind may be broken for a long time.
     /// </summary>
     public Task WaitForBuiltInAsync(CancellationToken cancellation) =>
         WaitForSyncAsync(List().Where(static entry => entry.IsBuiltIn), cancellation);
@@ -92,7 +93,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
             }
             catch (OperationCanceledException) when (IsEndedAlone(entry) && !cancellation.IsCancellationRequested)
             {
-                // Its kind is gone, and the others matter still.
+                // Its kind is gone; keep waiting for the others.
             }
         }
     }
@@ -155,8 +156,8 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     }
 
     /// <param name="Informer">Of one kind.</param>
-    /// <param name="Stop">Ends it alone.</param>
-    /// <param name="Ended">The same, for those who ask when it may be disposed.</param>
+    /// <param name="Stop">Stops only this informer.</param>
+    /// <param name="Ended">Its token, which stays usable after the source is disposed.</param>
     private sealed record Entry(IInformer Informer, CancellationTokenSource Stop, CancellationToken Ended)
     {
         public required bool IsBuiltIn { get; init; }
@@ -164,7 +165,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
 
     private sealed record Selection(KindDescription Kind, string Namespace, string Labels, string Fields)
     {
-        /// <summary>Each discovery describes its kinds anew.</summary>
+        /// <summary>Compared by names, because each discovery creates new descriptions of its kinds.</summary>
         public bool Equals(Selection? other) => other is not null && Names == other.Names;
 
         public override int GetHashCode() => Names.GetHashCode();

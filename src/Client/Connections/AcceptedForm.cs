@@ -2,7 +2,7 @@ using Keelson.Objects.ApidiscoveryV2;
 
 namespace Keelson.Client.Connections;
 
-/// <summary>The form in which a server should answer: JSON, of objects that may be cut down.</summary>
+/// <summary>The Accept header of a request: JSON, of whole objects or only their metadata.</summary>
 internal static class AcceptedForm
 {
     private const string Json = "application/json";

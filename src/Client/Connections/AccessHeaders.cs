@@ -2,10 +2,10 @@ using System.Net;
 
 namespace Keelson.Client.Connections;
 
-/// <summary>Adds to each request whom the user acts as, and under which name the server is asked for.</summary>
+/// <summary>Adds the impersonation headers and the Host header to each request.</summary>
 internal sealed class AccessHeaders(ServerAccess access, HttpMessageHandler inner) : DelegatingHandler(inner)
 {
-    /// <summary>.NET takes the name that it sends and checks in the handshake from this header alone.</summary>
+    /// <summary>.NET takes the name for SNI and for the certificate check from the Host header alone.</summary>
     private readonly string? _host = access.ServerName.Length > 0 && access.Server.Scheme == Uri.UriSchemeHttps
         ? new UriBuilder(access.Server) { Host = access.ServerName }.Uri.Authority
         : null;

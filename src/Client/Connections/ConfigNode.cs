@@ -5,8 +5,8 @@ using SharpYaml.Events;
 namespace Keelson.Client.Connections;
 
 /// <summary>
-/// A value of a YAML document: a text, fields or items. Asking for another form than it has is an error, since a
-/// setting that is taken for missing may leave a program with more rights than it should have.
+/// A value of a YAML document: a scalar, a mapping or a sequence. Reading it as another type is an error, since a
+/// setting that is mistaken for missing may leave a program with more rights than it should have.
 /// </summary>
 internal sealed class ConfigNode
 {
@@ -152,7 +152,7 @@ internal sealed class ConfigNode
             fields[name] = Read(reader, anchors, depth);
         }
 
-        // YAML's merge key: the fields of other values, unless this one has them itself.
+        // YAML's merge key: adds the fields of other mappings, unless this one has them itself.
         if (fields.Remove("<<", out ConfigNode? merged))
         {
             List<ConfigNode> others = merged._items ?? [merged];

@@ -3,8 +3,8 @@ using System.Security.Authentication;
 namespace Keelson.Client.Connections;
 
 /// <summary>
-/// A server that does not accept a connection in time cannot be reached. .NET reports that as a cancellation, by which
-/// callers would believe that they had been stopped.
+/// Reports a connect timeout as a connection error. .NET reports it as a cancellation, which callers would mistake for
+/// their own.
 /// </summary>
 internal sealed class DialingHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
@@ -24,7 +24,7 @@ internal sealed class DialingHandler(HttpMessageHandler inner) : DelegatingHandl
         }
         catch (HttpRequestException exception) when (exception.InnerException is AuthenticationException refusal)
         {
-            // Its own text only refers to the inner one.
+            // The outer message only refers to the inner exception.
             throw new HttpRequestException(exception.HttpRequestError, refusal.Message, refusal);
         }
     }

@@ -2,11 +2,11 @@ using System.Net.Http.Headers;
 
 namespace Keelson.Client.Connections;
 
-/// <summary>Proves to a server who its user is, beside a certificate.</summary>
+/// <summary>Credentials that authenticate the user, other than a client certificate.</summary>
 internal interface IUserCredentials
 {
     ValueTask<AuthenticationHeaderValue?> GetAsync(CancellationToken cancellation);
 
-    /// <summary>The server did not take them; the next ones should be others.</summary>
+    /// <summary>The server rejected these credentials; the next request should get new ones.</summary>
     void Refuse(AuthenticationHeaderValue? credentials);
 }

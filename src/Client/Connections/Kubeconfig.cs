@@ -1,14 +1,14 @@
 namespace Keelson.Client.Connections;
 
 /// <summary>
-/// The files that say which servers there are and who one is there. Of several files the first one that has an entry
-/// counts (client-go, tools/clientcmd).
+/// The kubeconfig files, with their clusters, users and contexts. Of several files, the first that has an entry wins
+/// (client-go, tools/clientcmd).
 /// </summary>
 internal sealed class Kubeconfig
 {
     private readonly List<(string Folder, ConfigNode Root)> _files = [];
 
-    /// <summary>Adds a file behind those that are there.</summary>
+    /// <summary>Adds a file with lower precedence than the earlier ones.</summary>
     /// <param name="text">The file's content.</param>
     /// <param name="folder">Relative paths in the file begin here.</param>
     /// <exception cref="FormatException">The text is no YAML.</exception>

@@ -7,7 +7,7 @@ internal sealed record PemSource(string Text, string Path = "")
 {
     public static PemSource None { get; } = new("");
 
-    /// <summary>An empty file is an error, since without an authority the machine's would be trusted.</summary>
+    /// <summary>An empty file is an error, since without a CA the system's roots would be trusted.</summary>
     /// <exception cref="IOException">The file cannot be read, or is empty.</exception>
     public static PemSource Read(string path) => File.ReadAllText(path) is { Length: > 0 } text
         ? new PemSource(text, path)

@@ -36,7 +36,7 @@ internal sealed class PluginCredentials(CredentialPlugin plugin, TimeProvider ti
         }
     }
 
-    /// <summary>Runs the program, once for all who ask at the same time.</summary>
+    /// <summary>Runs the program; concurrent callers share one run.</summary>
     /// <param name="expired">A run whose result is of no use any more.</param>
     private Task<Credentials> Start(Task<Credentials>? expired)
     {

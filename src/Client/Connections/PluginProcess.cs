@@ -19,7 +19,7 @@ internal static class PluginProcess
         using Process process = Start(plugin, isInteractive);
         if (!isInteractive)
         {
-            // It must not read what is meant for this program.
+            // The plugin must not read this program's input.
             process.StandardInput.Close();
         }
 
@@ -55,7 +55,9 @@ internal static class PluginProcess
         }
     }
 
-    /// <summary>.NET would first look into the working directory, where anybody may have left such a file.</summary>
+    /// <summary>
+    /// Searches PATH only. .NET would first try the working directory, where anyone may have planted such a file.
+    /// </summary>
     private static string? Find(string command) => command.Contains('/') || OperatingSystem.IsWindows()
         ? command
         : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)

@@ -20,7 +20,10 @@ internal static class ProxyChoice
     public static bool IsUsed(ServerAccess access) => access.Proxy is not null
         || (!IsExcepted(access) && HttpClient.DefaultProxy.GetProxy(access.Server) is not null);
 
-    /// <summary>.NET knows no networks, ports and subdomains in the list, and sends loopback to the proxy.</summary>
+    /// <summary>
+    /// Whether to bypass the proxy. .NET's own NO_PROXY handling lacks CIDRs, ports and subdomains, and sends loopback
+    /// traffic to the proxy.
+    /// </summary>
     /// <param name="server">Where requests go.</param>
     /// <param name="exceptions">As in NO_PROXY.</param>
     public static bool IsDirect(Uri server, string exceptions) => server.IsLoopback || exceptions

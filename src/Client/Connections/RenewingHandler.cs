@@ -103,7 +103,7 @@ internal sealed class RenewingHandler : HttpMessageHandler
         }
     }
 
-    /// <summary>Closes when it was replaced and no request waits in it. Its watches go on to their end.</summary>
+    /// <summary>Closes once it has been replaced and no request waits in it. Its watches run to their end.</summary>
     private sealed class Pool(TlsIdentity identity, HttpMessageHandler handler)
     {
         private int _users = 1;

@@ -8,7 +8,7 @@ namespace Keelson.Client.Connections;
 /// </summary>
 /// <param name="path">The file.</param>
 /// <param name="time">Says when the minute is over.</param>
-/// <param name="fallback">Counts until the file can be read; empty for none.</param>
+/// <param name="fallback">Used until the file can be read; empty for none.</param>
 internal sealed class RotatingToken(string path, TimeProvider time, string fallback = "") : IUserCredentials
 {
     private static readonly TimeSpan Age = TimeSpan.FromMinutes(1);

@@ -1,17 +1,17 @@
 namespace Keelson.Client.Connections;
 
-/// <summary>Where a server is, how to trust it, and how to be somebody there.</summary>
+/// <summary>Where a server is, how to verify it, and how to authenticate to it.</summary>
 internal sealed record ServerAccess
 {
     public required Uri Server { get; init; }
 
-    /// <summary>Where the user usually works; empty if nobody said.</summary>
+    /// <summary>The user's default namespace; empty if none is set.</summary>
     public string Namespace { get; init; } = "";
 
-    /// <summary>Certificates that the server's has to descend from; empty for those that the machine trusts.</summary>
+    /// <summary>The CAs of the server's certificate; empty for the system's roots.</summary>
     public PemSource Authorities { get; init; } = PemSource.None;
 
-    /// <summary>Whoever answers is taken for the server.</summary>
+    /// <summary>Any server certificate is accepted.</summary>
     public bool SkipsVerification { get; init; }
 
     /// <summary>The name in the server's certificate, if it is not that in its address.</summary>
@@ -19,7 +19,7 @@ internal sealed record ServerAccess
 
     public Uri? Proxy { get; init; }
 
-    /// <summary>The address is that of a name which is reached without the environment's proxy.</summary>
+    /// <summary>The address was resolved from a host name that the environment's proxy does not apply to.</summary>
     public bool BypassesProxy { get; init; }
 
     public PemSource Certificate { get; init; } = PemSource.None;
@@ -37,7 +37,7 @@ internal sealed record ServerAccess
 
     public CredentialPlugin? Plugin { get; init; }
 
-    /// <summary>The headers that name whom the user acts as; none if that is the user.</summary>
+    /// <summary>The impersonation headers; empty without impersonation.</summary>
     public IReadOnlyList<(string Name, string[] Values)> Impersonation { get; init; } = [];
 
     /// <summary>Whether there is something that proves who the user is, without running a program.</summary>

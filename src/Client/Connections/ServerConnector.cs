@@ -13,9 +13,7 @@ internal static class ServerConnector
     /// <param name="access">Where to, and as whom.</param>
     /// <param name="userAgent">Names the program.</param>
     /// <param name="time">Says when credentials are old.</param>
-    /// <param name="silence">
-    /// After this time without a word from the server it is asked whether it is there, and has half as long to answer.
-    /// </param>
+    /// <param name="silence">After this much silence the server is pinged, and has half as long to answer.</param>
     /// <exception cref="FormatException">A certificate, a key or a token is not what it should be.</exception>
     public static HttpConnection Connect(
         ServerAccess access, string userAgent, TimeProvider time, TimeSpan? silence = null) =>
@@ -72,7 +70,7 @@ internal static class ServerConnector
         return handler;
     }
 
-    /// <summary>HTTP/1.1 has no pings: there the kernel finds out that a server is gone.</summary>
+    /// <summary>HTTP/1.1 has no pings, so TCP keepalive detects a dead server.</summary>
     private static async ValueTask<Stream> DialAsync(
         SocketsHttpConnectionContext context, TimeSpan silence, CancellationToken cancellation)
     {

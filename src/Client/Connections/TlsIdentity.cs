@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Keelson.Client.Connections;
 
-/// <summary>Whom a connection trusts, and whom it is made as. All is PEM, and empty for none.</summary>
+/// <summary>The trusted CAs, client certificate and key of a connection. Each is PEM, or empty for none.</summary>
 internal sealed record TlsIdentity(string Authorities, string Certificate, string Key)
 {
     /// <exception cref="FormatException">They are no certificate and its key.</exception>
@@ -25,7 +25,7 @@ internal sealed record TlsIdentity(string Authorities, string Certificate, strin
     public SslClientAuthenticationOptions CreateOptions() => new()
     {
         CertificateChainPolicy = Authorities.Length > 0 ? Trust(ReadAll(Authorities, "certificate authority")) : null,
-        // With those behind the first one, which lead the server to its authority.
+        // Includes the intermediate certificates, which the server needs to build the chain to its CA.
         ClientCertificateContext = Certificate.Length > 0
             ? SslStreamCertificateContext.Create(
                 ReadCertificate(Certificate, Key), ReadAll(Certificate, "client certificate"), offline: true)

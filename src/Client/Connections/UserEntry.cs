@@ -63,7 +63,7 @@ internal static class UserEntry
             throw user.Fault("as-uid, as-groups and as-user-extra need the name of a user in \"as\"");
         }
 
-        // Servers trim a header's value, and without a name they would serve the user with all its rights.
+        // Servers trim header values, and with a blank name they would grant the real user's full rights.
         return headers.SelectMany(static header => header.Values).Any(static value => value.Any(char.IsControl))
             || (headers.Count > 0 && string.IsNullOrWhiteSpace(user["as"].Text))
             ? throw user.Fault("as, as-uid, as-groups and as-user-extra take names of one line")

@@ -14,7 +14,7 @@ internal static class ElectionRules
 
     /// <param name="spec">The lease as it was last seen.</param>
     /// <param name="unchanged">
-    /// How long it has been so, by the candidate's own clock: clocks of others may be wrong.
+    /// How long it has been unchanged, by the candidate's own clock: clocks of others may be wrong.
     /// </param>
     public static bool IsExpired(LeaseSpec spec, TimeSpan unchanged) =>
         unchanged >= TimeSpan.FromSeconds(spec.LeaseDurationSeconds ?? 0);

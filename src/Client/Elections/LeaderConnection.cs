@@ -1,8 +1,8 @@
 namespace Keelson.Client.Elections;
 
 /// <summary>
-/// The connection of a leader. A process can be stopped for a minute between a decision and its write, and lead no
-/// longer: each write names the term in which it was decided, so that the server can refuse it.
+/// The connection of a leader, with fencing. A process can be paused for a minute between a decision and its write, and
+/// lose its lease meanwhile. So each write names the term in which it was decided, and the server can refuse it.
 /// </summary>
 public sealed class LeaderConnection(IApiConnection connection, LeaderElector elector) : IApiConnection
 {

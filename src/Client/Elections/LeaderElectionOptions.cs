@@ -2,7 +2,7 @@ using Keelson.Client.Events;
 
 namespace Keelson.Client.Elections;
 
-/// <summary>Which lease is fought for, and by whom. The times are client-go's defaults.</summary>
+/// <summary>Which lease the candidates compete for, and who this one is. The times are client-go's defaults.</summary>
 public sealed record LeaderElectionOptions
 {
     /// <summary>The namespace of the lease.</summary>
@@ -25,7 +25,7 @@ public sealed record LeaderElectionOptions
     /// <summary>Pause between two attempts to get or renew the lease.</summary>
     public TimeSpan RetryPeriod { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Tells people who led when, in events about the lease; null for no events.</summary>
+    /// <summary>Records changes of leader as events on the lease; null for no events.</summary>
     public EventRecorder? Events { get; init; }
 
     /// <exception cref="ArgumentException">A leader could not give up before others take over.</exception>

@@ -16,8 +16,8 @@ public sealed class LeaderElector
     private Lease? _seen;
 
     /// <summary>
-    /// When <see cref="_seen"/> was first seen so. After a write of our own this is when the request began, because
-    /// others may have seen the lease before we had the answer.
+    /// When <see cref="_seen"/> was first seen in this state. After our own write this is when the request began,
+    /// because others may have seen the lease before we had the answer.
     /// </summary>
     private long _seenAt;
 
@@ -87,7 +87,7 @@ public sealed class LeaderElector
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            // The lease is lost, or the caller wants no more.
+            // The lease is lost, or the caller has cancelled.
         }
         finally
         {

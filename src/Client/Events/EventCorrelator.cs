@@ -3,9 +3,9 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Client.Events;
 
 /// <summary>
-/// Keeps a flood of events from the server: the same event again raises a count, many that differ only in their text
-/// become one, and an object that goes on having trouble is heard of every five minutes. The limits are client-go's
-/// (tools/record/events_cache.go).
+/// Protects the server from a flood of events: a repeated event increments a count, many that differ only in their
+/// message are combined, and an object that keeps causing events is limited to one every five minutes. The limits are
+/// client-go's (tools/record/events_cache.go).
 /// </summary>
 internal sealed class EventCorrelator(TimeProvider time)
 {
@@ -51,7 +51,9 @@ internal sealed class EventCorrelator(TimeProvider time)
         return result;
     }
 
-    /// <summary>The text is new, and so many others have come lately that nobody would read them all.</summary>
+    /// <summary>
+    /// Whether the message is new, and so many similar events came recently that they should be combined.
+    /// </summary>
     private bool IsOneOfMany(Similarity similarity, string message)
     {
         SimilarEvents? known = _similar.Find(similarity);

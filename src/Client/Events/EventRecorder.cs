@@ -33,7 +33,7 @@ public sealed class EventRecorder : IAsyncDisposable
     /// <param name="client">May create and patch events.</param>
     /// <param name="source">The component that reports, and its host if that matters.</param>
     /// <param name="time">Gives the events their times.</param>
-    /// <param name="logger">Hears of events that could not be written.</param>
+    /// <param name="logger">Logs events that could not be written.</param>
     public EventRecorder(ApiClient client, EventSource source, TimeProvider time, ILogger logger)
     {
         _client = client;
@@ -99,7 +99,7 @@ public sealed class EventRecorder : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes what waits, if the server takes it soon.</summary>
+    /// <summary>Flushes the queued events, if the server accepts them soon.</summary>
     public async ValueTask DisposeAsync()
     {
         _waiting.Writer.TryComplete();
@@ -143,7 +143,7 @@ public sealed class EventRecorder : IAsyncDisposable
         }
         catch (ApiException exception) when (exception.IsNamespaceTerminating || exception.IsNotFound)
         {
-            // Each pod of a namespace that is deleted has last events, and nobody is left to read them.
+            // The pods of a deleted namespace all have final events, which nobody can read any more.
         }
         catch (Exception exception)
         {

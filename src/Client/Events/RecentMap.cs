@@ -1,6 +1,6 @@
 namespace Keelson.Client.Events;
 
-/// <summary>Remembers what was used most recently, and forgets the rest.</summary>
+/// <summary>A least-recently-used cache.</summary>
 internal sealed class RecentMap<TKey, TValue>(int countMax)
     where TKey : notnull
 {

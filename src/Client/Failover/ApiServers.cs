@@ -29,8 +29,8 @@ public sealed class ApiServers
     internal IReadOnlyList<Uri> Named { get; }
 
     /// <summary>
-    /// Adds servers. Earlier ones stay behind them: of masters that are stopped one by one, the last need not be the
-    /// one that comes back.
+    /// Adds servers in front of the known ones, which are kept: if masters are stopped one by one, the last one stopped
+    /// need not be the one that comes back.
     /// </summary>
     /// <returns>Whether <see cref="Learned"/> has changed.</returns>
     public bool Learn(IEnumerable<IPEndPoint> servers)

@@ -6,14 +6,17 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Client.Failover;
 
 /// <summary>
-/// Whichever API server of a cluster is ready. Reads and watches go on at the next one. A write does only if it
-/// cannot have reached the first; otherwise the caller gets the error, and has to look what became of it.
+/// Connects to whichever API server of a cluster is ready. Reads and watches fail over to the next one. A write does
+/// only if it cannot have reached the first; otherwise the caller gets the error, and must check whether it took
+/// effect.
 /// </summary>
 internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
 {
     private const int TriesMax = 3;
 
-    /// <summary>After it a watch is tried anyway: a server may serve although it says that it is not ready.</summary>
+    /// <summary>
+    /// After this wait a watch is tried anyway: a server may serve although it says that it is not ready.
+    /// </summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
 
     /// <exception cref="FormatException">A certificate, a key or a token is not what it should be.</exception>
@@ -33,9 +36,9 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
     public async IAsyncEnumerable<WatchEvent<KubernetesObject>> WatchAsync(
         ListRequest request, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        // The objects with which any other watch begins are in no order: none of them is a place to go on from.
+        // Any other watch begins with the existing objects, unordered, so it cannot resume from their versions.
         bool isOrdered = request.Options is { ResourceVersion: not ("" or "0"), SendInitialEvents: not true };
-        // Null once there is no such place.
+        // Null once the watch cannot be resumed.
         string? version = request.Options.ResourceVersion;
         while (true)
         {

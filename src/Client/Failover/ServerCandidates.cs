@@ -11,12 +11,15 @@ internal sealed class ServerCandidates(ServerAccess access, ApiServers servers)
 {
     public ServerAccess First => Listed.First();
 
-    /// <summary>There is nowhere else to go, whatever the name server says.</summary>
+    /// <summary>There is only one server, given by IP address, so DNS cannot add others.</summary>
     public bool IsSingle => Listed.Take(2).ToList() is [{ Server.HostNameType: not UriHostNameType.Dns }];
 
     public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
 
-    /// <summary>An old address may be anybody's by now: only its certificate shows that it is a master's.</summary>
+    /// <summary>
+    /// Learned addresses need verified TLS: an old one may belong to anyone by now, and only its certificate shows that
+    /// it is a master's.
+    /// </summary>
     private IEnumerable<Uri> Learned => access is { SkipsVerification: false, Server.Scheme: "https" }
         ? servers.Learned.Select(static server => new Uri($"https://{server}"))
         : [];

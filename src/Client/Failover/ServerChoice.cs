@@ -4,13 +4,13 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Client.Failover;
 
 /// <summary>
-/// Which server a client uses. It stays with one until that is not ready and another is, so that nothing is given up
-/// while all wait for the same election.
+/// Chooses the server that a client uses. It switches only when the current one is not ready and another is, so that no
+/// connection is dropped while all servers wait for the same election.
 /// </summary>
 /// <param name="candidates">Where servers may be.</param>
 /// <param name="connect">Makes connections to one.</param>
 /// <param name="time">For pauses.</param>
-/// <param name="logger">Hears of each change.</param>
+/// <param name="logger">Logs each change.</param>
 internal sealed class ServerChoice(
     ServerCandidates candidates, Func<ServerAccess, ServerLink> connect, TimeProvider time, ILogger logger)
 {
@@ -19,7 +19,7 @@ internal sealed class ServerChoice(
 
     private static readonly TimeSpan OutagePeriod = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>With time for the name server and a handshake.</summary>
+    /// <summary>Includes time for DNS and a handshake.</summary>
     private static readonly TimeSpan SearchMax = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
@@ -72,7 +72,9 @@ internal sealed class ServerChoice(
         }
     }
 
-    /// <summary>Ends when a server is ready, or after the time. The caller has entered.</summary>
+    /// <summary>
+    /// Ends when a server is ready, or after the limit. The caller must have called <c>EnterAsync</c>.
+    /// </summary>
     public async Task WaitAsync(TimeSpan limit, CancellationToken cancellation)
     {
         try
@@ -86,7 +88,8 @@ internal sealed class ServerChoice(
     }
 
     /// <summary>
-    /// A server that is paused or cut off says nothing, and one without its store's majority keeps its watches open.
+    /// Probes the server periodically: one that is paused or cut off sends nothing, and one whose store has lost its
+    /// quorum keeps its watches open.
     /// </summary>
     private async Task MonitorAsync()
     {

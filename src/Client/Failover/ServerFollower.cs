@@ -6,7 +6,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Client.Failover;
 
 /// <summary>Learns a cluster's API servers from the endpoints of the Service kubernetes.</summary>
-/// <param name="options">Has the servers that learn.</param>
+/// <param name="options">Has the server list that is updated.</param>
 /// <param name="client">May get those endpoints, as every node may.</param>
 public sealed class ServerFollower(ClientOptions options, ApiClient client)
 {
@@ -16,7 +16,8 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// If it may watch endpoint slices, a new server is known at once instead of within ten seconds; null for the same.
+    /// The client that watches endpoint slices; null for the main one. If it is allowed to, a new server is known at
+    /// once instead of within ten seconds.
     /// </summary>
     public ApiClient? Watcher { get; init; }
 
@@ -40,7 +41,7 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
             }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
             {
-                // That no server answers is said by the connection.
+                // The connection already logs when no server answers.
                 if (exception is ApiException { Code: < 500 })
                 {
                     options.Logger.ServersUnknown(exception.Message);

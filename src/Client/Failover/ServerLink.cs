@@ -11,7 +11,7 @@ namespace Keelson.Client.Failover;
 internal sealed class ServerLink(
     Uri server, IApiConnection connection, Func<CancellationToken, Task<bool>> isReady, TimeProvider time) : IDisposable
 {
-    /// <summary>A server that stops in order still answers the writes that it has taken.</summary>
+    /// <summary>A server that shuts down gracefully still answers the writes that it has accepted.</summary>
     private static readonly TimeSpan WritesGrace = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _left = new();
@@ -21,10 +21,10 @@ internal sealed class ServerLink(
 
     public IApiConnection Connection => connection;
 
-    /// <summary>The client has gone to another server.</summary>
+    /// <summary>Cancelled when the client has switched to another server.</summary>
     public CancellationToken Left => _left.Token;
 
-    /// <summary>A little later: no answer is waited for any more.</summary>
+    /// <summary>Cancelled a little later, when the client stops waiting for answers.</summary>
     public CancellationToken Closed => _closed.Token;
 
     /// <param name="server">Its address.</param>
@@ -33,7 +33,7 @@ internal sealed class ServerLink(
     public static ServerLink Over(Uri server, HttpMessageHandler handler, TimeProvider time)
     {
         var plain = new HttpMessageInvoker(handler);
-        // All servers share one key management service. While it is away they still serve most requests.
+        // All servers share one KMS, and still serve most requests while it is down.
         var page = new Uri($"{server.GetLeftPart(UriPartial.Path).TrimEnd('/')}/readyz?exclude=kms-providers");
         var connection = HttpConnection.Over(handler, server, UserAgent.Default, time);
         var link = new ServerLink(server, connection, timeout => IsReadyAsync(plain, page, timeout), time);
@@ -61,7 +61,7 @@ internal sealed class ServerLink(
         _left.Cancel();
     }
 
-    /// <summary>One that refuses this user is ready, too: no other would answer differently.</summary>
+    /// <summary>A server that refuses this user counts as ready: no other would answer differently.</summary>
     private static async Task<bool> IsReadyAsync(HttpMessageInvoker http, Uri page, CancellationToken timeout)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, page) { Version = HttpVersion.Version20 };

@@ -1,10 +1,10 @@
 namespace Keelson.Client.Queues;
 
-/// <summary>Keys that wait for their time, each once.</summary>
+/// <summary>Keys that are scheduled for later, each at most once.</summary>
 internal sealed class DelayedKeys<TKey> : IDisposable
     where TKey : notnull
 {
-    /// <summary>Timers take no longer times than 49 days; the rest follows when it has fired.</summary>
+    /// <summary>A timer cannot wait more than 49 days; for a longer delay it is set again when it fires.</summary>
     private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(1);
 
     private readonly Lock _lock = new();

@@ -2,12 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.Client.Queues;
 
-/// <summary>
-/// Takes keys from a queue and does something for each; keys that fail come again, after growing pauses.
-/// </summary>
+/// <summary>Takes keys from a queue and processes each; keys that fail are retried with backoff.</summary>
 /// <param name="queue">Says what there is to do.</param>
 /// <param name="work">Called with one key at a time by each worker, and never twice at once with the same.</param>
-/// <param name="logger">Hears of failures.</param>
+/// <param name="logger">Logs failures.</param>
 public sealed class Workers<TKey>(Workqueue<TKey> queue, Func<TKey, CancellationToken, Task> work, ILogger logger)
     where TKey : notnull
 {
@@ -32,7 +30,7 @@ public sealed class Workers<TKey>(Workqueue<TKey> queue, Func<TKey, Cancellation
         }
         catch (OperationCanceledException)
         {
-            // The caller wants no more, or there is no more.
+            // The caller has cancelled, or the queue is shut down and empty.
         }
     }
 

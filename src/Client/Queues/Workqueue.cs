@@ -65,10 +65,10 @@ public sealed class Workqueue<TKey> : IDisposable
         }
     }
 
-    /// <summary>Adds a key after a failure: each time in a row after a longer pause.</summary>
+    /// <summary>Adds a key after a failure, with a delay that grows with each consecutive failure.</summary>
     public void AddRateLimited(TKey key) => AddAfter(key, _retries.Next(key));
 
-    /// <summary>Ends the row of failures; the next pause is short again.</summary>
+    /// <summary>Resets the key's failure count, so that the next delay is short again.</summary>
     public void Forget(TKey key) => _retries.Forget(key);
 
     /// <summary>How often a key was added by <see cref="AddRateLimited"/> since it was last forgotten.</summary>
