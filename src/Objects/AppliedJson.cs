@@ -4,7 +4,9 @@ using Keelson.Objects.Tables;
 
 namespace Keelson.Objects;
 
-/// <summary>Writes an object as the body of a server-side apply, in which every field is a claim.</summary>
+/// <summary>
+/// Writes an object as the body of a server-side apply, which claims ownership of every field that it has.
+/// </summary>
 public static class AppliedJson
 {
     /// <summary>

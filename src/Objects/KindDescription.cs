@@ -73,7 +73,7 @@ public sealed class KindDescription
         init;
     }
 
-    /// <summary>What its objects may be.</summary>
+    /// <summary>The schema of its objects.</summary>
     internal Schema Schema
     {
         get => field ??= TableSchemas.OfKind(Table);
@@ -86,7 +86,7 @@ public sealed class KindDescription
     /// <summary>"apps/v1", or "v1" for the core group.</summary>
     public string ApiVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";
 
-    /// <summary>Some object in it has JSON that the tables do not describe.</summary>
+    /// <summary>Some type in it has custom JSON code, which the tables do not describe.</summary>
     internal bool HasJsonByHand { get; init; }
 
     /// <summary>Fields for field selectors, in addition to name and namespace.</summary>

@@ -1,6 +1,6 @@
 namespace Keelson.Objects;
 
-// The functions by their earlier names: each says only the first thing that is wrong, or null.
+// The older variants of the checks: each returns only the first error, or null.
 public static partial class Names
 {
     [Obsolete("it says only the first fault: use FaultsOfSubdomain")]
@@ -49,7 +49,7 @@ public static partial class Names
     public static string? FaultOfBeginning(string beginning, Func<string, string?> faultOfName) =>
         First(FaultsOfBeginning(beginning, AllOf(faultOfName)));
 
-    /// <summary>A rule that says one fault, as a rule that says all.</summary>
+    /// <summary>Adapts a rule that returns one error to one that returns a list.</summary>
     internal static Func<string, IReadOnlyList<string>> AllOf(Func<string, string?> faultOfName) =>
         name => faultOfName(name) is { } fault ? [fault] : NoFaults;
 

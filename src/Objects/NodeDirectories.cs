@@ -1,8 +1,8 @@
 namespace Keelson.Objects;
 
 /// <summary>
-/// The words in which the built-in provisioner and the nodes speak about volumes that are directories. They speak
-/// through annotations of the node, which it may read and write anyway.
+/// The names by which the built-in provisioner and the nodes coordinate directory volumes. They communicate through
+/// annotations on the Node, which the node may read and write anyway.
 /// </summary>
 public static class NodeDirectories
 {

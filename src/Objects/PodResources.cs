@@ -9,8 +9,8 @@ public static class PodResources
     private const long AmountMax = 1L << 53;
 
     /// <summary>
-    /// An amount as a number to compare and to add: CPU in thousandths, all others in units. What is more than any node
-    /// has counts as 2^53, so that the sum for a node's pods still is a number.
+    /// An amount as an integer to compare and add: CPU in thousandths, all others in units. Amounts larger than any
+    /// node has are capped at 2^53, so that the sum for a node's pods cannot overflow.
     /// </summary>
     public static long Count(string resource, Quantity amount) =>
         Math.Min(resource == "cpu" ? amount.MilliValue : amount.Value, AmountMax);

@@ -34,7 +34,7 @@ public readonly struct Quantity : IEquatable<Quantity>, IComparable<Quantity>
     /// <summary>An amount in thousandths: 1500 is 1.5.</summary>
     public static Quantity OfMilli(long value, QuantityFormat format) => new(value * (One / 1000), format);
 
-    /// <summary>Rounded up, as in Kubernetes. The nearest long where none has the value.</summary>
+    /// <summary>Rounded up, as in Kubernetes, and clamped to the range of long.</summary>
     public long Value => DivideUp(_nanos, One);
 
     /// <summary>The same in thousandths.</summary>

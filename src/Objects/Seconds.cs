@@ -6,7 +6,7 @@ public static class Seconds
     private const long Most = 100L * 365 * 24 * 60 * 60;
 
     /// <summary>
-    /// At most a hundred years. Who writes the largest number means "never", but no calendar has a time so far off.
+    /// Capped at a hundred years. Users write the largest number to mean "never", but no date type reaches that far.
     /// </summary>
     public static TimeSpan ToTimeSpan(long seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, -Most, Most));
 }

@@ -2,9 +2,7 @@ using Keelson.Objects.Json;
 
 namespace Keelson.Objects.ApiextensionsV1;
 
-/// <remarks>
-/// A schema allows what it describes.
-/// </remarks>
+/// <remarks>If a schema is given, <c>Allows</c> is true.</remarks>
 public sealed partial class JSONSchemaPropsOrBool
 {
     internal static JSONSchemaPropsOrBool ReadJson(ref JsonObjectReader json) => json.IsObject

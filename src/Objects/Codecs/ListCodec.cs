@@ -5,7 +5,7 @@ namespace Keelson.Objects.Codecs;
 /// <summary>Lists of any type whose values have a codec. Null and empty lists are equal.</summary>
 internal static class ListCodec
 {
-    /// <summary>What a list without one gets with its first value.</summary>
+    /// <summary>The capacity that an empty list would get with its first element.</summary>
     private const int FirstCapacity = 4;
 
     public static List<T> ReadJson<T>(ref JsonObjectReader json, JsonValueReader<T> read)
@@ -15,7 +15,7 @@ internal static class ListCodec
             return [];
         }
 
-        // With a capacity it needs no shared empty array, which generic code of a native program has to look up.
+        // A list with a capacity needs no shared empty array, which generic code must look up under Native AOT.
         var list = new List<T>(FirstCapacity);
         do
         {

@@ -25,14 +25,14 @@ internal sealed class BootstrapToken(Secret secret)
 
     public string Key => Text("token-secret");
 
-    /// <summary>Null for never. A time that cannot be read has passed.</summary>
+    /// <summary>Null for never. An unparsable time counts as expired.</summary>
     public DateTimeOffset? End => Text("expiration") is not { Length: > 0 } text ? null
         : DateTimeOffset.TryParseExact(
             text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset end)
             ? end
         : DateTimeOffset.MinValue;
 
-    /// <summary>Of its user; null if the secret names one that such tokens may not have.</summary>
+    /// <summary>The groups of its user; null if the secret names one that such tokens may not have.</summary>
     public IReadOnlyList<string>? Groups =>
         (Text("auth-extra-groups") is { Length: > 0 } text ? text.Split(',') : []) is var extra && extra.All(IsGroup)
             ? [.. extra.Append(Group).Distinct().Order(StringComparer.Ordinal)]

@@ -6,8 +6,8 @@ using System.Text;
 namespace Keelson.Objects.Credentials;
 
 /// <summary>
-/// What a request for a certificate asks for (RFC 2986). It keeps only what Kubernetes' signers issue, and writes that
-/// anew: so a certificate cannot say anything that its checks have not seen.
+/// The content of a certificate signing request (RFC 2986). It keeps only what Kubernetes' signers issue, and
+/// re-encodes that, so a certificate cannot contain anything that was not checked.
 /// </summary>
 internal sealed class SigningRequest
 {
@@ -52,7 +52,7 @@ internal sealed class SigningRequest
     public IEnumerable<string> Organizations =>
         _subject.Where(static one => one.Id == OrganizationId).Select(static one => one.Text);
 
-    /// <summary>Null if it is no request.</summary>
+    /// <summary>Null if it is not a valid request.</summary>
     public static SigningRequest? Read(byte[]? pem)
     {
         try

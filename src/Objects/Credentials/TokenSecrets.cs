@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Credentials;
 
 /// <summary>
-/// The names around tokens of service accounts that lie in secrets and never expire (kubernetes,
+/// Names used for legacy service account tokens, which are stored in secrets and never expire (kubernetes,
 /// pkg/serviceaccount/legacy.go).
 /// </summary>
 internal static class TokenSecrets
@@ -29,7 +29,7 @@ internal static class TokenSecrets
     public static string WriteDay(DateTimeOffset time) =>
         time.UtcDateTime.ToString(DayFormat, CultureInfo.InvariantCulture);
 
-    /// <summary>The beginning of the day; null if it is none.</summary>
+    /// <summary>The beginning of the day; null if the text is not a date.</summary>
     public static DateTimeOffset? ReadDay(string? text) => DateTimeOffset.TryParseExact(
         text, DayFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset day)
         ? day

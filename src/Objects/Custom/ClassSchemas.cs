@@ -16,7 +16,7 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
 {
     private readonly HashSet<Type> _entered = [];
 
-    /// <summary>Of the fields that asked for one.</summary>
+    /// <summary>The printer columns of the fields that declare one.</summary>
     public List<CustomResourceColumnDefinition> Columns { get; } = [];
 
     /// <param name="type">The options know it.</param>

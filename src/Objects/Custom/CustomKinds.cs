@@ -4,7 +4,9 @@ using Keelson.Objects.Schemas;
 
 namespace Keelson.Objects.Custom;
 
-/// <summary>Makes of a definition what built-in kinds have from their descriptions.</summary>
+/// <summary>
+/// Builds kind descriptions from a CustomResourceDefinition, like those generated for built-in kinds.
+/// </summary>
 internal static class CustomKinds
 {
     /// <summary>Keeps nothing of the definition that is large.</summary>

@@ -10,6 +10,6 @@ internal sealed record CustomVersion(CustomColumns Columns, CustomResourceSubres
     /// <summary>The version in which the kind's objects are stored.</summary>
     public required string StorageVersion { get; init; }
 
-    /// <summary>Another one after each change of the definition's spec.</summary>
+    /// <summary>Changes with each change of the definition's spec.</summary>
     public required string Source { get; init; }
 }

@@ -21,7 +21,7 @@ internal static class DefinitionConditions
     public static CustomResourceDefinitionCondition Of(string type, bool isTrue, string reason, string message) =>
         new() { Type = type, Status = isTrue ? "True" : "False", Reason = reason, Message = message };
 
-    /// <summary>The time of its transition stays if its status does.</summary>
+    /// <summary>The transition time is kept if the status does not change.</summary>
     public static void Set(
         CustomResourceDefinitionStatus status, CustomResourceDefinitionCondition condition, DateTimeOffset? now)
     {

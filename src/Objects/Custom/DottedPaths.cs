@@ -23,7 +23,7 @@ internal static class DottedPaths
         ({ } other, _) => (null, Mismatch(path, other, "string")),
     };
 
-    /// <summary>Makes the objects on the way, in place of whatever else is there.</summary>
+    /// <summary>Creates the objects along the path, replacing any other values there.</summary>
     public static void Write(DocumentObject root, string path, DocumentNode value)
     {
         string[] names = path.Split('.');

@@ -9,7 +9,9 @@ namespace Keelson.Objects.Custom;
 /// <param name="steps">Each leads from a value to others.</param>
 internal sealed class JsonPath(IReadOnlyList<Func<DocumentNode, IEnumerable<DocumentNode>>> steps)
 {
-    /// <summary>Values that one step looks at. Descents in a row would otherwise multiply without end.</summary>
+    /// <summary>
+    /// Limit of the values that one step yields. Repeated recursive descents would otherwise multiply without bound.
+    /// </summary>
     private const int FoundMax = 10_000;
 
     /// <summary>Null if the text is no path.</summary>

@@ -2,7 +2,9 @@ using Keelson.Objects.Patches;
 
 namespace Keelson.Objects.Custom;
 
-/// <summary>The step <c>[?(…)]</c> of a path: the items of a list for which a value exists, or compares.</summary>
+/// <summary>
+/// The step <c>[?(…)]</c> of a path: selects the items of a list for which a value exists or a comparison holds.
+/// </summary>
 internal static class JsonPathFilter
 {
     private const string Signs = "!<>=";

@@ -49,7 +49,7 @@ internal sealed class JsonPathText(string text)
     private static IEnumerable<DocumentNode> Descend(DocumentNode value) =>
         value is DocumentScalar ? [] : Children(value).SelectMany(Descend).Prepend(value);
 
-    /// <summary>What stands in brackets: a name, an index, a slice, or several of them.</summary>
+    /// <summary>Parses the content of brackets: a name, an index, a slice, or several of them.</summary>
     private static Step? ReadChoice(string choice)
     {
         Step?[] all = [.. choice.Split(',', StringSplitOptions.TrimEntries).Select(static one => one switch
@@ -124,7 +124,7 @@ internal sealed class JsonPathText(string text)
         };
     }
 
-    /// <summary>The text before an end that stands outside of quotes; null if there is none.</summary>
+    /// <summary>The text up to the first terminator outside of quotes; null if there is none.</summary>
     private string? ReadUntil(string end)
     {
         int start = _at;

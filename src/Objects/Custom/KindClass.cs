@@ -77,7 +77,7 @@ internal sealed class KindClass
             Storage = true,
             Schema = new() { OpenAPIV3Schema = schema },
             Subresources = new() { Status = new() },
-            // A kind with columns of its own has no others.
+            // A kind with its own columns gets no default Age column, so add it.
             AdditionalPrinterColumns =
                 [.. schemas.Columns, new() { Name = "Age", Type = "date", JsonPath = ".metadata.creationTimestamp" }],
         };

@@ -10,8 +10,8 @@ namespace Keelson.Objects.Custom;
 internal static class SchemaDefaults
 {
     /// <summary>
-    /// Of all defaults in one object, about. No larger object can be stored, and a large default for the items of a
-    /// long list would otherwise take all memory.
+    /// Approximate limit of all defaults in one object. No larger object can be stored, and a large default for the
+    /// items of a long list could otherwise use up all memory.
     /// </summary>
     private const long BytesMax = 8 << 20;
 

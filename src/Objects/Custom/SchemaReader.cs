@@ -85,7 +85,7 @@ internal static class SchemaReader
             : DocumentScalar.False;
     }
 
-    /// <summary>In one spelling, so that equal objects have equal bytes: 1.0 and 1e0 are 1.</summary>
+    /// <summary>Normalizes the notation, so that equal objects have equal bytes: 1.0 and 1e0 become 1.</summary>
     private static DocumentScalar ReadNumber(ref JsonObjectReader json)
     {
         string text = json.TextOrNumber();

@@ -5,8 +5,8 @@ using Keelson.Objects.Schemas;
 namespace Keelson.Objects.Custom;
 
 /// <summary>
-/// A hash of all in a schema that pruning and defaults depend on. An object that was stored under the same one is
-/// served without being decoded.
+/// A hash of everything in a schema that pruning and defaulting depend on. An object that was stored under the same
+/// hash is served without being decoded.
 /// </summary>
 internal static class SchemaShape
 {

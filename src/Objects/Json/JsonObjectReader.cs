@@ -20,10 +20,10 @@ public ref struct JsonObjectReader
     /// </summary>
     internal const string NoText = "a string that is no valid Unicode";
 
-    /// <summary>For all that reads an object: by default the runtime refuses more than 64 levels.</summary>
+    /// <summary>For every reader of objects: by default the runtime refuses more than 64 levels.</summary>
     internal static readonly JsonReaderOptions Options = new() { MaxDepth = DepthMax };
 
-    /// <summary>For lists and events, whose objects are below others.</summary>
+    /// <summary>For lists and events, in which the objects are nested deeper.</summary>
     internal static readonly JsonReaderOptions OuterOptions = new() { MaxDepth = DepthMax + 2 };
 
     private readonly ReadOnlySpan<byte> _document;

@@ -26,7 +26,7 @@ internal static class RecentTexts
     public static string Of(in Utf8JsonReader json) =>
         Find(json.ValueSpan, out uint hash) ?? Keep(hash, json.GetString()!);
 
-    /// <summary>Only ASCII is ever equal, so that what is found needs no other check.</summary>
+    /// <summary>Only ASCII text can match, so a hit needs no UTF-8 validation.</summary>
     /// <param name="text">The text.</param>
     /// <param name="hash">Selects the slot; 0 for a text that is not kept.</param>
     private static string? Find(ReadOnlySpan<byte> text, out uint hash)

@@ -31,7 +31,7 @@ internal sealed record FieldChanges(FieldSet Set, FieldSet Removed)
         }
     }
 
-    /// <summary>Parts with equal bytes are not entered.</summary>
+    /// <summary>Parts with equal bytes are skipped.</summary>
     public static FieldChanges Between(JsonElement before, JsonElement after, MergeType type)
     {
         if (JsonValues.BytesOf(before).SequenceEqual(JsonValues.BytesOf(after)))

@@ -1,8 +1,8 @@
 namespace Keelson.Objects.Owners;
 
 /// <summary>
-/// The fields that a write can own: not those that the server resets, such as the status in a write of the whole
-/// object, and never those that say which object it is.
+/// The fields that a write can own. That excludes those that the server resets, such as the status in a write of the
+/// whole object, and those that identify the object.
 /// </summary>
 internal sealed class FieldFilter
 {

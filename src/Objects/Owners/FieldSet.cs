@@ -63,7 +63,7 @@ internal sealed class FieldSet
             Leaf, static (below, name) => Of(isMember: false, [(PathSteps.OfField(name), below)]))),
     ]);
 
-    /// <summary>By halves: adding thousands of sets one by one would take quadratic time.</summary>
+    /// <summary>Divide and conquer: adding thousands of sets one by one would take quadratic time.</summary>
     public static FieldSet Union(ReadOnlySpan<FieldSet> sets) => sets switch
     {
         [] => Empty,

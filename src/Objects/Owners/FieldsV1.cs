@@ -5,7 +5,7 @@ using Keelson.Objects.Json;
 namespace Keelson.Objects.Owners;
 
 /// <summary>
-/// A set of fields as it stands in managedFields: an object with a name for each step, where "." or the lack of names
+/// A set of fields in the format of managedFields: an object with a key for each step, where "." or an empty object
 /// marks a path of the set (structured-merge-diff, fieldpath/serialize.go).
 /// </summary>
 internal static class FieldsV1
@@ -45,8 +45,8 @@ internal static class FieldsV1
     }
 
     /// <summary>
-    /// False if the text surely has none of the paths, because it lacks a name on each. Most writes concern one owner,
-    /// and this spares reading the fields of the others.
+    /// False if the text certainly has none of the paths, because a name of each is missing from it. Most writes
+    /// concern one owner, and this avoids parsing the fields of the others.
     /// </summary>
     public static bool MayHaveAny(RawJson text, FieldSet paths) => MayHaveAny(text.Utf8.Span, paths, depth: 0);
 
@@ -60,7 +60,7 @@ internal static class FieldsV1
         Span<byte> name = stackalloc byte[SearchedBytesMax];
         foreach ((string step, FieldSet below) in paths.Children)
         {
-            // Only a plain name has but one spelling.
+            // Only a plain name has a single spelling, which can be searched for.
             bool isPlain = step[0] == 'f' && step.Length <= name.Length
                 && !step.AsSpan().ContainsAnyExceptInRange('#', '~') && !step.Contains('\\', StringComparison.Ordinal);
             int at = isPlain ? text.IndexOf(name[..Encoding.ASCII.GetBytes(step, name)]) : 0;

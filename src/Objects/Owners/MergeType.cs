@@ -31,7 +31,7 @@ internal readonly record struct MergeType
 
     private int Depth { get; init; }
 
-    /// <summary>Said here or further up.</summary>
+    /// <summary>Set by this schema or by an ancestor.</summary>
     private bool PreservesUnknown { get; init; }
 
     /// <summary>Of a whole object.</summary>

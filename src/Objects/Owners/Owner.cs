@@ -3,7 +3,7 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.Objects.Owners;
 
-/// <summary>An entry of managedFields. Its fields stay text until somebody asks for them or changes them.</summary>
+/// <summary>An entry of managedFields. Its fields are not parsed until they are read or changed.</summary>
 /// <param name="name">Who it is.</param>
 /// <param name="apiVersion">The version in which its fields are named.</param>
 /// <param name="text">Its fields; null for none.</param>
@@ -33,7 +33,7 @@ internal sealed class Owner(OwnerName name, string apiVersion, RawJson? text = n
     public bool MayHaveAny(FieldSet paths) =>
         !paths.IsEmpty && (_fields is not null || FieldsV1.MayHaveAny(_text!, paths));
 
-    /// <summary>Reads the fields and forgets how a client spelled them.</summary>
+    /// <summary>Parses the fields and drops the client's original text.</summary>
     /// <inheritdoc cref="Fields" path="/exception"/>
     public void Normalize() => (_fields, _text) = (Fields, null);
 

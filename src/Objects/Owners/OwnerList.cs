@@ -12,7 +12,7 @@ namespace Keelson.Objects.Owners;
 /// </summary>
 internal sealed class OwnerList
 {
-    /// <summary>Of managers of ordinary writes; the oldest ones become one.</summary>
+    /// <summary>Limit of entries with the operation Update; the oldest ones are merged into one.</summary>
     private const int UpdatersMax = 10;
 
     private const string OldUpdaters = "ancient-changes";
@@ -95,12 +95,12 @@ internal sealed class OwnerList
     public FieldSet OwnedIn(string apiVersion) => FieldSet.Union(
         [.. All.Where(owner => owner.ApiVersion == apiVersion).Select(static owner => owner.Fields)]);
 
-    /// <summary>The owners of one version lose what a write has changed, unless it is theirs.</summary>
+    /// <summary>Removes the fields that a write changed from the other owners of one version.</summary>
     /// <param name="apiVersion">In which the changes are named.</param>
     /// <param name="changes">Of the write.</param>
     /// <param name="type">Of objects in that version.</param>
     /// <param name="writer">Keeps its fields.</param>
-    /// <returns>Those who had fields that got another value, with these fields.</returns>
+    /// <returns>The owners whose fields got another value, with those fields.</returns>
     public List<(OwnerName Owner, FieldSet Fields)> Take(
         string apiVersion, FieldChanges changes, MergeType type, OwnerName writer)
     {
@@ -122,7 +122,9 @@ internal sealed class OwnerList
         return conflicts;
     }
 
-    /// <summary>Notes an ordinary write in its own version: its manager gets what it set, whoever had it.</summary>
+    /// <summary>
+    /// Records an update in its own version: its manager takes over the fields that it set, whoever owned them.
+    /// </summary>
     public void Update(OwnerName name, FieldChanges changes, MergeType type, DateTimeOffset now)
     {
         Take(name.UpdatedVersion!, changes, type, name);
@@ -140,7 +142,7 @@ internal sealed class OwnerList
         }
     }
 
-    /// <summary>Those who apply come first, then the older before the newer; null for none.</summary>
+    /// <summary>Apply entries come first, then older before newer; null if there are none.</summary>
     public List<ManagedFieldsEntry>? ToEntries()
     {
         List<Owner> owners = [.. _owners.Values];

@@ -8,7 +8,7 @@ namespace Keelson.Objects.Owners;
 /// </summary>
 /// <param name="Manager">As the client named itself.</param>
 /// <param name="Subresource">Empty for the whole object.</param>
-/// <param name="UpdatedVersion">The apiVersion of ordinary writes; null for one who applies, in any version.</param>
+/// <param name="UpdatedVersion">The apiVersion of ordinary writes; null for an apply, whatever its version.</param>
 internal readonly record struct OwnerName(string Manager, string Subresource, string? UpdatedVersion)
 {
     public bool Applies => UpdatedVersion is null;

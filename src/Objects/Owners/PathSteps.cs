@@ -48,7 +48,7 @@ internal static class PathSteps
         return Write("k:", keys);
     }
 
-    /// <summary>A step that somebody else wrote, in our spelling; null for an unknown sort of step.</summary>
+    /// <summary>Normalizes a step that another program wrote; null for an unknown type of step.</summary>
     /// <exception cref="ObjectFormatException">The text is no step.</exception>
     public static string? Read(string step) => step switch
     {

@@ -9,15 +9,15 @@ namespace Keelson.Objects.Owners;
 /// </summary>
 internal static class Pruning
 {
-    /// <summary>First, all that the manager had goes.</summary>
+    /// <summary>Step 1: removes everything that the manager applied last time.</summary>
     public static JsonElement Begin(JsonElement merged, FieldSet last, MergeType type) =>
         Remove(merged, ValueFields.WithParents(last, type), type);
 
-    /// <summary>Then what somebody owns comes back.</summary>
+    /// <summary>Step 2: restores what some manager owns.</summary>
     public static JsonElement Restore(JsonElement merged, JsonElement pruned, FieldSet owned, MergeType type) =>
         Remove(merged, Lost(merged, pruned, type).Except(ValueFields.WithParents(owned, type)), type);
 
-    /// <summary>At last that comes back which only went with its parent, defaults for example.</summary>
+    /// <summary>Step 3: restores what was only removed along with its parent, such as defaults.</summary>
     public static JsonElement End(JsonElement merged, JsonElement pruned, FieldSet last, MergeType type) =>
         Remove(merged, Lost(merged, pruned, type).Intersect(ValueFields.WithParents(last, type)), type);
 

@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Owners;
 
 /// <summary>
-/// Sets of fields that were read lately, by their text. The pods of one workload have equal ones, and so do the
+/// A cache of recently parsed field sets, by their text. The pods of one workload have equal sets, and so do the
 /// successive states of most objects.
 /// </summary>
 internal static class RecentFields

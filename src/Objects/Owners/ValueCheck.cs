@@ -10,7 +10,7 @@ namespace Keelson.Objects.Owners;
 /// </summary>
 internal sealed class ValueCheck
 {
-    /// <summary>The search ends when the faults are so long: each repeats its whole path.</summary>
+    /// <summary>The check stops when the errors reach this length: each repeats its whole path.</summary>
     private const int CharactersMax = 16 * 1024;
 
     private readonly List<string> _path = [];

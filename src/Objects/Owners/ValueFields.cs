@@ -22,7 +22,9 @@ internal static class ValueFields
             ? WithParents(below, type.Item)
             : WithParents(below, type.Member(name)).WithMember(below.IsMember || type.Declares(name)));
 
-    /// <summary>Who owned a part of a value that the schema has since made atomic owns the whole.</summary>
+    /// <summary>
+    /// Whoever owned a part of a value that the schema has since made atomic now owns the whole value.
+    /// </summary>
     public static FieldSet Fit(FieldSet set, MergeType type) =>
         type.Schema is null || set.Children.IsEmpty ? set
         : (type.Schema.Type == SchemaType.Array ? type.IsAtomicList : type.IsAtomicObject) ? FieldSet.Leaf

@@ -3,7 +3,7 @@ using Keelson.Objects.Json;
 
 namespace Keelson.Objects.Owners;
 
-/// <summary>Lays an applied configuration over an object (structured-merge-diff, typed/merge.go).</summary>
+/// <summary>Merges an applied configuration into an object (structured-merge-diff, typed/merge.go).</summary>
 internal static class ValueMerge
 {
     /// <param name="live">The stored object.</param>
@@ -24,7 +24,7 @@ internal static class ValueMerge
         }
 
         List<ValuePart> right = type.Divide(applied);
-        // Of stored items with equal keys, none is the one that is meant.
+        // Stored items with duplicate keys are ambiguous, so none of them is merged.
         Dictionary<string, ValuePart?> stored = [];
         left.ForEach(part => stored[part.Step] = stored.ContainsKey(part.Step) ? null : part);
         bool isList = live.ValueKind == JsonValueKind.Array;
@@ -59,12 +59,12 @@ internal static class ValueMerge
             }
             else if (l < left.Count && (r == right.Count || (shared.Count > 0 && shared.Peek() != left[l].Step)))
             {
-                // It has its turn elsewhere.
+                // It is emitted at its position in the applied list.
                 l++;
             }
             else
             {
-                // With no shared part left, this stored one has had its turn.
+                // With no shared part left, this stored one has already been emitted.
                 l += l < left.Count && (shared.Count == 0 || left[l].Step == right[r].Step) ? 1 : 0;
                 if (shared.Count > 0 && shared.Peek() == right[r].Step)
                 {

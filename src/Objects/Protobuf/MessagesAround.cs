@@ -1,8 +1,8 @@
 namespace Keelson.Objects.Protobuf;
 
 /// <summary>
-/// The open messages that protobuf has around fields and JSON does not: a volume's source, for example. A message that
-/// is opened again is merged with the first by whoever reads it.
+/// Tracks the open wrapper messages, which protobuf has around fields and JSON does not: a volume's source, for
+/// example. If a message is opened twice, protobuf readers merge both parts.
 /// </summary>
 internal ref struct MessagesAround(ProtoBuffer output)
 {

@@ -21,7 +21,7 @@ internal static class ProtoFields
             return;
         }
 
-        // The length takes one byte, so a short text is encoded first and counted by that.
+        // The length fits in one byte, so encode the text first and fill in its length afterwards.
         Span<byte> span = output.GetSpan(ProtoSize.VarintBytesMax + 1 + bytesMax);
         var writer = new ProtoWriter(span);
         writer.Tag(field, WireType.Length);

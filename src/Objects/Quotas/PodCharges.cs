@@ -55,8 +55,8 @@ internal static class PodCharges
         .Where(static part => Counts(part.Item1));
 
     /// <summary>
-    /// While a pod is resized, the larger of what it has and what it wants counts; only the former if its node has
-    /// refused for good (component-helpers, resource/helpers.go: determineContainerReqs).
+    /// While a pod is resized, the larger of its actual and desired resources counts; only the actual ones if its node
+    /// found the resize infeasible (component-helpers, resource/helpers.go: determineContainerReqs).
     /// </summary>
     private static PodSpec InEffect(Pod pod)
     {

@@ -5,7 +5,7 @@ using ResourceClaim = Keelson.Objects.ResourceV1.ResourceClaim;
 namespace Keelson.Objects.Quotas;
 
 /// <summary>
-/// What objects use of resource quotas: the one calculation for those who admit and those who count (kubernetes,
+/// The quota usage of objects. Admission and the quota controller share this calculation (kubernetes,
 /// pkg/quota/v1/evaluator/core).
 /// </summary>
 internal static class QuotaUsage
@@ -88,7 +88,7 @@ internal static class QuotaUsage
         return [("services.nodeports", Quantity.Of(ports)), ("services.loadbalancers", isBalancer ? One : default)];
     }
 
-    /// <summary>A volume that was given more than its claim asks for by now still takes that much.</summary>
+    /// <summary>If a volume was allocated more than its claim now requests, the allocated size counts.</summary>
     private static IEnumerable<(string, Quantity)> StorageOf(PersistentVolumeClaim claim)
     {
         Quantity asked = claim.Spec.Resources.Requests?.GetValueOrDefault("storage") ?? default;

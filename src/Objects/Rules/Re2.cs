@@ -13,7 +13,7 @@ namespace Keelson.Objects.Rules;
 internal sealed class Re2
 {
     /// <summary>
-    /// The program; unless repetitions make that far larger than its pattern: then each search builds it.
+    /// Returns the compiled program. If repetitions make it far larger than its pattern, it is rebuilt for each search.
     /// </summary>
     private readonly Func<Re2Step[]> _program;
 
@@ -54,7 +54,7 @@ internal sealed class Re2
     }
 
     /// <param name="text">Any text.</param>
-    /// <param name="steps">Those left. Below zero afterwards, the search was given up.</param>
+    /// <param name="steps">The remaining budget; negative afterwards if the search was aborted.</param>
     public bool IsMatch(string text, ref long steps) => Search(text, 0, takesAny: true, ref steps) is not null;
 
     /// <summary>The first match that begins at an offset or behind it.</summary>

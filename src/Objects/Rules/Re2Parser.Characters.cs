@@ -104,7 +104,7 @@ internal sealed partial class Re2Parser
         {
             '0' => ReadOctal(0),
 
-            // A single digit would refer to a group.
+            // A single digit would be a backreference.
             >= '1' and <= '7' when Rest is [>= '0' and <= '7', ..] => ReadOctal(letter - '0'),
             'x' => ReadHexadecimal(),
             'a' => '\a',

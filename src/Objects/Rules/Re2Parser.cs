@@ -131,7 +131,7 @@ internal sealed partial class Re2Parser
         }
     }
 
-    /// <summary>A brace that begins no counts is a character like others.</summary>
+    /// <summary>A brace that does not begin a repetition count is a literal.</summary>
     private (int Least, int? Most)? ReadCounts()
     {
         int start = _offset;
@@ -176,7 +176,7 @@ internal sealed partial class Re2Parser
         }
         else if (Take("?") && !ReadModes(start))
         {
-            // What stands before can now be repeated again, as in a*(?i)*: that makes the tree deeper.
+            // The preceding item can now be repeated again, as in a*(?i)*, which makes the tree deeper.
             _modeChanges++;
             return;
         }

@@ -3,8 +3,8 @@ using System.Text;
 namespace Keelson.Objects.Rules;
 
 /// <summary>
-/// Follows all ways through a program at once, in the order of their priority (Pike's machine, as described in Russ
-/// Cox, "Regular Expression Matching: the Virtual Machine Approach").
+/// Follows all paths through a program at once, in the order of their priority (Pike's VM, as described in Russ Cox,
+/// "Regular Expression Matching: the Virtual Machine Approach").
 /// </summary>
 internal ref struct Re2Search
 {
@@ -81,7 +81,7 @@ internal ref struct Re2Search
             int step = threads[index];
             if (_program[step].Set is not { } set)
             {
-                // Ways of lower priority end here; those of higher priority may still find a longer match.
+                // Threads of lower priority end here; those of higher priority may still find a longer match.
                 return threads[index + 1]..offset;
             }
 

@@ -5,9 +5,8 @@ using Keelson.Objects.Patches;
 namespace Keelson.Objects.Schemas;
 
 /// <summary>
-/// What a JSON value may be, without the texts for people: a structural schema (apiextensions-apiserver,
-/// pkg/apiserver/schema). Immutable. Equal parts are one instance, also across kinds, so a schema does not know where
-/// it stands.
+/// A structural schema, without its descriptions (apiextensions-apiserver, pkg/apiserver/schema). Immutable. Equal
+/// parts share one instance, even across kinds, so a schema does not know its own path.
 /// </summary>
 /// <remarks>
 /// At the root of a custom kind and in an embedded resource, apiVersion, kind and metadata exist whether

@@ -5,12 +5,12 @@ using Keelson.Objects.Patches;
 namespace Keelson.Objects.Schemas;
 
 /// <summary>
-/// Turns the schemas of definitions into <see cref="Schema"/>s. What it has compiled before is used again: versions of
-/// a kind are mostly equal, and many kinds contain a pod's template. Not thread-safe.
+/// Turns the schemas of definitions into <see cref="Schema"/>s. Compiled parts are cached and shared: versions of a
+/// kind are mostly equal, and many kinds contain a pod template. Not thread-safe.
 /// </summary>
 internal sealed class SchemaCompiler
 {
-    /// <summary>With more, it forgets all: they may belong to definitions that are gone.</summary>
+    /// <summary>The cache is cleared beyond this size: its entries may belong to deleted definitions.</summary>
     private const int KnownMax = 100_000;
 
     private readonly HashSet<Schema> _known = new(SchemaEquality.Instance);

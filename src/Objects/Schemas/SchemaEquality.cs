@@ -2,7 +2,9 @@ using Keelson.Objects.Patches;
 
 namespace Keelson.Objects.Schemas;
 
-/// <summary>Compares schemas whose parts are already shared, and therefore equal only if they are the same.</summary>
+/// <summary>
+/// Compares schemas whose parts are already interned, so that the parts can be compared by reference.
+/// </summary>
 internal sealed class SchemaEquality : IEqualityComparer<Schema>
 {
     public static readonly SchemaEquality Instance = new();

@@ -37,7 +37,7 @@ internal static class TableSchemas
             return known;
         }
 
-        // Known before its fields are, because a type may contain itself.
+        // Registered before its fields are built, because a type may contain itself.
         Dictionary<string, Schema> properties = [];
         Schema schema = Built[(table, isAtomic)] = new Schema
         {

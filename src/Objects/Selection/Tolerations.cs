@@ -2,7 +2,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Objects.Selection;
 
-/// <summary>Which taints of a node a pod can live with (component-helpers, scheduling/corev1/helpers.go).</summary>
+/// <summary>Which taints of a node a pod tolerates (component-helpers, scheduling/corev1/helpers.go).</summary>
 public static class Tolerations
 {
     /// <summary>An empty key or effect of the toleration stands for all.</summary>

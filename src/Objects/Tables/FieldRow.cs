@@ -43,7 +43,7 @@ public sealed record FieldRow(string Name, FieldType Type)
     internal int Number { get; init; }
 
     /// <summary>
-    /// Protobuf has the field in a message of its own, which JSON does not have: the numbers that lead to it.
+    /// The field numbers of the wrapper messages that protobuf has around this field and JSON does not.
     /// </summary>
     internal IReadOnlyList<int> Around { get; init; } = [];
 

@@ -1,6 +1,6 @@
 namespace Keelson.Objects.Tables;
 
-/// <summary>How often a field has a value.</summary>
+/// <summary>Whether a field is a single value or a collection.</summary>
 public enum FieldShape
 {
     Single,
