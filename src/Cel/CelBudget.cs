@@ -10,10 +10,10 @@ internal sealed class CelBudget(long cost)
 
     public long CostLeft { get; private set; } = cost;
 
-    /// <summary>Enough for the whole cost, spent in the usual way. See <see cref="Meter"/>.</summary>
+    /// <summary>Enough work for an ordinary expression to spend the whole cost. See <see cref="Meter"/>.</summary>
     public long WorkLeft { get; private set; } = CelProgram.WorkMax + 16 * cost;
 
-    /// <summary>The part of the work so far that was memory.</summary>
+    /// <summary>The part of the work so far that was memory allocation.</summary>
     public long Allocated { get; set; }
 
     /// <summary>The last evaluation took more than was left.</summary>

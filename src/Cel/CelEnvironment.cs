@@ -9,10 +9,10 @@ namespace Keelson.Cel;
 /// <summary>The functions and variables that expressions may use (apiserver, pkg/cel/environment). Immutable.</summary>
 internal sealed class CelEnvironment
 {
-    /// <summary>For expressions that are being written: Kubernetes 1.34 allows them what 1.33 can evaluate.</summary>
+    /// <summary>For new expressions: Kubernetes 1.34 allows them only what 1.33 can evaluate.</summary>
     public static readonly CelEnvironment ForNew = new(Library.Version133, Macros.Extras.None, []);
 
-    /// <summary>For expressions that are stored: it has CEL's extension for lists too.</summary>
+    /// <summary>For stored expressions: it also has CEL's list extension.</summary>
     public static readonly CelEnvironment ForStored = new(Library.Version134, Macros.Extras.SortBy, []);
 
     private readonly Library _library;
@@ -61,7 +61,7 @@ internal sealed class CelEnvironment
         return new CelCompilation(null, [.. faults.Each()], checker.Steps);
     }
 
-    /// <summary>Each pass runs only if those before it found nothing.</summary>
+    /// <summary>Each pass runs only if the earlier ones found no error.</summary>
     private Expr? Check(string source, Checker checker, SourceFaults faults)
     {
         Expr root = Parser.Parse(source, faults, _macros);

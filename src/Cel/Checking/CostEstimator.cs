@@ -6,8 +6,8 @@ using Keelson.Cel.Syntax;
 namespace Keelson.Cel.Checking;
 
 /// <summary>
-/// The least and the most that an expression can cost, to the digit as cel-go estimates it (checker/cost.go): a
-/// definition that Kubernetes takes must not be refused here.
+/// The minimum and maximum cost of an expression, exactly as cel-go estimates it (checker/cost.go): a definition that
+/// Kubernetes accepts must not be refused here.
 /// </summary>
 /// <param name="sizeAt">
 /// The size of what a path leads to, such as self, containers, @items, name; other steps are @keys, @values and

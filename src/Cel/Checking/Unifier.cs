@@ -2,16 +2,18 @@ using Keelson.Cel.Syntax;
 
 namespace Keelson.Cel.Checking;
 
-/// <summary>Finds what type parameters stand for, by cel-go's rules (checker/types.go).</summary>
+/// <summary>Infers type parameters, by cel-go's rules (checker/types.go).</summary>
 internal sealed class Unifier
 {
-    /// <summary>{x: x} doubles a type, so a short expression could have one that no memory holds.</summary>
+    /// <summary>
+    /// {x: x} doubles the size of a type, so a short expression could have a type too large for memory.
+    /// </summary>
     private const int TypeSizeMax = 1000;
     private const int StepsMax = 2_000_000;
 
     private readonly Dictionary<CelType, CelType> _meanings = [];
 
-    /// <summary>Earlier meanings, to take back an attempt that fails.</summary>
+    /// <summary>Earlier bindings of type parameters, to undo an attempt that fails.</summary>
     private readonly Stack<(CelType Parameter, CelType? Meaning)> _changes = [];
     private int _parameterCount;
 
@@ -24,7 +26,7 @@ internal sealed class Unifier
 
     public CelType NewParameter() => CelType.Parameter($"_var{_parameterCount++}");
 
-    /// <summary>A signature with parameters that nothing else has.</summary>
+    /// <summary>A copy of the signature with fresh type parameters.</summary>
     public CelType[] Instantiate(CelType[] signature)
     {
         Dictionary<CelType, CelType>? fresh = null;
@@ -36,7 +38,7 @@ internal sealed class Unifier
             : fresh[type] = NewParameter();
     }
 
-    /// <summary>Whether each type fits the one beside it; if so, what that means for parameters is kept.</summary>
+    /// <summary>Whether the types unify pairwise; if so, the resulting bindings of type parameters are kept.</summary>
     public bool Unify(ReadOnlySpan<CelType> first, ReadOnlySpan<CelType> second)
     {
         _changes.Clear();
@@ -56,7 +58,7 @@ internal sealed class Unifier
     public bool Unify(CelType first, CelType second) => Unify([first], [second]);
 
     /// <param name="type">Any type.</param>
-    /// <param name="isFinal">Parameters without a meaning become dyn.</param>
+    /// <param name="isFinal">Unbound type parameters become dyn.</param>
     public CelType Resolve(CelType type, bool isFinal = false)
     {
         Step();

@@ -1,12 +1,12 @@
 namespace Keelson.Cel.Costs;
 
-/// <summary>The bounds of a size or a cost. Sums and products stop at the largest number.</summary>
+/// <summary>The bounds of a size or a cost. Sums and products saturate instead of overflowing.</summary>
 internal readonly record struct Estimate(ulong Min, ulong Max)
 {
     public static readonly Estimate Unknown = new(0, ulong.MaxValue);
     public static readonly Estimate One = new(1, 1);
 
-    /// <summary>What a union starts from.</summary>
+    /// <summary>The identity element for unions.</summary>
     public static readonly Estimate Nothing = new(ulong.MaxValue, 0);
 
     public static Estimate operator +(Estimate left, Estimate right) => new(

@@ -60,7 +60,9 @@ internal static class KubernetesPrices
         int PatternSize { get; }
     }
 
-    /// <summary>Of asking whether a range has an address or a range, which may have to be parsed first.</summary>
+    /// <summary>
+    /// The price of checking whether a range contains an address or a range, which may have to be parsed first.
+    /// </summary>
     public static Price Containment(bool ofRange, bool parses) => Of(
         x => (new Estimate(8, 32) * PerCharacter + (parses ? x[1].Size * PerCharacter : default)
             + (ofRange ? new Estimate(4, 16) * PerCharacter + Estimate.One : default), null),
@@ -74,7 +76,7 @@ internal static class KubernetesPrices
 
     private static long TwoPasses(ReadOnlySpan<CelValue> operands, Meter meter) => Pass(2 * operands[0].Size);
 
-    /// <summary>Every second character could begin a requirement, which is a list and a structure.</summary>
+    /// <summary>Every second character could begin a requirement, which allocates a list and a struct.</summary>
     private static Estimate SelectorCost(Estimate size) =>
         Estimate.Exactly(List) + size * PerCharacter + size * 0.5 * 50;
 

@@ -4,8 +4,8 @@ namespace Keelson.Cel.Costs;
 /// <param name="Estimate">Before it is evaluated: its cost and, if known, the size of its result.</param>
 /// <param name="Charge">When it is evaluated. An operand can be an error, or of another type than declared.</param>
 /// <param name="HoldsForDyn">
-/// It is charged also if only the values decide which overload is called. Kubernetes' prices go by the name of the
-/// function and do; cel-go's go by overload, and such a call costs 1.
+/// The price also applies if the overload is only chosen at run time. True for Kubernetes' prices, which go by function
+/// name; cel-go's go by overload, and such a call costs 1.
 /// </param>
 internal sealed record Price(
     Func<OperandSizes[], (Estimate Cost, Estimate? Size)> Estimate, Price.Charger Charge, bool HoldsForDyn = false)

@@ -66,14 +66,14 @@ internal static class Prices
     public static long Match(long size, long patternSize) =>
         Pass(size + 1) * (long)Math.Ceiling(patternSize * PerPatternCharacter);
 
-    /// <summary>Of reading the first operand once.</summary>
+    /// <summary>The price of reading the first operand once.</summary>
     public static Price Reading(Func<Estimate, Estimate?> resultSize) =>
         new(x => (x[0].Size * PerCharacter, resultSize(x[0].Size)), static (x, _) => Pass(x[0].Size));
 
     public static Price Sets(int passes) => new(
         x => (x[0].Size * x[1].Size * passes + Estimate.One, null), (x, _) => 1 + x[0].Size * x[1].Size * passes);
 
-    /// <summary>Of comparing each item of the last operand with each other.</summary>
+    /// <summary>The price of comparing all pairs of items of the last operand.</summary>
     public static Price Pairs(bool ofTexts) => new(
         x => NewList(x[^1].Size * x[^1].Size, ofTexts ? 2 + PerCharacter : 2),
         static (x, _) => NewList(x[^1].Size * x[^1].Size

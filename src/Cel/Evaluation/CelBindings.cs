@@ -12,7 +12,7 @@ internal sealed class CelBindings
         return this;
     }
 
-    /// <summary>For a value that is made only if an expression reads it, and then once.</summary>
+    /// <summary>For a value that is computed lazily, at most once.</summary>
     public CelBindings Set(string name, Func<CelValue> make)
     {
         _values.Remove(name);

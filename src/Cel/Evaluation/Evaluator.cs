@@ -10,8 +10,8 @@ namespace Keelson.Cel.Evaluation;
 /// One evaluation of a planned expression, charged as cel-go charges it (interpreter/runtimecost.go).
 /// </summary>
 /// <remarks>
-/// A chain of selections and indexes is a path. It costs 1 for each step and 1 for being read, the latter not if it is
-/// a test, an index of another path or a branch of a conditional.
+/// A chain of selections and indexes is a path. It costs 1 for each step, and 1 for being read unless it is a presence
+/// test, an index of another path or a branch of a conditional.
 /// </remarks>
 internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter)
 {
@@ -45,7 +45,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
         return path is Expr.Call { Form: CallForm.Conditional };
     }
 
-    /// <returns>Null if the container lacks the key, or is none.</returns>
+    /// <returns>Null if the container lacks the key, or is not a container.</returns>
     private static CelValue? Find(CelValue container, CelValue key) => container switch
     {
         _ when key.Type.Kind is < CelKind.Bool or > CelKind.String =>
@@ -116,7 +116,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
     /// <param name="operand">A container, or an optional of one.</param>
     /// <param name="key">Null if it has to be evaluated.</param>
     /// <param name="index">Gives the key.</param>
-    /// <param name="isOptional">The result is an optional also if the operand is none.</param>
+    /// <param name="isOptional">The result is an optional even if the operand is not.</param>
     private CelValue Step(CelValue operand, CelValue? key, Expr? index, bool isOptional)
     {
         if (operand is CelError or CelOptional { Value: null })
@@ -163,7 +163,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
         }
     }
 
-    /// <summary>|| and &amp;&amp;: a term that decides does so even if the other is an error.</summary>
+    /// <summary>|| and &amp;&amp;: a term that decides the result wins even if the other is an error.</summary>
     private CelValue Decide(Expr[] terms, CelBool decisive)
     {
         CelValue left = Evaluate(terms[0]);
@@ -179,7 +179,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
         CelError? error = null;
         for (int index = 0; index < operands.Length; index++)
         {
-            // cel-go evaluates both operands of what it calls as a binary function, and else stops at an error.
+            // cel-go evaluates both operands of a binary function; for other calls it stops at the first error.
             if (error is not null && (operands.Length > 2 || call.Prepared is not null))
             {
                 return error;
@@ -189,7 +189,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
             error ??= operands[index] as CelError;
         }
 
-        // The price is paid first: what is too expensive is not begun.
+        // Charge first, so that a call that is too expensive never starts.
         Price price = call.Overloads[0].Price;
         meter.Charge(call.Overloads.Length == 1 || price.HoldsForDyn ? price.Charge(operands, meter) : 1);
         return error ?? Overload.Dispatch(call.Overloads, new Operands(operands, meter, call.Prepared));

@@ -6,12 +6,12 @@ using Keelson.Objects.Rules;
 namespace Keelson.Cel.Evaluation;
 
 /// <summary>
-/// Does once what does not depend on variables. It does exactly what cel-go does (interpreter/decorators.go), since
-/// that is then free of charge.
+/// Precomputes what does not depend on variables. It folds exactly what cel-go folds (interpreter/decorators.go), since
+/// those parts then cost nothing at run time.
 /// </summary>
 internal static class Planner
 {
-    /// <summary>For the texts of an expression, converted a few times.</summary>
+    /// <summary>Enough to convert the string literals of an expression a few times.</summary>
     private const long WorkMax = 1_000_000;
 
     /// <returns>Why the expression can never be evaluated; null if it can.</returns>

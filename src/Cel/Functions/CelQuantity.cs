@@ -7,7 +7,7 @@ namespace Keelson.Cel.Functions;
 
 /// <summary>quantity('1Gi') and its functions (apiserver, pkg/cel/library/quantity.go).</summary>
 /// <param name="value">The amount.</param>
-/// <param name="isInteger">Kubernetes would hold it in an int64 without decimals: so it does 1k, but not 1000m.</param>
+/// <param name="isInteger">Kubernetes would hold it in an int64 without decimals, as it does 1k but not 1000m.</param>
 internal sealed class CelQuantity(Quantity value, bool isInteger) : CelValue
 {
     public static readonly T Self = T.Object("kubernetes.Quantity");
@@ -56,7 +56,7 @@ internal sealed class CelQuantity(Quantity value, bool isInteger) : CelValue
         ? new CelQuantity(value, IsWrittenAsInteger(text.AsSpan().TrimStart("+-").TrimStart('0')))
         : new CelError(fault);
 
-    /// <summary>The conditions of the quick way in ParseQuantity (apimachinery, api/resource/quantity.go).</summary>
+    /// <summary>The conditions of the fast path in ParseQuantity (apimachinery, api/resource/quantity.go).</summary>
     private static bool IsWrittenAsInteger(ReadOnlySpan<char> text)
     {
         ReadOnlySpan<char> suffix = text.TrimStart("0123456789.");

@@ -7,8 +7,8 @@ using T = Keelson.Cel.Types.CelType;
 namespace Keelson.Cel.Functions;
 
 /// <summary>
-/// url('https://a/b') and its functions (apiserver, pkg/cel/library/urls.go). It is read as by Go's net/url; the
-/// runtime's Uri takes other texts, and changes them.
+/// url('https://a/b') and its functions (apiserver, pkg/cel/library/urls.go). Parsed as by Go's net/url; the runtime's
+/// Uri accepts different input, and normalizes it.
 /// </summary>
 internal sealed class CelUrl : CelValue
 {

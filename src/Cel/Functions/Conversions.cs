@@ -6,7 +6,7 @@ using T = Keelson.Cel.Types.CelType;
 
 namespace Keelson.Cel.Functions;
 
-/// <summary>The functions that are named for a type, with Go's ideas of what a number looks like.</summary>
+/// <summary>The type conversion functions, which parse numbers as Go does.</summary>
 internal static class Conversions
 {
     private const double TwoTo63 = 9_223_372_036_854_775_808.0;

@@ -91,7 +91,7 @@ internal static class ListExtension
         return distinct;
     }
 
-    /// <summary>The last operand has the keys; it may be the first.</summary>
+    /// <summary>The last operand has the sort keys; it may also be the list itself.</summary>
     private static CelValue Sort(Operands x)
     {
         if (x[0] is not CelList list || x[^1] is not CelList keys)
@@ -106,7 +106,7 @@ internal static class ListExtension
             : CelList.Of(Enumerable.Range(0, list.Count)
                 .OrderBy(index => keys[index], Comparer<CelValue>.Create(Order)).Select(index => list[index]));
 
-        // NaN comes first: a sort needs an order of all its keys.
+        // NaN comes first: a sort needs a total order.
         static int Order(CelValue left, CelValue right) =>
             ValueOrder.Compare(left, right) ?? ((CelDouble)left).Value.CompareTo(((CelDouble)right).Value);
     }

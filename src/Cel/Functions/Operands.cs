@@ -1,6 +1,6 @@
 namespace Keelson.Cel.Functions;
 
-/// <summary>What a function is called with. The typed members are for operands that its signature promises.</summary>
+/// <summary>The arguments of a call. The typed members are for operands whose type the signature guarantees.</summary>
 internal readonly ref struct Operands(ReadOnlySpan<CelValue> values, Meter meter, object? prepared = null)
 {
     public ReadOnlySpan<CelValue> Values { get; } = values;

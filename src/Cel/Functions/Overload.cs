@@ -4,17 +4,15 @@ namespace Keelson.Cel.Functions;
 
 /// <summary>A function for one list of types.</summary>
 /// <param name="Function">Its name, or that of an operator: "_+_".</param>
-/// <param name="IsMember">Its first operand stands before a dot.</param>
+/// <param name="IsMember">It is called as a method of its first operand.</param>
 /// <param name="Signature">The types of the operands, and last that of the result.</param>
-/// <param name="Run">No operand is an error.</param>
+/// <param name="Run">The body; never called with an error as operand.</param>
 /// <param name="Price">What a call costs.</param>
 internal sealed record Overload(string Function, bool IsMember, CelType[] Signature, Overload.Body Run, Price Price)
 {
     public delegate CelValue Body(Operands operands);
 
-    /// <summary>
-    /// The body is that of all overloads of its function, and looks at the types of its operands itself.
-    /// </summary>
+    /// <summary>All overloads of the function share this body, which checks the types of its operands itself.</summary>
     public bool TakesAnything { get; init; }
 
     public static Overload Global(string function, CelType[] signature, Body run, Price? price = null) =>
@@ -26,7 +24,7 @@ internal sealed record Overload(string Function, bool IsMember, CelType[] Signat
     public static Overload Operator(string function, CelType[] signature, Body run, Price? price = null) =>
         Global(function, signature, run, price) with { TakesAnything = true };
 
-    /// <summary>The body of what the evaluator does itself.</summary>
+    /// <summary>A placeholder body for functions that the evaluator implements itself.</summary>
     public static CelValue Special(Operands operands) => CelError.NoOverload;
 
     /// <summary>
@@ -52,7 +50,7 @@ internal sealed record Overload(string Function, bool IsMember, CelType[] Signat
         return new CelError($"no such overload: {overloads[0].Function}({string.Join(", ", types)})");
     }
 
-    /// <summary>The error of an operator whose first operand does not have it at all.</summary>
+    /// <summary>The error for an operator that the type of its first operand does not support at all.</summary>
     public static CelError Lacks(string function, CelValue operand) =>
         operand is CelString or CelDuration or CelTimestamp
         ? CelError.NoOverload

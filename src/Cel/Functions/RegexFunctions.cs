@@ -9,7 +9,7 @@ namespace Keelson.Cel.Functions;
 internal static class RegexFunctions
 {
     /// <summary>
-    /// Within the limit of cost a search can take 40 steps for each unit; they must not exceed the work.
+    /// Within the cost limit a search can take 40 steps per unit of cost; that must stay within the work limit.
     /// </summary>
     private const int StepsPerUnit = 2;
     private const int ParseWork = 64;

@@ -45,7 +45,7 @@ internal static class StringFunctions
             : CelError.NoOverload;
     }
 
-    /// <summary>A search can compare the whole part at each place.</summary>
+    /// <summary>In the worst case a search compares the whole substring at each position.</summary>
     private static int Search(string text, string part, int start, Meter meter)
     {
         int found = -1;
@@ -109,7 +109,9 @@ internal static class StringFunctions
     private static CelString ChangeCase(string text, char first, char last) =>
         new(string.Concat(text.Select(letter => letter >= first && letter <= last ? (char)(letter ^ 0x20) : letter)));
 
-    /// <summary>Where a separator stands, as often as allowed; an empty one stands around each code point.</summary>
+    /// <summary>
+    /// The positions of a separator, up to the limit; an empty one matches before and after each code point.
+    /// </summary>
     private static IEnumerable<int> Places(string text, string separator, long most, Meter meter)
     {
         int offset = 0;

@@ -7,7 +7,7 @@ namespace Keelson.Cel.Functions;
 /// <summary>The parts of timestamps and durations.</summary>
 internal static class TimeFunctions
 {
-    /// <summary>The first use of a zone reads its file, and so does each use of a name that is none.</summary>
+    /// <summary>The first use of a zone reads its file, and so does each use of an unknown name.</summary>
     private const int ZoneWork = 500;
 
     public static IEnumerable<Overload> All() =>

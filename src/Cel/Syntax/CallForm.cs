@@ -1,6 +1,6 @@
 namespace Keelson.Cel.Syntax;
 
-/// <summary>How a call is evaluated: all but the first do not simply take the values of their operands.</summary>
+/// <summary>How a call is evaluated. Only the first form simply evaluates all operands.</summary>
 internal enum CallForm
 {
     Strict,

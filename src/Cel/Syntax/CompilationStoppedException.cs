@@ -1,6 +1,6 @@
 namespace Keelson.Cel.Syntax;
 
-/// <summary>Ends a compilation at a mistake behind which nothing can be said. It does not leave this project.</summary>
+/// <summary>Ends a compilation at an error from which it cannot recover. It does not leave this project.</summary>
 internal sealed class CompilationStoppedException(int offset, string message) : Exception(message)
 {
     public int Offset => offset;

@@ -23,7 +23,9 @@ internal abstract class Expr
 
     public Expr[] Parts { get; protected set; }
 
-    /// <summary>Of the nodes of its tree. Macros use a node twice, so the length of the source is no bound.</summary>
+    /// <summary>
+    /// The number of nodes in its tree. Macros use a node twice, so the length of the source does not bound it.
+    /// </summary>
     public long Count { get; } = 1;
 
     public CelType Type { get; set; } = CelType.Error;
@@ -100,7 +102,9 @@ internal abstract class Expr
         public bool[] Optional => optional;
     }
 
-    /// <summary>Name{field: value}. The syntax has it, but no environment has a type that could be made so.</summary>
+    /// <summary>
+    /// Name{field: value}. The syntax allows it, but no environment has a type that can be constructed this way.
+    /// </summary>
     public sealed class Message(int offset, string name) : Expr(offset)
     {
         public string Name => name;

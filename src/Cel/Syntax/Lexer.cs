@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Keelson.Cel.Syntax;
 
-/// <summary>Cuts a source into the tokens of CEL's grammar. What is no token is reported and skipped.</summary>
+/// <summary>Splits a source into the tokens of CEL's grammar. Invalid input is reported and skipped.</summary>
 internal sealed class Lexer(string source, SourceFaults faults)
 {
     private const string Digits = "0123456789";
@@ -38,7 +38,7 @@ internal sealed class Lexer(string source, SourceFaults faults)
             }
             else
             {
-                // The character that did not fit is lost too.
+                // The offending character is skipped too.
                 _offset += Rest.IsEmpty ? 0 : char.IsHighSurrogate(Rest[0]) && Rest.Length > 1 ? 2 : 1;
                 faults.Add(start, $"Syntax error: token recognition error at: '{source[start.._offset]}'");
             }

@@ -12,7 +12,7 @@ internal sealed partial class Parser
     private const int DepthMax = 250;
     private const int NodesMax = 200_000;
 
-    /// <summary>From the weakest to the strongest.</summary>
+    /// <summary>From the lowest precedence to the highest.</summary>
     private static readonly string[][] BinaryOperators =
         [["<", "<=", ">=", ">", "==", "!=", "in"], ["+", "-"], ["*", "/", "%"]];
 
@@ -208,7 +208,9 @@ internal sealed partial class Parser
         return arguments;
     }
 
-    /// <summary>Counts a node that makes the tree deeper without a bracket that the nesting would count.</summary>
+    /// <summary>
+    /// Counts depth that comes from chained operators, which the limit on nested brackets does not see.
+    /// </summary>
     private Expr Chain(Expr node, int heightBefore)
     {
         _height = Math.Max(_height, heightBefore) + 1;

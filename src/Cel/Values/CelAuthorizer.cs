@@ -1,8 +1,8 @@
 namespace Keelson.Cel.Values;
 
-/// <summary>The variable authorizer, or a question to it that is being put together.</summary>
-/// <param name="type">How far the question is.</param>
-/// <param name="question">What has been said so far.</param>
+/// <summary>The variable authorizer, or a partly built authorization check.</summary>
+/// <param name="type">The stage that the check has reached.</param>
+/// <param name="question">The attributes set so far.</param>
 /// <param name="answers">Gives null for a question whose answer is not known yet.</param>
 internal sealed class CelAuthorizer(CelType type, AccessQuestion question, Func<AccessQuestion, CelDecision?> answers)
     : CelValue

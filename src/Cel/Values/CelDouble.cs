@@ -8,7 +8,7 @@ internal sealed class CelDouble(double value) : CelValue
 
     public override bool IsZero => value == 0;
 
-    /// <summary>The shortest digits that give the number back, and the power of ten of the first.</summary>
+    /// <summary>The shortest digits that round-trip, and the power of ten of the first.</summary>
     public static (string Digits, int Exponent) DigitsOf(double number)
     {
         string[] parts = Math.Abs(number).ToString("R", CultureInfo.InvariantCulture).Split('E');

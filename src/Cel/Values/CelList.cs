@@ -62,7 +62,7 @@ internal abstract class CelList : CelValue
     public override string ToString() => "[...]";
 
     /// <summary>
-    /// A list that has its items. While a comprehension makes it, nothing else sees it, and + appends.
+    /// A materialized list. While a comprehension builds it, nothing else sees it, so + appends in place.
     /// </summary>
     public sealed class Built(List<CelValue> items) : CelList
     {

@@ -59,7 +59,7 @@ internal sealed class CelTimestamp(Int128 nanoseconds, int offsetMinutes) : CelV
 
     public CelValue Add(Int128 duration) => Checked(nanoseconds + duration, offsetMinutes);
 
-    /// <summary>What a clock shows. The year is apart, since it can be one that a DateTime does not have.</summary>
+    /// <summary>The local date and time. The year is separate, since it can be outside the range of DateTime.</summary>
     public (long Year, DateTime Clock) At(long offsetSeconds)
     {
         (long cycles, long rest) = Math.DivRem(Seconds + offsetSeconds - SecondsMin, CycleSeconds);

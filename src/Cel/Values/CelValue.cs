@@ -1,6 +1,6 @@
 namespace Keelson.Cel.Values;
 
-/// <summary>What an expression gives. Errors are values, since || and &amp;&amp; can overlook them.</summary>
+/// <summary>The result of an expression. Errors are values, since || and &amp;&amp; can absorb them.</summary>
 internal abstract class CelValue
 {
     /// <summary>At run time lists and maps do not know the types of their parts.</summary>

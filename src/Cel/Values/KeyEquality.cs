@@ -8,7 +8,8 @@ internal sealed class KeyEquality : IEqualityComparer<CelValue>
     public bool Equals(CelValue? x, CelValue? y) =>
         x == y || (x is not null && y is not null && ValueOrder.Compare(x, y) == 0);
 
-    // By their texts, whose hashes are salted: numbers can be chosen so that their own hashes are all the same.
+    // Numbers are hashed as text, whose hashes are randomized: an attacker could choose numbers whose own hashes
+    // collide.
     public int GetHashCode(CelValue obj) => obj switch
     {
         CelString or CelInt or CelUint or CelBytes or CelDuration => Hash(obj.ToString()),

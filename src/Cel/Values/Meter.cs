@@ -3,9 +3,9 @@ using System.Runtime.CompilerServices;
 namespace Keelson.Cel.Values;
 
 /// <summary>
-/// Counts what one evaluation uses, and stops it. Cost is Kubernetes' measure. It overlooks much: lists that contain
-/// the same list twice, fifty levels deep, are cheap to make and to compare. So work is counted too, in units of some
-/// nanoseconds or four bytes of memory.
+/// Counts what one evaluation uses, and stops it at a limit. Cost is Kubernetes' measure, and it misses much: lists
+/// that contain the same list twice, fifty levels deep, have a low cost to build and to compare. So work is counted
+/// too, in units of a few nanoseconds or four bytes of memory.
 /// </summary>
 internal sealed class Meter(long costMax, long workMax)
 {
@@ -17,7 +17,7 @@ internal sealed class Meter(long costMax, long workMax)
     /// <summary>Evaluations that allocate much run one at a time, or their memory would add up without bound.</summary>
     private static readonly Lock Heavy = new();
 
-    /// <summary>The part of the work that was memory.</summary>
+    /// <summary>The part of the work that was memory allocation.</summary>
     public long Allocated { get; private set; }
 
     public long Cost { get; private set; }
@@ -46,19 +46,21 @@ internal sealed class Meter(long costMax, long workMax)
 
     public void Read(long characters) => Work(characters / CharactersPerUnit);
 
-    /// <summary>Before a text is made.</summary>
+    /// <summary>Call before allocating a string.</summary>
     public void AllocateText(long characters) => Allocate(characters / 2);
 
-    /// <summary>Before a list is made of values that exist.</summary>
+    /// <summary>Call before allocating a list of existing values.</summary>
     public void AllocateItems(long count) => Allocate(count * 2);
 
-    /// <summary>Before a list is made of new values.</summary>
+    /// <summary>Call before allocating a list of new values.</summary>
     public void AllocateValues(long count) => Allocate(Math.Min(count, int.MaxValue) * 16);
 
-    /// <summary>Before a part of a value is visited by recursion.</summary>
+    /// <summary>Call before recursing into a part of a value.</summary>
     public void Descend() => Work(RuntimeHelpers.TryEnsureSufficientExecutionStack() ? 4 : long.MaxValue / 2);
 
-    /// <summary>Must follow an evaluation that may allocate much, on its thread.</summary>
+    /// <summary>
+    /// Must be called after an evaluation that may allocate much, on the same thread, to release the lock.
+    /// </summary>
     public void End()
     {
         if (Allocated > HeavyUnits)
