@@ -98,7 +98,7 @@ public static class KindRules
 
         if (ByKind.TryGetValue(value.Kind, out IKindRules? rules))
         {
-            // The server's own finalizer of definitions has no path.
+            // The server's own finalizer of definitions has no slash, so it would fail this check.
             if (rules is not DefinitionRules)
             {
                 ObjectMetaRules.CheckStandardFinalizers(value.Metadata, faults);

@@ -8,7 +8,7 @@ namespace Keelson.Validation.Admissionregistration;
 /// Compiles the expressions of one webhook or policy (apiserver, pkg/admission/plugin/cel: compile.go, composition.go).
 /// </summary>
 /// <param name="hasParams">The policy has a paramKind.</param>
-/// <param name="isStored">Tells the expressions that were accepted before; they may use newer functions.</param>
+/// <param name="isStored">Whether an expression was accepted before; such ones may use newer functions.</param>
 internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStored)
 {
     private readonly Dictionary<string, CelType> _variables = new(StringComparer.Ordinal);

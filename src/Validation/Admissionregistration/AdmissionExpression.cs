@@ -8,7 +8,7 @@ namespace Keelson.Validation.Admissionregistration;
 /// <param name="Fault">In upstream's words.</param>
 internal sealed record AdmissionExpression(string Source, CelProgram? Program, string Fault = "")
 {
-    /// <summary>Upstream blames itself for a wrong constant.</summary>
+    /// <summary>Upstream reports a wrong constant as an internal error.</summary>
     public bool IsFaultInternal { get; init; }
 
     public void Report(FieldPath field, FieldFaults faults)

@@ -32,7 +32,7 @@ internal sealed record ApiApproval(string Reason, string Message)
         _ => new(Invalid, $"{Demand} with either a URL or a reason starting with \"unapproved\", {Link}"),
     };
 
-    /// <summary>A stored definition may stay as wrong as it is.</summary>
+    /// <summary>An update may keep an invalid approval that is already stored.</summary>
     public static void Check(CustomResourceDefinition value, CustomResourceDefinition? before, FieldFaults faults)
     {
         FieldPath field = FieldPath.Of("metadata", "annotations").Key(Annotation);

@@ -47,7 +47,7 @@ internal static class ConversionRules
         }
     }
 
-    /// <summary>The webhook has a bundle of roots in which there is no certificate.</summary>
+    /// <summary>The webhook has a caBundle that contains no certificate.</summary>
     public static bool HasBadBundle(CustomResourceDefinitionSpec spec)
     {
         if (spec.Conversion?.Webhook?.ClientConfig?.CaBundle is not { Length: > 0 } bundle)

@@ -15,7 +15,7 @@ internal static class CustomObjectRules
     /// <param name="value">Pruned, and with its defaults.</param>
     /// <param name="before">The stored object in the same version; null for a new one.</param>
     /// <param name="isStatus">Only the status has changed.</param>
-    /// <param name="warn">Hears of rules that fail only for what has not changed.</param>
+    /// <param name="warn">Receives the failures of rules on unchanged values.</param>
     public static IReadOnlyList<FieldFault> Check(
         CustomObject value, CustomObject? before, bool isStatus, Action<string>? warn = null)
     {
@@ -76,7 +76,7 @@ internal static class CustomObjectRules
         return value.ToDocument(names);
     }
 
-    /// <summary>An object that had duplicates before may have any.</summary>
+    /// <summary>If the stored object already had duplicates, the update may have any (ratcheting).</summary>
     private static void CheckLists(DocumentObject value, DocumentObject? before, Schema schema, FieldFaults faults)
     {
         FieldFaults found = new(), known = new();

@@ -20,7 +20,7 @@ internal static class DefinitionNameRules
                 ?? (group.Contains('.', StringComparison.Ordinal) ? null : "should be a domain with at least one dot"));
     }
 
-    /// <summary>Those of the spec, of which none may be missing.</summary>
+    /// <summary>Checks the names in the spec, which are all required.</summary>
     public static void CheckWanted(CustomResourceDefinitionNames names, FieldPath field, FieldFaults faults)
     {
         foreach ((string name, _) in Main(names).Where(static part => part.Value.Length == 0))

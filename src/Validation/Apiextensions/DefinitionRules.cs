@@ -4,8 +4,8 @@ using Keelson.Objects.Custom;
 namespace Keelson.Validation.Apiextensions;
 
 /// <summary>
-/// CustomResourceDefinitions (apiextensions-apiserver, pkg/apis/apiextensions/validation). Upstream checks an internal
-/// form, in which what all versions have in common stands once in the spec, and its errors name those places.
+/// CustomResourceDefinitions (apiextensions-apiserver, pkg/apis/apiextensions/validation). Upstream validates an
+/// internal form, which moves what all versions have in common up into the spec, and its errors use those paths.
 /// </summary>
 internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
 {

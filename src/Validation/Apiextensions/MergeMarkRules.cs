@@ -120,7 +120,7 @@ internal static class MergeMarkRules
         }
     }
 
-    /// <summary>What tells items apart must be there in each.</summary>
+    /// <summary>The key fields must be present in every item.</summary>
     private static void CheckNothingMissing(
         JSONSchemaProps list, JSONSchemaProps items, FieldPath field, FieldFaults faults)
     {

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 
 namespace Keelson.Validation.Apiextensions;
 
-/// <summary>The regular expressions of schemas, compiled when an object first meets them.</summary>
+/// <summary>The regular expressions of schemas, compiled on first use.</summary>
 internal static class Patterns
 {
-    /// <summary>Of all patterns that are kept; real ones have a few dozen characters.</summary>
+    /// <summary>Limit of the total length of cached patterns; real ones have a few dozen characters.</summary>
     private const int LengthMax = 256 * 1024;
 
     private static readonly ConcurrentDictionary<string, Re2?> Known = new();
@@ -16,7 +16,7 @@ internal static class Patterns
 
     /// <param name="pattern">One that is not valid matches nothing.</param>
     /// <param name="text">Matches if any part of it does.</param>
-    /// <param name="steps">Those left. Below zero afterwards, the search was given up.</param>
+    /// <param name="steps">The remaining budget; negative afterwards if the search was aborted.</param>
     public static bool IsMatch(string pattern, string text, ref long steps)
     {
         if (!Known.TryGetValue(pattern, out Re2? expression))

@@ -104,7 +104,7 @@ internal static class ScalarRules
         _ => type.ToString().ToLowerInvariant(),
     };
 
-    /// <summary>Only the first error is told. Lengths count characters, although the error says bytes.</summary>
+    /// <summary>Only the first error is reported. Lengths count characters, although the error says bytes.</summary>
     private static void CheckText(string text, SchemaLimits limits, FieldPath? path, ValueFaults found, ref long steps)
     {
         int length = limits is { MinLength: null, MaxLength: null } ? 0 : text.EnumerateRunes().Count();

@@ -18,7 +18,7 @@ internal static class SchemaRules
     private static readonly string[] Types = ["array", "boolean", "integer", "number", "object", "string"];
 
     /// <summary>
-    /// A status that is written alone is checked alone, so nothing at the root may relate it to the rest.
+    /// A status subresource is validated on its own, so nothing at the root may relate it to the rest.
     /// </summary>
     public static void CheckRoot(JSONSchemaProps root, bool hasStatus, FieldPath field, FieldFaults faults)
     {

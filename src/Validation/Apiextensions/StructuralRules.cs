@@ -3,7 +3,7 @@ using Keelson.Objects.ApiextensionsV1;
 namespace Keelson.Validation.Apiextensions;
 
 /// <summary>
-/// A structural schema says the type of every value outside of allOf, anyOf, oneOf and not, and nothing but limits
+/// A structural schema gives the type of every value outside of allOf, anyOf, oneOf and not, and only value constraints
 /// inside of them (apiextensions-apiserver, pkg/apiserver/schema: validation.go, complete.go).
 /// </summary>
 internal sealed class StructuralRules
@@ -30,7 +30,7 @@ internal sealed class StructuralRules
         return rules._faults.Count == 0;
     }
 
-    /// <summary>What may not stand in an alternative, and what it must be instead.</summary>
+    /// <summary>The fields that are not allowed in an alternative, and what each must be instead.</summary>
     private static IEnumerable<(string Name, string Wanted)> FindStructure(JSONSchemaProps schema)
     {
         (string Name, string Wanted, bool IsSet)[] parts =
@@ -145,7 +145,8 @@ internal sealed class StructuralRules
     }
 
     /// <summary>
-    /// Only "an integer or a string" may be said by types in anyOf, directly or in the first of allOf.
+    /// The only types allowed in alternatives are "an integer or a string" in anyOf, directly or in the first entry of
+    /// allOf.
     /// </summary>
     private void CheckLimits(JSONSchemaProps schema, FieldPath field, bool allowsIntOrString, bool isNested = false)
     {

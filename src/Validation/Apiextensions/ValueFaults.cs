@@ -19,7 +19,7 @@ internal sealed class ValueFaults(FieldPath? root)
     /// </summary>
     public int Visited { get; set; }
 
-    /// <summary>An empty one for the same value.</summary>
+    /// <summary>An empty collection of errors for the same value.</summary>
     public ValueFaults Fork() => new(root);
 
     /// <param name="path">From the checked value; null for that itself.</param>

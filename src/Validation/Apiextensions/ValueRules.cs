@@ -18,7 +18,7 @@ internal sealed class ValueRules
 
     private long _steps;
 
-    /// <summary>Those left for regular expressions, which are much smaller.</summary>
+    /// <summary>The remaining budget for regular expressions, whose steps are much cheaper.</summary>
     private long _patternSteps = 10 * StepsMax;
 
     /// <param name="value">A whole object, its status, or a default.</param>
@@ -86,7 +86,7 @@ internal sealed class ValueRules
             return;
         }
 
-        // Only the items of a keyed list can be found again.
+        // Only the items of a keyed list can be matched with their old values.
         ILookup<string, DocumentNode>? old = schema.ListType == ListType.Map && subject.Before is DocumentList before
             ? before.Elements.ToLookup(item => Documents.TextOf(ListKeys.Of(item, schema)))
             : null;

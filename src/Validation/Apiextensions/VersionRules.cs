@@ -141,7 +141,7 @@ internal sealed class VersionRules(
 
         if (parts.HasFlag(Parts.Selectable))
         {
-            // Equal fields may meet different schemas.
+            // The same selectable fields must be checked against each version's schema if those differ.
             foreach (CustomResourceDefinitionVersion each in
                 _common.HasFlag(Parts.Selectable) && !_common.HasFlag(Parts.Schema) ? _all : [version])
             {

@@ -46,7 +46,9 @@ internal sealed class APIServiceRules : RulesOf<APIService>
         CheckTrust(spec, faults);
     }
 
-    /// <summary>A name that no path can have is refused for that alone.</summary>
+    /// <summary>
+    /// A name that is not a valid path segment already gets an error for that, and no second one here.
+    /// </summary>
     private static void CheckName(string field, string found, string wanted, FieldFaults faults)
     {
         if (found.Length > 0 && found != wanted && Names.FaultsOfPathSegment(found).Count == 0)

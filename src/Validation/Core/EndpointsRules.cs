@@ -23,7 +23,10 @@ internal sealed class EndpointsRules : RulesOf<Endpoints>
         }
     }
 
-    /// <summary>The API server's own endpoints may be loopback addresses, and can still get a label.</summary>
+    /// <summary>
+    /// Only changed subsets are checked, so that the API server's own endpoints, which may be loopback addresses, can
+    /// still be labelled.
+    /// </summary>
     protected override void CheckChange(Endpoints value, Endpoints before, FieldFaults faults)
     {
         if (!ListCodec.AreEqual(value.Subsets, before.Subsets, EndpointSubset.AreEqual))

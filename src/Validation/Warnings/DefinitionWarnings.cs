@@ -14,7 +14,7 @@ internal static class DefinitionWarnings
             .Select(static part => part.Format).Distinct().Where(static format => StringFormats.Find(format) is null)
             .Select(static format => $"unrecognized format {GoStrings.Quote(format)}");
 
-    /// <summary>What built-in kinds refuse in a finalizer.</summary>
+    /// <summary>Warns about finalizer names that built-in kinds refuse.</summary>
     public static IEnumerable<string> OfFinalizers(IEnumerable<string> finalizers) => finalizers
         .Where(static name => name is not ("kubernetes" or "orphan" or "foregroundDeletion")
             && !name.Contains('/', StringComparison.Ordinal))

@@ -65,16 +65,16 @@ internal sealed class CompiledRule
     /// <summary>Below the value; empty for the value itself.</summary>
     public string FieldPath { get; } = "";
 
-    /// <summary>What compiling took.</summary>
+    /// <summary>The steps that compiling took.</summary>
     public long Steps { get; }
 
-    /// <summary>It is about a change.</summary>
+    /// <summary>It is a transition rule.</summary>
     public bool UsesOldSelf => Program?.Uses(OldSelf) == true;
 
     /// <summary>How errors name it.</summary>
     public string Title => (Source.Message.Length > 0 ? Source.Message : Source.Rule).Trim();
 
-    /// <summary>The rules of a served schema, compiled when a value first meets them.</summary>
+    /// <summary>The rules of a served schema, compiled on first use.</summary>
     public static CompiledRule[] Of(SchemaView view) => (view.IsResource ? OfResources : OfParts).GetOrAdd(
         view.Schema,
         static (schema, view) =>

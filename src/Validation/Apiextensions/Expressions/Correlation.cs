@@ -11,7 +11,7 @@ internal sealed class Correlation(DocumentNode value, DocumentNode before, Schem
     /// <summary>Keyed lists may have another order. What the schema does not describe counts as changed.</summary>
     public bool IsUnchanged => _isUnchanged ??= AreEqual(value, before, schema);
 
-    /// <summary>Finds the former item for an item of a list; only those of keyed lists have one.</summary>
+    /// <summary>Finds the old item that corresponds to an item of a list; only those of keyed lists have one.</summary>
     public static Func<DocumentNode, DocumentNode?> FormerItems(DocumentNode? before, Schema list)
     {
         if (list.ListType != ListType.Map || before is not DocumentList former)

@@ -8,13 +8,13 @@ using Keelson.Objects.Schemas;
 namespace Keelson.Validation.Apiextensions.Expressions;
 
 /// <summary>
-/// Evaluates the x-kubernetes-validations that an object meets (apiextensions-apiserver,
-/// pkg/apiserver/schema/cel/validation.go). Methods that return false have run out of budget, and no rule runs after.
+/// Evaluates the x-kubernetes-validations that apply to an object (apiextensions-apiserver,
+/// pkg/apiserver/schema/cel/validation.go). A method returns false when the budget is used up; no rule runs after that.
 /// </summary>
 /// <param name="budget">For all rules together.</param>
 /// <param name="faults">Receives the errors.</param>
 /// <param name="forgiven">
-/// Receives the failures of values that an update leaves as they were; null to forgive none.
+/// Receives the failures of values that an update leaves unchanged; null turns ratcheting off.
 /// </param>
 internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, FieldFaults? forgiven = null)
 {
@@ -171,7 +171,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         CelResult? written = rule.Message?.Evaluate(bindings, budget);
         if (budget.IsExceeded || written?.IsTooExpensive == true)
         {
-            // Never forgiven: the rules that are left would not be checked, and the object would pass.
+            // Never ratcheted: the remaining rules would not be checked, and the object would pass.
             faults.Invalid(field, place.View.TypeName, budget.IsExceeded
                 ? $"messageExpression evaluation failed due to running out of cost budget, {NoFurtherRules}"
                 : $"{NoFurtherRules} due to call cost exceeds limit for messageExpression: "
@@ -191,11 +191,11 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
     }
 
     /// <param name="Value">A part of the object.</param>
-    /// <param name="Before">What it replaces, if that can be told.</param>
+    /// <param name="Before">Its old value, if the two can be correlated.</param>
     /// <param name="View">Its schema.</param>
     /// <param name="Field">Null for the object itself.</param>
     /// <param name="Nearest">
-    /// It, or the nearest part above that replaces one. Never the object, whose metadata changes.
+    /// This part, or its nearest ancestor that has an old value. Never the whole object, whose metadata changes.
     /// </param>
     private sealed record Place(
         DocumentNode Value, DocumentNode? Before, SchemaView View, FieldPath? Field, Correlation? Nearest = null)

@@ -58,7 +58,7 @@ internal sealed class ExpressionRules
 
     private static ulong Times(ulong cost, ulong count) => ulong.CreateSaturating((UInt128)cost * count);
 
-    /// <summary>A default must pass as a new value, and as one that stays.</summary>
+    /// <summary>A default must be valid both as a new value and as an unchanged one.</summary>
     private static void CheckDefaults(Place place, CelBudget budget, FieldFaults faults)
     {
         if (place.View.Schema.Default is { } value)
@@ -80,7 +80,7 @@ internal sealed class ExpressionRules
         }
     }
 
-    /// <param name="place">Checked with all below it, which come first.</param>
+    /// <param name="place">Checked with its descendants, which come first.</param>
     /// <param name="wellFormed">Receives the places with rules at and below which nothing is wrong.</param>
     /// <param name="faults">Receives the errors.</param>
     private static void CheckForms(Place place, List<Place> wellFormed, FieldFaults faults)
@@ -144,7 +144,7 @@ internal sealed class ExpressionRules
         faults.InvalidIf(field, path, RuleFieldPath.Resolve(path, schema) is null ? "must be a valid path" : null);
     }
 
-    /// <summary>As upstream shows its internal form: by Go's JSON, which escapes what HTML has a meaning for.</summary>
+    /// <summary>As upstream prints its internal form: with Go's JSON encoder, which escapes HTML characters.</summary>
     private static FieldValue Show(ValidationRule rule) => FieldValue.Of(
         FieldValue.Of(rule, Write).Text,
         static (json, text) => json.Raw(Encoding.UTF8.GetBytes(

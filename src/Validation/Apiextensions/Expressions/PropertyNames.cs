@@ -18,7 +18,7 @@ internal static class PropertyNames
         : Marks.Aggregate(
             name, static (text, mark) => text.Replace(mark.Plain, mark.Escaped, StringComparison.Ordinal));
 
-    /// <summary>What is no escape stays, so a reserved word names its property too.</summary>
+    /// <summary>Text that is not an escape is kept, so an unescaped reserved word also names its property.</summary>
     public static string Unescape(string field)
     {
         if (!field.Contains("__", StringComparison.Ordinal))

@@ -71,7 +71,9 @@ internal sealed class SchemaListValue : CelList
         bool IsSame(int left, int right) => left == right || items[left].IsEqualTo(items[right], meter);
     }
 
-    /// <summary>The same for equal items. Lists and maps, which a set can have too, all have the same text.</summary>
+    /// <summary>
+    /// Equal items have the same key. Lists and maps, which a set can contain too, all share one key.
+    /// </summary>
     private string KeyOf(CelValue item, Meter meter)
     {
         meter.AllocateValues(1);

@@ -4,7 +4,8 @@ using Keelson.Objects.Patches;
 namespace Keelson.Validation.Apiextensions.Expressions;
 
 /// <summary>
-/// An object or a map with a schema. Members that the schema does not know are compared, but not seen.
+/// An object or a map with a schema. Members that the schema does not know count for equality, but rules cannot access
+/// them.
 /// </summary>
 internal sealed class SchemaMapValue(DocumentObject value, SchemaView view) : CelMap
 {

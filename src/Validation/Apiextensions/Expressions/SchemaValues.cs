@@ -9,7 +9,7 @@ namespace Keelson.Validation.Apiextensions.Expressions;
 /// <summary>JSON as the values that its schema says (apiserver, pkg/cel/common/valuesunstructured.go).</summary>
 internal static partial class SchemaValues
 {
-    /// <summary>The last name of each unit may go on, as in "days".</summary>
+    /// <summary>The last name of each unit is a prefix: "days" matches too.</summary>
     private static readonly (string[] Names, long Nanoseconds)[] Units =
     [
         (["NS", "NANO"], 1), (["US", "MICRO"], 1_000), (["MS", "MILLI"], 1_000_000),
@@ -50,7 +50,7 @@ internal static partial class SchemaValues
             (text.Length == 0 ? new CelTimestamp(0, 0) : CelTimestamp.Parse(text) ?? CelTimestamp.Parse($"{text}Z"))
             ?? new CelError($"Invalid date-time formatted string {text}: expected a time such as 2006-01-02T15:04:05Z"),
 
-        // Upstream takes the alphabet for URLs only, and so fails on values that its check of the format lets pass.
+        // Upstream decodes only URL-safe base64, and so fails on values that its format check accepts.
         "byte" => text.Replace('-', '+').Replace('_', '/') is var standard && Base64.IsValid(standard)
             ? new CelBytes(Convert.FromBase64String(standard))
             : new CelError($"Invalid byte formatted string {text}: illegal base64 data"),

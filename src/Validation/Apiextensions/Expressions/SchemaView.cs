@@ -23,7 +23,7 @@ internal readonly record struct SchemaView(Schema Schema, bool IsResource)
     /// <summary>Of the items of a list, or the values of a map.</summary>
     public SchemaView? Element => (Schema.Items ?? Schema.Values) is { } element ? Of(element) : null;
 
-    /// <summary>Rules do not see what has no type, or a list or a map of such.</summary>
+    /// <summary>Rules cannot see values without a type, or lists and maps of such values.</summary>
     public bool HasType => Schema.Type != SchemaType.Any && (Element?.HasType ?? Schema.Type != SchemaType.Array);
 
     public string TypeName => Schema.Type switch
@@ -37,7 +37,9 @@ internal readonly record struct SchemaView(Schema Schema, bool IsResource)
         _ => "",
     };
 
-    /// <summary>If one is missing, what the schema says about the others, their lengths too, does not count.</summary>
+    /// <summary>
+    /// Unless all of these are declared, the schema's declarations of the others are ignored, including their lengths.
+    /// </summary>
     private bool DeclaresNames => IsText(Schema, "apiVersion") && IsText(Schema, "kind")
         && Schema.Properties.GetValueOrDefault("metadata") is { } metadata
         && IsText(metadata, "name") && IsText(metadata, "generateName");
