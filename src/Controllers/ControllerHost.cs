@@ -167,8 +167,8 @@ public sealed class ControllerHost : IAsyncDisposable
     public static IReadOnlyCollection<string> Names => All.Keys;
 
     /// <summary>
-    /// Works until it is cancelled, and may be called again then. Leaders of an election had better begin each term
-    /// with new caches: others have written meanwhile, and old ones may be a moment behind.
+    /// Runs until cancelled, and may then be called again. With leader election, each term should start with new
+    /// caches: others have written in the meantime, and old caches may lag.
     /// </summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -183,7 +183,7 @@ public sealed class ControllerHost : IAsyncDisposable
             }
 
             _options.Informers.Start();
-            // Nobody has to wait for the cache of a kind that vanishes now.
+            // Start discovery first, so that the wait below ends if a kind is removed meanwhile.
             asking = _discovery.RunAsync(cancellation);
             await _options.Informers.WaitForBuiltInAsync(cancellation);
             asking = Task.WhenAll(asking, _discovery.FillAsync(cancellation));

@@ -20,16 +20,18 @@ public sealed record ControllerHostOptions
     /// </summary>
     public required Func<string, ApiClient> ClientOf { get; init; }
 
-    /// <summary>May be shared with others in the process. Their owner ends them.</summary>
+    /// <summary>May be shared with others in the process. Their owner stops them.</summary>
     public required SharedInformers Informers { get; init; }
 
     /// <summary>Some of <see cref="ControllerHost.Names"/>; all by default.</summary>
     public IReadOnlyCollection<string> Controllers { get; init; } = ControllerHost.Names;
 
-    /// <summary>In PEM form: by these, pods recognise the API server.</summary>
+    /// <summary>The CA certificates, in PEM form, with which pods verify the API server.</summary>
     public required string RootCertificates { get; init; }
 
-    /// <summary>Whether claims can get directories of the nodes, by a default class that is made for that.</summary>
+    /// <summary>
+    /// Whether claims can be provisioned as directories on nodes, through a default class created for that.
+    /// </summary>
     public bool HasProvisioner { get; init; } = true;
 
     /// <summary>Who signs the certificates that users and nodes ask for; nobody by default.</summary>
@@ -38,10 +40,10 @@ public sealed record ControllerHostOptions
     /// <summary>The API server's key for the tokens of service accounts; without it, secrets get none.</summary>
     public RSA? TokenKey { get; init; }
 
-    /// <summary>After which a token that an earlier version of Kubernetes made is invalid, if nobody uses it.</summary>
+    /// <summary>How long a legacy service account token may go unused before it is invalidated.</summary>
     public TimeSpan UnusedTokenLife { get; init; } = TimeSpan.FromDays(365);
 
-    /// <summary>How fast nodes that are not ready lose their pods.</summary>
+    /// <summary>Rate limits for evicting pods from nodes that are not ready.</summary>
     public EvictionLimits Evictions { get; init; } = new();
 
     public AutoscalerOptions Autoscalers { get; init; } = new();

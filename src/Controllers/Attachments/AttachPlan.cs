@@ -5,15 +5,15 @@ using Keelson.Objects.StorageV1;
 namespace Keelson.Controllers.Attachments;
 
 /// <summary>
-/// Asks the driver of one volume, by a VolumeAttachment, to attach it to the nodes of its pods. A volume that only one
-/// node may have waits until its last attachment is gone (kubernetes,
-/// pkg/controller/volume/attachdetach/reconciler/reconciler.go: attachDesiredVolumes).
+/// Creates the VolumeAttachments that attach one volume to the nodes of its pods. A single-node volume waits until its
+/// last attachment is gone (kubernetes, pkg/controller/volume/attachdetach/reconciler/reconciler.go:
+/// attachDesiredVolumes).
 /// </summary>
 internal static class AttachPlan
 {
     private const string Failed = "FailedAttachVolume";
 
-    /// <summary>After that the pods hear that the driver does not answer. It is still waited for.</summary>
+    /// <summary>After this time, pods get an event that the driver has not answered. The wait continues.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     /// <param name="uses">All of the volume.</param>
@@ -44,7 +44,7 @@ internal static class AttachPlan
             }
             else if (holders.Contains(use.Node))
             {
-                // This plan asks for it already.
+                // This plan already creates the attachment.
             }
             else if (holders.Count == 0 || IsForManyNodes(use.Volume))
             {
@@ -78,7 +78,7 @@ internal static class AttachPlan
         },
     };
 
-    /// <summary>Pods that run have heard of it, if only from an earlier controller.</summary>
+    /// <summary>Running pods have already had their event, possibly from an earlier controller.</summary>
     private static Report[] ProgressOf(VolumeUse use, VolumeAttachment attachment, bool isLate) => attachment switch
     {
         _ when use.Pod.Status.Phase == "Running" => [],
@@ -102,7 +102,7 @@ internal static class AttachPlan
     private static Report Failure(VolumeUse use, string why) => Report.Warning(
         use.Pod, Failed, $"AttachVolume.Attach failed for volume \"{use.Volume.Metadata.Name}\" : {why}");
 
-    /// <summary>The names of pods in other namespaces are not for the owner of this one.</summary>
+    /// <summary>Does not reveal the names of pods in other namespaces to this pod's owner.</summary>
     private static Report Conflict(VolumeUse use, VolumeUse[] others)
     {
         string[] near =

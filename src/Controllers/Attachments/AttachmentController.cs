@@ -16,7 +16,7 @@ namespace Keelson.Controllers.Attachments;
 /// </summary>
 internal sealed class AttachmentController : IController
 {
-    /// <summary>In the place of a key's namespace.</summary>
+    /// <summary>Used as a key's namespace, to tell volume keys from node keys.</summary>
     private const string OfVolume = "volume";
 
     private const string ByVolume = "csi-volume";
@@ -31,7 +31,7 @@ internal sealed class AttachmentController : IController
     private readonly ILister<VolumeAttachment> _attachments;
     private readonly Func<PersistentVolumeClaim, IReadOnlyList<Pod>> _podsOf;
 
-    /// <summary>By volume: what its waiting pods have been told.</summary>
+    /// <summary>By volume: the events already reported to its waiting pods.</summary>
     private readonly ConcurrentDictionary<string, Dictionary<string, string>> _told = new(StringComparer.Ordinal);
 
     /// <summary>By node: since when its volumes are no longer needed.</summary>

@@ -6,7 +6,7 @@ using Keelson.Objects.StorageV1;
 namespace Keelson.Controllers.Attachments;
 
 /// <summary>
-/// Tells a node in its status which volumes are attached, and detaches those that it has done with (kubernetes,
+/// Lists the attached volumes in a node's status, and detaches those that the node no longer uses (kubernetes,
 /// pkg/controller/volume/attachdetach/reconciler/reconciler.go: reconcile).
 /// </summary>
 /// <remarks>
@@ -61,7 +61,7 @@ internal static class DetachPlan
         : node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true ? null
         : UnmountWait;
 
-    /// <summary>Entries that are not of CSI volumes are somebody else's.</summary>
+    /// <summary>Entries for non-CSI volumes belong to other controllers.</summary>
     private static Write[] List(Node? node, List<string> attached)
     {
         List<AttachedVolume> listed = node?.Status.VolumesAttached ?? [];

@@ -14,7 +14,7 @@ internal sealed record VolumeUse(Pod Pod, PersistentVolume Volume)
 {
     public string Node => Pod.Spec.NodeName;
 
-    /// <summary>As the statuses of nodes have it.</summary>
+    /// <summary>The name used in node statuses.</summary>
     public string VolumeName => NameOf(Volume)!;
 
     public string AttachmentName => AttachmentOf(VolumeName, Node);

@@ -8,7 +8,7 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Autoscalers;
 
-/// <summary>Lets each autoscaler look at its metrics at intervals, and at once when its spec changes.</summary>
+/// <summary>Evaluates each autoscaler's metrics at intervals, and at once when its spec changes.</summary>
 internal sealed class AutoscalerController(Watches watches, AutoscalerOptions options, TimeProvider time) : IController
 {
     private readonly ILister<HorizontalPodAutoscaler> _autoscalers = watches.Follow<HorizontalPodAutoscaler>();
@@ -25,7 +25,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
 
         Look? last = _looks.GetValueOrDefault(key);
         last = last?.Autoscaler.Metadata.Uid == autoscaler.Metadata.Uid ? last : null;
-        // Its own status wakes it too, and a metric that changes all the time would keep it running.
+        // Its own status writes requeue it too, so a constantly changing metric would cause a busy loop.
         if (last is not null && last.Autoscaler.Spec.DeepEquals(autoscaler.Spec) && Wait(last) > TimeSpan.Zero)
         {
             return;
@@ -93,7 +93,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
     {
         public required ScaleHistory History { get; init; }
 
-        /// <summary>Until the next look.</summary>
+        /// <summary>The delay until the next evaluation.</summary>
         public TimeSpan Pause { get; init; }
     }
 }

@@ -6,11 +6,9 @@ public sealed record AutoscalerOptions
     /// <summary>How often each one reads its metrics.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>
-    /// For how long the load must have been lower before pods go, unless an autoscaler says so itself.
-    /// </summary>
+    /// <summary>The scale-down stabilization window, unless an autoscaler sets its own.</summary>
     public TimeSpan ScaleDownWindow { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>By which part of its target a metric may differ before anything happens.</summary>
+    /// <summary>The fraction by which a metric may differ from its target before any scaling.</summary>
     public double Tolerance { get; init; } = 0.1;
 }

@@ -6,14 +6,14 @@ using Scale = Keelson.Objects.AutoscalingV1.Scale;
 namespace Keelson.Controllers.Autoscalers;
 
 /// <summary>
-/// One look of a HorizontalPodAutoscaler at its target (kubernetes, pkg/controller/podautoscaler/horizontal.go:
+/// One evaluation of a HorizontalPodAutoscaler (kubernetes, pkg/controller/podautoscaler/horizontal.go:
 /// reconcileAutoscaler).
 /// </summary>
 internal sealed class AutoscalerPlan
 {
     /// <summary>
-    /// So soon after a change there is one more look, which upstream lacks: its status shows the old number of pods for
-    /// a whole interval. The rates of change stay the same.
+    /// The delay of one extra evaluation after scaling. Upstream has none, so its status shows the old replica count
+    /// for a whole interval. Scaling rates are not affected.
     /// </summary>
     private static readonly TimeSpan SecondLook = TimeSpan.FromSeconds(4);
 
@@ -35,7 +35,9 @@ internal sealed class AutoscalerPlan
 
     private HorizontalPodAutoscalerSpec Spec => _before.Spec;
 
-    /// <summary>A target without pods is left alone, and one outside the bounds is scaled whatever they say.</summary>
+    /// <summary>
+    /// A target with zero replicas is left alone; one outside the bounds is scaled regardless of metrics.
+    /// </summary>
     public static bool NeedsMetrics(HorizontalPodAutoscalerSpec spec, Scale scale) =>
         scale.Spec.Replicas >= Math.Max(1, spec.MinReplicas ?? 1) && scale.Spec.Replicas <= spec.MaxReplicas;
 
@@ -126,7 +128,7 @@ internal sealed class AutoscalerPlan
     }
 
     /// <summary>
-    /// The metric that asks for the most pods. While one is missing, the others cannot take pods away.
+    /// The metric that proposes the most replicas. There is no scale-down while any metric is missing.
     /// </summary>
     private MetricVerdict? Weigh(IReadOnlyList<MetricReading> readings, ScaledPods pods)
     {

@@ -4,7 +4,7 @@ using Keelson.Objects.Selection;
 namespace Keelson.Controllers.Autoscalers;
 
 /// <summary>
-/// What one metric of an autoscaler comes to, in upstream's words, which people search for (kubernetes,
+/// The result for one metric of an autoscaler. Texts match upstream's, because users search for them (kubernetes,
 /// pkg/controller/podautoscaler/horizontal.go: computeReplicasForMetric).
 /// </summary>
 /// <param name="Proposal">Its number of pods, or its fault.</param>
@@ -13,7 +13,7 @@ namespace Keelson.Controllers.Autoscalers;
 /// <param name="Status">For the autoscaler's status; empty after a fault.</param>
 internal sealed record MetricVerdict(ReplicaProposal Proposal, string Name, string Subject, MetricStatus Status)
 {
-    /// <summary>Of the event and condition that tell of a fault.</summary>
+    /// <summary>The reason for the event and condition that report a failure.</summary>
     public string Reason { get; private init; } = "";
 
     public static MetricVerdict Of(MetricSpec spec, MetricReading reading, ReplicaCalculator calculator)

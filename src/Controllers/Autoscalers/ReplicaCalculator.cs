@@ -6,7 +6,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Autoscalers;
 
 /// <summary>
-/// From a metric and its target to a number of pods (kubernetes, pkg/controller/podautoscaler/replica_calculator.go).
+/// Computes a replica count from a metric and its target (kubernetes,
+/// pkg/controller/podautoscaler/replica_calculator.go).
 /// </summary>
 /// <param name="pods">Of the autoscaler's target.</param>
 /// <param name="tolerance">See <see cref="AutoscalerOptions.Tolerance"/>.</param>
@@ -15,10 +16,12 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
 {
     private const string NoPods = "no pods returned by selector while calculating replica count";
 
-    /// <summary>So long after its start, a pod's use of processors counts only from when it was ready.</summary>
+    /// <summary>For this long after a pod starts, only CPU samples taken since it became ready count.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromMinutes(5);
 
-    /// <summary>A pod that is not ready since no later than this after its start has never been.</summary>
+    /// <summary>
+    /// An unready pod whose readiness last changed within this time of its start has never been ready.
+    /// </summary>
     private static readonly TimeSpan FirstReadiness = TimeSpan.FromSeconds(30);
 
     private int Current => pods.Scale.Spec.Replicas;
@@ -68,7 +71,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
             new MetricValueStatus { AverageValue = AmountOf(Average(groups.Values), resource) });
     }
 
-    /// <summary>For one value, of which more pods make less.</summary>
+    /// <summary>For a Value target: a single value that falls as pods are added.</summary>
     public ReplicaProposal ByValue(long milli, Quantity target)
     {
         double ratio = (double)milli / target.MilliValue;
@@ -79,7 +82,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
             : new ReplicaProposal(RoundUp(ratio * ready), current);
     }
 
-    /// <summary>For one value, of which each pod can take a share.</summary>
+    /// <summary>For an AverageValue target: a single value that is divided among the pods.</summary>
     public ReplicaProposal ByShare(long milli, Quantity target)
     {
         int present = pods.Scale.Status.Replicas;
@@ -103,8 +106,8 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     private bool IsTolerated(double ratio) => 1 - tolerance <= ratio && ratio <= 1 + tolerance;
 
     /// <summary>
-    /// Pods without a value that counts are assumed to speak against the change: idle if there would be more pods, and
-    /// fully used if there would be fewer. If the direction changes by that, nothing happens.
+    /// Pods without a usable value are assumed to dampen the change: idle when scaling up, fully used when scaling
+    /// down. If that reverses the direction, nothing is scaled.
     /// </summary>
     private int Decide(Groups groups, Func<Dictionary<string, long>, double> ratioOf, Func<string, long> fullUseOf)
     {

@@ -10,6 +10,6 @@ internal sealed record ReplicaProposal(int Replicas, MetricValueStatus Current, 
 {
     public static ReplicaProposal Failed(string why) => new(0, new MetricValueStatus(), why);
 
-    /// <summary>Says in front of a fault where it happened.</summary>
+    /// <summary>Prefixes the error, if any, with where it happened.</summary>
     public ReplicaProposal Within(string what) => Fault is null ? this : Failed($"{what}: {Fault}");
 }

@@ -2,7 +2,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.Autoscalers;
 
-/// <summary>What pods request, of which a utilization is a percentage.</summary>
+/// <summary>The pods' resource requests, which utilization is a percentage of.</summary>
 internal static class RequestedAmounts
 {
     /// <param name="pods">All must request the resource.</param>

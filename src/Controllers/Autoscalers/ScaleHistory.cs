@@ -13,16 +13,16 @@ internal sealed record ScaleHistory
 
     public static ScaleHistory Empty { get; } = new();
 
-    /// <summary>How many pods the metrics asked for, oldest first.</summary>
+    /// <summary>Recommended replica counts, oldest first.</summary>
     public IReadOnlyList<(TimeSpan At, int Replicas)> Wishes { get; private init; } = [];
 
     /// <summary>By how many pods the target was scaled; negative for down.</summary>
     public IReadOnlyList<(TimeSpan At, int Replicas)> Changes { get; private init; } = [];
 
-    /// <summary>A change that was planned. Only the next look at the target tells whether it was made.</summary>
+    /// <summary>A planned change. Only the next read of the target shows whether it was applied.</summary>
     private (TimeSpan At, int From, int To)? Planned { get; init; }
 
-    /// <summary>After a look at the target.</summary>
+    /// <summary>The history after reading the target's replica count.</summary>
     public ScaleHistory Seeing(int replicas, TimeSpan now) => this with
     {
         Wishes = Wishes.Count == 0 ? [(now, replicas)] : Wishes,
@@ -44,7 +44,7 @@ internal sealed record ScaleHistory
     public long ReplicasBefore(TimeSpan period, TimeSpan now, int present) =>
         present - Changes.Where(one => now - one.At < period).Sum(static one => (long)one.Replicas);
 
-    /// <summary>The wishes of the last seconds, with the present one.</summary>
+    /// <summary>The recommendations within the window, including the current one.</summary>
     public IEnumerable<int> WishesWithin(TimeSpan window, TimeSpan now, int present) =>
         Wishes.Where(one => now - one.At < window).Select(static one => one.Replicas).Append(present);
 }

@@ -4,8 +4,8 @@ using Keelson.Objects.AutoscalingV2;
 namespace Keelson.Controllers.Autoscalers;
 
 /// <summary>
-/// How much of what the metrics ask for is done now (kubernetes, pkg/controller/podautoscaler/horizontal.go:
-/// normalizeDesiredReplicas and normalizeDesiredReplicasWithBehaviors).
+/// Applies stabilization and rate limits to the recommended replica count (kubernetes,
+/// pkg/controller/podautoscaler/horizontal.go: normalizeDesiredReplicas and normalizeDesiredReplicasWithBehaviors).
 /// </summary>
 /// <param name="spec">Of the autoscaler.</param>
 /// <param name="current">The target's number of pods.</param>
@@ -15,10 +15,10 @@ namespace Keelson.Controllers.Autoscalers;
 internal sealed class ScaleLimits(
     HorizontalPodAutoscalerSpec spec, int current, ScaleHistory history, TimeSpan now, AutoscalerOptions options)
 {
-    /// <summary>Without a behavior, a target may double in each interval, or grow to so many pods.</summary>
+    /// <summary>Without a behavior, a target may double in each interval, or grow to this many pods.</summary>
     private const int GrowthMin = 4;
 
-    /// <summary>How far back wishes count.</summary>
+    /// <summary>How far back recommendations count.</summary>
     public TimeSpan Window => UpWindow > DownWindow ? UpWindow : DownWindow;
 
     private TimeSpan UpWindow => TimeSpan.FromSeconds(spec.Behavior?.ScaleUp?.StabilizationWindowSeconds ?? 0);
@@ -27,7 +27,7 @@ internal sealed class ScaleLimits(
         ? TimeSpan.FromSeconds(seconds)
         : options.ScaleDownWindow;
 
-    /// <summary>Follows a wish only as far as all recent ones agree.</summary>
+    /// <summary>Follows a recommendation only as far as all recent ones agree.</summary>
     public (int Replicas, ScaleFinding Why) Stabilize(int wish)
     {
         int most = history.WishesWithin(DownWindow, now, wish).Max();

@@ -30,7 +30,7 @@ public sealed class BalancerAddresses
     public override string ToString() => string.Join(',', _parts.Select(
         static part => part.More == 0 ? $"{part.At(0)}" : $"{part.At(0)}-{part.At(part.More)}"));
 
-    /// <summary>In the order in which they were named. There may be more than can be counted.</summary>
+    /// <summary>In the configured order. There may be too many to enumerate.</summary>
     internal IEnumerable<IPAddress> Of(AddressFamily family)
     {
         foreach (Stretch part in _parts.Where(part => part.Family == family))
@@ -84,7 +84,7 @@ public sealed class BalancerAddresses
         More = network.More - (network.Family == AddressFamily.InterNetwork ? 2u : 1u),
     };
 
-    /// <summary>An address, and so many more after it.</summary>
+    /// <summary>A range: its first address and the number of addresses after it.</summary>
     private readonly record struct Stretch(AddressFamily Family, UInt128 First, UInt128 More)
     {
         public bool Overlaps(Stretch other) =>

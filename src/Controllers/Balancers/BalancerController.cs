@@ -5,7 +5,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.Balancers;
 
-/// <summary>Gives load balancers their addresses by <see cref="BalancerPlan"/>. Without a pool it rests.</summary>
+/// <summary>Gives load balancers their addresses by <see cref="BalancerPlan"/>. Idle without a pool.</summary>
 internal sealed class BalancerController(Watches watches, BalancerAddresses? pool) : IController
 {
     /// <summary>The only key: two plans at a time could give one address away twice.</summary>

@@ -15,7 +15,7 @@ internal sealed class BalancerPlan
     private readonly List<Report> _reports = [];
 
     /// <summary>
-    /// Also those that this plan takes back: that write may fail, so only the next plan gives them to another.
+    /// Includes addresses that this plan revokes: that write may fail, so only the next plan reassigns them.
     /// </summary>
     private readonly HashSet<IPAddress> _taken;
 
@@ -75,7 +75,7 @@ internal sealed class BalancerPlan
 
     private static string NameOf(AddressFamily family) => family == AddressFamily.InterNetwork ? "IPv4" : "IPv6";
 
-    /// <summary>One with a class, or with an address from elsewhere, has another balancer.</summary>
+    /// <summary>A service with a class, or with an address from elsewhere, belongs to another load balancer.</summary>
     private bool IsServed(Service service) =>
         service.Spec is { Type: "LoadBalancer", LoadBalancerClass: null } && _pool != BalancerAddresses.Empty
         && (service.Status.LoadBalancer.Ingress ?? []).TrueForAll(entry => IPAddress.TryParse(entry.Ip, out var address)
@@ -113,7 +113,7 @@ internal sealed class BalancerPlan
             return [];
         }
 
-        // A family that the service can do without is no fault of the pool.
+        // It is no error if the pool lacks a family that the service does not require.
         AddressFamily[] offered = [.. families.Where(family => _pool.Of(family).Any())];
         return
         [

@@ -6,8 +6,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.Balancers;
 
 /// <summary>
-/// The addresses of a load balancer in its service's status. A condition names those that are from the pool: by it
-/// they are known after the pool has changed, and nodes know for which they may answer on their link.
+/// The addresses of a load balancer in its service's status. A condition names those that are from the pool: it
+/// identifies them after the pool has changed, and tells nodes which ones they may announce on their link.
 /// </summary>
 internal static class BalancerStatus
 {
@@ -26,7 +26,7 @@ internal static class BalancerStatus
         (texts ?? []).Select(static text => IPAddress.TryParse(text, out IPAddress? one) ? one : null)
             .OfType<IPAddress>();
 
-    /// <summary>A copy in which these are the pool's addresses.</summary>
+    /// <summary>A copy of the service with these addresses assigned from the pool.</summary>
     /// <param name="service">As it is.</param>
     /// <param name="addresses">Empty for none.</param>
     /// <param name="isOthers">Says which of its entries are not the pool's, and stay.</param>

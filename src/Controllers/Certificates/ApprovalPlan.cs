@@ -6,7 +6,7 @@ using Keelson.Objects.Credentials;
 namespace Keelson.Controllers.Certificates;
 
 /// <summary>
-/// Approves the client certificates of nodes, if their authors have the right to such a one (kubernetes,
+/// Approves the client certificates of nodes, if the requester is authorized to get one (kubernetes,
 /// pkg/controller/certificates/approver).
 /// </summary>
 internal static class ApprovalPlan
@@ -23,7 +23,7 @@ internal static class ApprovalPlan
             return Plan.Nothing;
         }
 
-        // The right may be given later, which changes no request. The longer it waits, the more rarely it is asked for.
+        // Permission may be granted later without a change to the request, so poll, less often as it ages.
         double waited = now.Since(value.Metadata.CreationTimestamp ?? now).TotalSeconds;
         var later = new Plan { Again = TimeSpan.FromSeconds(Math.Clamp(waited, 1, PauseSecondsMax)) };
         Plan ofAny = Ask(value, "nodeclient", "kubelet", later);

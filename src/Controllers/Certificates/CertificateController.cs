@@ -5,7 +5,7 @@ using Keelson.Objects.CertificatesV1;
 
 namespace Keelson.Controllers.Certificates;
 
-/// <summary>Looks after requests for certificates by one of their plans: approving, signing or deleting.</summary>
+/// <summary>Reconciles certificate signing requests with one of three plans: approve, sign or delete.</summary>
 internal sealed class CertificateController(Watches watches, Func<CertificateSigningRequest, Moment, Plan> planOf)
     : IController
 {

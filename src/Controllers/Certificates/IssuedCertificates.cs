@@ -41,7 +41,7 @@ internal static class IssuedCertificates
         ["netscape sgc"] = "2.16.840.1.113730.4.1",
     };
 
-    /// <summary>In PEM form. It is never that of an authority.</summary>
+    /// <summary>In PEM form. Never a CA certificate.</summary>
     public static byte[] Sign(
         SigningRequest asked, List<string> usages, X509Certificate2 authority, DateTimeOffset from, DateTimeOffset to)
     {
@@ -61,7 +61,7 @@ internal static class IssuedCertificates
         return Encoding.ASCII.GetBytes(signed.ExportCertificatePem() + "\n");
     }
 
-    /// <summary>Of the first certificate of a chain; null if it cannot be read.</summary>
+    /// <summary>The expiry of the first certificate in a chain; null if it cannot be read.</summary>
     public static DateTimeOffset? EndOf(byte[] pem)
     {
         try

@@ -10,7 +10,7 @@ internal static class SigningPlan
     /// <summary>Tolerates differences between clocks.</summary>
     private static readonly TimeSpan Backdating = TimeSpan.FromMinutes(5);
 
-    /// <summary>Certificates with shorter lives get the backdating on top.</summary>
+    /// <summary>For lifetimes shorter than this, backdating does not count against the lifetime.</summary>
     private static readonly TimeSpan Short = TimeSpan.FromHours(8);
 
     public static Plan Of(CertificateSigningRequest value, SigningAuthorities authorities, DateTimeOffset now)

@@ -9,8 +9,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.Cloud;
 
 /// <summary>
-/// Asks a cloud for the load balancer of each service, again when the service or the nodes change. Without such a cloud
-/// it rests.
+/// Asks a cloud for the load balancer of each service, again when the service or the nodes change. Idle unless the
+/// cloud has load balancers.
 /// </summary>
 internal sealed class CloudBalancerController : IController
 {
@@ -92,7 +92,7 @@ internal sealed class CloudBalancerController : IController
         return [];
     }
 
-    /// <summary>Until a call that failed is repeated. The pause doubles.</summary>
+    /// <summary>The time until a failed call is retried, with exponential backoff.</summary>
     private TimeSpan Wait(Call failed)
     {
         double pause = Pause.AfterFailures(failed.Failures).TotalSeconds;
@@ -104,7 +104,7 @@ internal sealed class CloudBalancerController : IController
     {
         public long At { get; init; }
 
-        /// <summary>In a row.</summary>
+        /// <summary>Consecutive failures.</summary>
         public int Failures { get; init; }
 
         /// <summary>Clouds take their settings from annotations.</summary>

@@ -4,8 +4,9 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Cloud;
 
 /// <summary>
-/// What a service is told of its load balancer in a cloud. A finalizer is there before the balancer, and goes after it:
-/// a balancer that outlived its service would cost money for ever (k8s.io/cloud-provider, controllers/service).
+/// Records a cloud load balancer in its service. A finalizer is added before the balancer is created and removed after
+/// it is deleted: a balancer that outlived its service would cost money for ever (k8s.io/cloud-provider,
+/// controllers/service).
 /// </summary>
 internal static class CloudBalancerPlan
 {
@@ -55,7 +56,7 @@ internal static class CloudBalancerPlan
         return Save(copy, Report.Normal(service, "DeletedLoadBalancer", "Deleted load balancer"));
     }
 
-    /// <summary>The controller's role may write only the status, which takes the metadata along.</summary>
+    /// <summary>The controller's role may write only the status subresource, which also updates the metadata.</summary>
     private static Plan Save(Service service, Report done) =>
         new() { Writes = [new Write.UpdateStatus(service) { Done = done }] };
 }

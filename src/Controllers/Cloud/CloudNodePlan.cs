@@ -4,8 +4,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Cloud;
 
 /// <summary>
-/// Tells a node what its cloud knows, and deletes it when its machine is gone (k8s.io/cloud-provider, controllers/node
-/// and controllers/nodelifecycle).
+/// Copies the cloud's data about a machine to its node, and deletes the node when its machine is gone
+/// (k8s.io/cloud-provider, controllers/node and controllers/nodelifecycle).
 /// </summary>
 internal static class CloudNodePlan
 {

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Keelson.Controllers.Cloud;
 
-/// <summary>The way to the pods of a node.</summary>
+/// <summary>A route to the pods of a node.</summary>
 /// <param name="Node">Its name.</param>
 /// <param name="Pods">One of its podCIDRs.</param>
 /// <param name="Gateway">Its internal address of that family.</param>

@@ -5,7 +5,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.Cloud;
 
-/// <summary>Keeps a cloud's routes as <see cref="CloudRoutePlan"/> says. Without any it rests.</summary>
+/// <summary>Keeps a cloud's routes as <see cref="CloudRoutePlan"/> says. Idle unless the cloud has routes.</summary>
 internal sealed class CloudRouteController : IController
 {
     /// <summary>The only key: the cloud is told all routes at once.</summary>

@@ -5,7 +5,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Cloud;
 
 /// <summary>
-/// Which routes a cloud shall have, and what nodes are told of theirs (k8s.io/cloud-provider, controllers/route).
+/// Decides which routes a cloud should have, and reports their state on the nodes (k8s.io/cloud-provider,
+/// controllers/route).
 /// </summary>
 internal static class CloudRoutePlan
 {

@@ -3,12 +3,12 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Cloud;
 
 /// <summary>
-/// What the cluster's machines stand in. Calls come from several threads, and are repeated after a failure, which is an
-/// <see cref="IOException"/> with a message for users.
+/// The cloud that hosts the cluster's machines. Calls come from several threads, and are repeated after a failure,
+/// which is an <see cref="IOException"/> with a message for users.
 /// </summary>
 public interface ICloudProvider
 {
-    /// <summary>Null if nodes find their own ways to each other's pods.</summary>
+    /// <summary>Null if nodes route pod traffic to each other without the cloud.</summary>
     ICloudRoutes? Routes { get; }
 
     /// <summary>Null if it has none.</summary>

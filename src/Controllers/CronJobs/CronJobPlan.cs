@@ -4,14 +4,14 @@ using Keelson.Objects.BatchV1;
 namespace Keelson.Controllers.CronJobs;
 
 /// <summary>
-/// Starts a job for the last time that a CronJob was due (kubernetes, pkg/controller/cronjob). Unlike the durations of
-/// other plans, schedules go by the date.
+/// Starts a job for a CronJob's most recent scheduled time (kubernetes, pkg/controller/cronjob). Unlike durations in
+/// other plans, schedules follow the wall clock.
 /// </summary>
 internal sealed class CronJobPlan
 {
     private const int MissedTimesMax = 100;
 
-    /// <summary>Timers do not notice when the date is set, or the machine sleeps.</summary>
+    /// <summary>Timers do not notice when the wall clock is set or the machine sleeps.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
 
     private readonly CronJob _cron;

@@ -5,7 +5,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.CronJobs;
 
-/// <summary>What a CronJob says of its jobs (kubernetes, pkg/controller/cronjob: syncCronJob).</summary>
+/// <summary>Computes a CronJob's status from its jobs (kubernetes, pkg/controller/cronjob: syncCronJob).</summary>
 internal static class CronJobProgress
 {
     /// <param name="cron">With its present status.</param>

@@ -20,10 +20,10 @@ internal abstract record Schedule
     /// <summary>The first time after the given one; null if none comes within five years.</summary>
     public abstract DateTimeOffset? Next(DateTimeOffset after);
 
-    /// <summary>The last time after one and not after the other; null if there is none.</summary>
+    /// <summary>The last scheduled time in the interval (after, until]; null if there is none.</summary>
     public abstract DateTimeOffset? Last(DateTimeOffset after, DateTimeOffset until);
 
-    /// <summary><c>@every 90m</c>: counts from the time before.</summary>
+    /// <summary><c>@every 90m</c>: counts from the previous time.</summary>
     public sealed record Every(long Seconds) : Schedule
     {
         public override DateTimeOffset? Next(DateTimeOffset after) =>
@@ -36,9 +36,7 @@ internal abstract record Schedule
         }
     }
 
-    /// <summary>
-    /// Goes by the clocks of a zone: a time that they skip does not come, and one that they repeat comes twice.
-    /// </summary>
+    /// <summary>Follows a time zone's local time: a skipped time never fires, and a repeated one fires twice.</summary>
     /// <param name="Fields">Minutes, hours, days, months and days of the week, with a bit for each value.</param>
     /// <param name="Zone">Whose clocks count.</param>
     public sealed record Calendar(IReadOnlyList<ulong> Fields, TimeZoneInfo Zone) : Schedule
@@ -56,7 +54,7 @@ internal abstract record Schedule
             while (time.Year <= after.Year + 5)
             {
                 DateTime clock = TimeZoneInfo.ConvertTime(time, Zone).DateTime;
-                // A day is not left in one step: its clocks may be put forward.
+                // Do not skip a whole day in one step: daylight saving time may shorten it.
                 int minutes = !HasDay(clock) ? (Math.Max(1, 21 - clock.Hour) * 60) - clock.Minute
                     : !Has(1, clock.Hour) ? 60 - clock.Minute
                     : !Has(0, clock.Minute) ? 1
@@ -90,7 +88,7 @@ internal abstract record Schedule
             return last;
         }
 
-        /// <summary>If both kinds of days are restricted, either is enough.</summary>
+        /// <summary>If both day of month and day of week are restricted, either may match.</summary>
         private bool HasDay(DateTime clock) => Has(3, clock.Month) && (Has(2, Star) || Has(4, Star)
             ? Has(2, clock.Day) && Has(4, (int)clock.DayOfWeek)
             : Has(2, clock.Day) || Has(4, (int)clock.DayOfWeek));

@@ -10,7 +10,7 @@ internal static class ScheduledJobs
 {
     private const string TimeAnnotation = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
-    /// <summary>The name tells the minute, so that no time gets two jobs.</summary>
+    /// <summary>The name contains the scheduled minute, so that no time gets two jobs.</summary>
     public static string NameOf(CronJob cron, DateTimeOffset time) =>
         string.Create(CultureInfo.InvariantCulture, $"{cron.Metadata.Name}-{time.ToUnixTimeSeconds() / 60}");
 

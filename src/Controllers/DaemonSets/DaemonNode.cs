@@ -27,7 +27,7 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
         Dictionary<string, Pod[]> byNode = pods
             .Where(static pod => !PodStates.HasEnded(pod) || pod.Metadata.DeletionTimestamp is null)
             .OrderBy(static pod => pod.Spec.NodeName.Length == 0).ThenBy(static pod => pod.Metadata.CreationTimestamp)
-            // Times have whole seconds, and a rollout may begin within one.
+            // Timestamps have whole seconds, so pods of two generations may tie.
             .ThenBy(DaemonPods.GenerationOf).ThenBy(static pod => pod.Metadata.Name, StringComparer.Ordinal)
             .GroupBy(DaemonPods.NodeOf).Where(static group => group.Key.Length > 0)
             .ToDictionary(static group => group.Key, static group => group.ToArray());
@@ -49,8 +49,8 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
     }
 
     /// <summary>
-    /// Whether a change of a node is a reason to plan. As upstream, a taint that only forbids scheduling is none: no
-    /// pod comes or goes for it, and the status shows it at the next occasion.
+    /// Whether a node change requires a new plan. As upstream, a new NoSchedule taint does not: it creates and deletes
+    /// no pod, and the status catches up on the next sync.
     /// </summary>
     public static bool IsConcerned(DaemonSet set, Node? before, Node? after)
     {
@@ -59,7 +59,7 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
             return true;
         }
 
-        // With a pod, a node is listed whether it is wanted or not.
+        // A dummy pod makes AllOf list the node whether or not it is wanted.
         Pod[] own = [new() { Spec = { NodeName = after.Metadata.Name } }];
         (DaemonNode was, DaemonNode now) = (AllOf(set, [before], own)[0], AllOf(set, [after], own)[0]);
         return was.MayKeep != now.MayKeep || (now.IsWanted && !was.IsWanted);

@@ -16,7 +16,7 @@ internal sealed class DaemonPods(DaemonSet set, string hash)
     private readonly string? _generation =
         set.Metadata.Annotations?.GetValueOrDefault("deprecated.daemonset.template.generation");
 
-    /// <summary>The template's, and those that keep a daemon on a node in trouble.</summary>
+    /// <summary>The template's tolerations, plus those that keep a daemon on an unhealthy node.</summary>
     public static List<Toleration> TolerationsOf(PodSpec spec)
     {
         List<Toleration> all = [.. spec.Tolerations ?? []];

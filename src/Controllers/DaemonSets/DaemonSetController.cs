@@ -47,7 +47,7 @@ internal sealed class DaemonSetController : IController
             return Plan.Nothing;
         }
 
-        // A change of the set may be the cure, and is tried at once.
+        // A change to the set may fix the failure, so it is tried at once.
         bool isSame = known.Uid == set.Metadata.Uid && known.Generation == set.Metadata.Generation;
         FailureBackoff backoff = isSame ? known.Backoff : new FailureBackoff();
         _failures[key] = (set.Metadata.Uid, set.Metadata.Generation, backoff);

@@ -13,7 +13,7 @@ internal sealed class FailureBackoff
 
     private readonly Dictionary<string, (TimeSpan At, TimeSpan Pause)> _byNode = new(StringComparer.Ordinal);
 
-    /// <summary>How long a failed pod on the node has to stay. If not at all, its replacement is counted.</summary>
+    /// <summary>How long a failed pod must stay on the node. A result of zero also records its replacement.</summary>
     public TimeSpan Take(string node, Moment now)
     {
         bool isKnown = _byNode.TryGetValue(node, out (TimeSpan At, TimeSpan Pause) last);

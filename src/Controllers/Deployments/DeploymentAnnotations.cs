@@ -11,11 +11,12 @@ internal static class DeploymentAnnotations
     public const string RevisionHistory = "deployment.kubernetes.io/revision-history";
 
     /// <summary>
-    /// The Deployment's size when the ReplicaSet was scaled last: another one means that it was scaled.
+    /// The Deployment's replicas when the ReplicaSet was last scaled. A different value means that the Deployment has
+    /// been scaled since.
     /// </summary>
     public const string DesiredReplicas = "deployment.kubernetes.io/desired-replicas";
 
-    /// <summary>The same with the surge: what the ReplicaSet's size is a part of.</summary>
+    /// <summary>The same plus the surge: the total that the ReplicaSet's size is a share of.</summary>
     public const string MaxReplicas = "deployment.kubernetes.io/max-replicas";
 
     private static readonly HashSet<string> NotCopied = new(StringComparer.Ordinal)
@@ -33,7 +34,7 @@ internal static class DeploymentAnnotations
         value.Metadata.Annotations?.GetValueOrDefault(name), NumberStyles.AllowLeadingSign,
         CultureInfo.InvariantCulture, out long number) ? number : 0;
 
-    /// <summary>Those for people, such as the cause of a change.</summary>
+    /// <summary>Annotations meant for users, such as the change cause.</summary>
     public static IEnumerable<KeyValuePair<string, string>> ToCopy(Deployment deployment) =>
         (deployment.Metadata.Annotations ?? []).Where(static annotation => !NotCopied.Contains(annotation.Key));
 

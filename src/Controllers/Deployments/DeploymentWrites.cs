@@ -33,7 +33,7 @@ internal static class DeploymentWrites
             : null,
     };
 
-    /// <summary>For a hash that another template has already.</summary>
+    /// <summary>Handles a hash collision with another template.</summary>
     public static Plan ChangeHash(Deployment deployment)
     {
         DeploymentStatus status = deployment.Status.Clone();

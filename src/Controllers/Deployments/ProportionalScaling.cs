@@ -56,7 +56,7 @@ internal static class ProportionalScaling
             all.Resize(next.First, Math.Max(0, Rollout.SizeOf(next.First) + next.Second)));
     }
 
-    /// <summary>In proportion to what the Deployment's size was when the ReplicaSet got its own.</summary>
+    /// <summary>Scales the ReplicaSet by how much the Deployment's size has changed since it was last scaled.</summary>
     private static int ChangeOf(ReplicaSet set, Rollout rollout, int allowed)
     {
         int size = Rollout.SizeOf(set);

@@ -6,8 +6,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.Deployments;
 
 /// <summary>
-/// The ReplicaSets of a Deployment are its history, numbered by revisions. The newest template has the highest, also if
-/// it is an old one again (kubernetes, pkg/controller/deployment/util: SetNewReplicaSetAnnotations).
+/// The ReplicaSets of a Deployment are its history, numbered by revisions. The newest template has the highest, even
+/// after a rollback (kubernetes, pkg/controller/deployment/util: SetNewReplicaSetAnnotations).
 /// </summary>
 internal static class Revisions
 {

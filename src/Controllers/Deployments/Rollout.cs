@@ -40,7 +40,7 @@ internal sealed record Rollout(Deployment Deployment, ReplicaSet? New, IReadOnly
     /// <summary>Pods that are about to be deleted do not count, although the status may still show them.</summary>
     public static int AvailableOf(ReplicaSet set) => Math.Min(SizeOf(set), set.Status.AvailableReplicas);
 
-    /// <summary>The same with another size of a ReplicaSet, which also notes the Deployment's.</summary>
+    /// <summary>A copy with one ReplicaSet resized; that ReplicaSet also records the Deployment's size.</summary>
     public Rollout Resize(ReplicaSet set, int size)
     {
         string desired = DeploymentAnnotations.Write(Replicas);

@@ -4,8 +4,7 @@ using Keelson.Objects.AppsV1;
 namespace Keelson.Controllers.Deployments;
 
 /// <summary>
-/// What a Deployment says of its rollout (kubernetes, pkg/controller/deployment/progress.go, and sync.go:
-/// calculateStatus).
+/// Computes a Deployment's status (kubernetes, pkg/controller/deployment/progress.go, and sync.go: calculateStatus).
 /// </summary>
 /// <param name="rollout">After the next step.</param>
 /// <param name="now">The current time.</param>
@@ -18,7 +17,7 @@ internal sealed class RolloutStatus(Rollout rollout, Moment now)
     public bool IsComplete => _status.UpdatedReplicas == rollout.Replicas && _status.Replicas == rollout.Replicas
         && _status.AvailableReplicas == rollout.Replicas;
 
-    /// <summary>Without a deadline, nobody wants to know about progress.</summary>
+    /// <summary>Without a deadline, progress is not tracked.</summary>
     private TimeSpan? Deadline => DeadlineOf(_deployment);
 
     private string Subject => rollout.New is { } current
@@ -43,7 +42,7 @@ internal sealed class RolloutStatus(Rollout rollout, Moment now)
         return status;
     }
 
-    /// <summary>While a Deployment is paused or scaled, nobody judges its progress.</summary>
+    /// <summary>Progress is not evaluated while a Deployment is paused or being scaled.</summary>
     public DeploymentStatus Describe(bool judgesProgress)
     {
         DescribePause();
@@ -146,7 +145,7 @@ internal sealed class RolloutStatus(Rollout rollout, Moment now)
         DeploymentCondition? before = Conditions.Find(_status, Conditions.Progressing);
         if (before?.Reason == Conditions.Complete && _status.Replicas == _status.UpdatedReplicas)
         {
-            // Pods that come and go after a rollout are no progress of it.
+            // Pod changes after a completed rollout do not count as progress.
             return;
         }
 

@@ -19,7 +19,7 @@ internal static class Templates
 
     /// <summary>
     /// Has the form of upstream's hashes, but other values: those depend on how Go prints its structures. A ReplicaSet
-    /// is recognised by its template, so that clusters may change from one to the other.
+    /// is recognised by its template, so that a cluster can switch between the two implementations.
     /// </summary>
     /// <param name="template">What to hash.</param>
     /// <param name="collisions">How many hashes of the Deployment's templates were taken.</param>

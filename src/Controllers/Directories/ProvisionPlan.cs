@@ -14,12 +14,10 @@ internal static class ProvisionPlan
 {
     private const string HostLabel = "kubernetes.io/hostname";
 
-    /// <summary>Nothing wakes a claim that waits for a node.</summary>
+    /// <summary>No event requeues a claim that waits for a node, so it is polled.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
-    /// <summary>
-    /// Manifests that were written for minikube bring classes of its provisioner, which does the same.
-    /// </summary>
+    /// <summary>Manifests written for minikube have storage classes that name its equivalent provisioner.</summary>
     public static bool Serves(string? provisioner) =>
         provisioner is NodeDirectories.Provisioner or "k8s.io/minikube-hostpath";
 
@@ -124,7 +122,9 @@ internal static class ProvisionPlan
         return new Plan { Writes = [create] };
     }
 
-    /// <summary>By the label where that is the name, because Kubernetes' scheduler reads no fields here.</summary>
+    /// <summary>
+    /// Uses the label if it equals the node's name, because Kubernetes' scheduler ignores field selectors here.
+    /// </summary>
     private static NodeSelectorTerm TermOf(Node node)
     {
         List<NodeSelectorRequirement> Named(string key) =>

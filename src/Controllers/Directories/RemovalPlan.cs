@@ -7,15 +7,15 @@ using Keelson.Objects.Selection;
 namespace Keelson.Controllers.Directories;
 
 /// <summary>
-/// Deletes the released volumes of a node after their data. The request stands in an annotation of the node until that
-/// answers, however long it is away, and is withdrawn if somebody wants the volume again.
+/// Deletes a node's released volumes once their data is removed. The removal request stays in a node annotation until
+/// the node answers, however long it is offline, and is withdrawn if the volume is wanted again.
 /// </summary>
 internal static class RemovalPlan
 {
     /// <summary>Keeps a volume that was deleted before its claim until its data is gone.</summary>
     public const string Finalizer = NodeDirectories.Provisioner;
 
-    /// <summary>At a time, because everybody who follows nodes gets them all.</summary>
+    /// <summary>Limits pending requests, because every watcher of nodes receives them all.</summary>
     public const int RequestsMax = 64;
 
     /// <summary>The node that has a volume's directory; null for other volumes.</summary>
@@ -24,7 +24,7 @@ internal static class RemovalPlan
             ? volume.Annotation(VolumeMatching.SelectedNodeAnnotation)
             : null;
 
-    /// <summary>The names of volumes, each with how far its removal is.</summary>
+    /// <summary>Volume names, each with the state of its removal.</summary>
     public static Dictionary<string, string> RequestsOf(Node node) => (node.Metadata.Annotations ?? [])
         .Where(static one => one.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
         .ToDictionary(static one => one.Key[NodeDirectories.RemovalPrefix.Length..], static one => one.Value);
@@ -70,7 +70,7 @@ internal static class RemovalPlan
             ? [StorageWrites.RemoveFinalizer(volume, Finalizer)]
             : [];
 
-    /// <summary>The node may register again. A user who deletes the volume says that it will not.</summary>
+    /// <summary>The node may register again. By deleting the volume, a user confirms that it will not.</summary>
     private static Plan AwaitNode(string name, PersistentVolume[] due, Write[] kept)
     {
         string why = $"node {name} has the data and does not exist: the volume goes when the node is back, or at once "

@@ -10,7 +10,7 @@ namespace Keelson.Controllers.Directories;
 
 /// <summary>
 /// Makes the default class once, when the first node keeps directories. A ConfigMap records that it was made, and from
-/// then on the class is its users' to change or to delete.
+/// then on users are free to change or delete the class.
 /// </summary>
 internal sealed class StandardClassController : IController
 {

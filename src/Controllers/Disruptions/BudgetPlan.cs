@@ -132,7 +132,7 @@ internal sealed class BudgetPlan
         return new Plan { Writes = WriteStatus(next), Reports = _reports, Again = _again };
     }
 
-    /// <summary>What cannot be counted allows nothing.</summary>
+    /// <summary>If the pods cannot be counted, no disruption is allowed.</summary>
     private Plan Fail(string why)
     {
         PodDisruptionBudget next = _budget.Clone();

@@ -47,7 +47,7 @@ internal sealed class DisruptionController : IController
             return Plan.Nothing;
         }
 
-        // The version is asked for before the pods, which can only be newer then.
+        // Check the version before listing the pods, so that they are at least that new.
         bool hasSeenEvictions = _watches.Find(Pod.Definition)!.HasReached(NoteEvictions(key, budget));
         var owners = new OwnerScales((kind, owner) => _watches.Find(kind)?.Find(space, owner), _watches.Kinds.All);
         return BudgetPlan.Of(budget, _pods.List(space), hasSeenEvictions, owners, now);

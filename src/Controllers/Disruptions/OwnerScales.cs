@@ -18,7 +18,7 @@ internal sealed class OwnerScales(
     private static readonly KindDescription[] Cached =
         [Deployment.Definition, ReplicaSet.Definition, ReplicationController.Definition, StatefulSet.Definition];
 
-    /// <summary>Nothing announces that the server would answer now.</summary>
+    /// <summary>No event signals that a retry would succeed.</summary>
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(30);
 
     /// <param name="pods">Those without an owner add nothing.</param>

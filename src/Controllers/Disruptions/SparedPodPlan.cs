@@ -5,14 +5,14 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Disruptions;
 
 /// <summary>
-/// Takes the condition DisruptionTarget back from a pod that was not deleted after all, so that a later failure counts
-/// as its own (kubernetes, pkg/controller/disruption/disruption.go: syncStalePodDisruption).
+/// Resets the DisruptionTarget condition of a pod that was not deleted after all, so that a later failure counts as its
+/// own (kubernetes, pkg/controller/disruption/disruption.go: syncStalePodDisruption).
 /// </summary>
 internal static class SparedPodPlan
 {
     private static readonly TimeSpan DeletionMax = TimeSpan.FromMinutes(2);
 
-    /// <summary>A node that ends a pod does not delete it.</summary>
+    /// <summary>Ignores the condition if the node set it: a node terminates a pod without deleting it.</summary>
     public static PodCondition? FindMark(Pod pod) => PodStates.IsActive(pod)
         ? pod.Status.Conditions?.Find(
             static one => one is { Type: "DisruptionTarget", Status: "True", Reason: not "TerminationByKubelet" })

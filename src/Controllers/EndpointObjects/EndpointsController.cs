@@ -40,7 +40,7 @@ internal sealed class EndpointsController : IController
                 return Plan.Nothing;
             }
 
-            // Those that people have made without a service stay.
+            // Endpoints that users created without a service are kept.
             return _served.ContainsKey(key)
                 || endpoints.Metadata.Labels?.GetValueOrDefault(EndpointsPlan.ManagerLabel) == EndpointsPlan.Manager
                     ? new Plan { Writes = [new Write.Delete(endpoints)] }

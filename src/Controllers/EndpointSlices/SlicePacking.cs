@@ -22,7 +22,7 @@ internal static class SlicePacking
             .. groups.SelectMany(group => PackGroup(
                 [.. group], [.. slices.Where(slice => KeyOf(slice.Ports ?? []) == group.Key)], begin)),
         ];
-        // A service without endpoints has one empty slice, which tells that somebody has looked.
+        // A service without endpoints gets one empty slice, to show that it was reconciled.
         return all.Count > 0 ? all : [Empty(slices.FirstOrDefault() ?? begin())];
     }
 

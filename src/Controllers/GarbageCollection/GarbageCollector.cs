@@ -14,7 +14,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
 {
     private const string OwnerIndex = "owner";
 
-    /// <summary>Between looks at a new kind's cache, while it is being filled.</summary>
+    /// <summary>The polling interval while a new kind's cache syncs.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly Watches _watches;
@@ -66,7 +66,9 @@ internal sealed class GarbageCollector : IController, IKindVisitor
 
     public void Look(KubernetesObject value) => _watches.Add(KindKeys.Of(value));
 
-    /// <summary>Its objects lose an owner, and owners may have waited for it.</summary>
+    /// <summary>
+    /// Handles a deletion: its dependents lose an owner, and its owners may have been waiting for it.
+    /// </summary>
     public void Forget(KubernetesObject value)
     {
         _deleted.Add(value.Metadata.Uid);
@@ -74,7 +76,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         LookAtEndingOwners(value);
     }
 
-    /// <summary>Owners may wait for the object.</summary>
+    /// <summary>Queues the object's terminating owners, which may be waiting for it.</summary>
     public void LookAtEndingOwners(KubernetesObject value)
     {
         foreach (OwnerReference reference in value.Metadata.OwnerReferences ?? [])
@@ -86,7 +88,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         }
     }
 
-    /// <summary>Its objects have to go first.</summary>
+    /// <summary>Queues the object's dependents, which have to be handled before it.</summary>
     public void LookAtDependents(KubernetesObject value)
     {
         foreach (KubernetesObject dependent in DependentsOf(value))

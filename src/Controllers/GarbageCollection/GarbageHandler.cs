@@ -27,7 +27,7 @@ internal sealed class GarbageHandler<T>(GarbageCollector collector) : IObjectHan
         else if (!HaveSameFate(before.Metadata, after.Metadata))
         {
             collector.Look(after);
-            // They may have waited for it, and it may no longer refer to them.
+            // Its previous owners may be waiting for it, although it may no longer refer to them.
             collector.LookAtEndingOwners(before);
             if (after.Metadata.DeletionTimestamp is not null)
             {

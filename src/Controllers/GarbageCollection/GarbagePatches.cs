@@ -11,11 +11,11 @@ namespace Keelson.Controllers.GarbageCollection;
 /// </summary>
 internal static class GarbagePatches
 {
-    /// <summary>Without some of its owners.</summary>
+    /// <summary>Removes some of the object's owner references.</summary>
     public static Write.Patch Disown(KubernetesObject item, IReadOnlyCollection<string> owners) =>
         SetOwners(item, (item.Metadata.OwnerReferences ?? []).Where(owner => !owners.Contains(owner.Uid)));
 
-    /// <summary>Its owners no longer wait for it.</summary>
+    /// <summary>Clears blockOwnerDeletion, so that its owners no longer wait for it.</summary>
     public static Write.Patch Unblock(KubernetesObject item) =>
         SetOwners(item, (item.Metadata.OwnerReferences ?? []).Select(static owner =>
         {

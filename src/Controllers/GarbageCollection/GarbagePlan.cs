@@ -12,7 +12,8 @@ internal static class GarbagePlan
     private const string Foreground = "foregroundDeletion";
 
     /// <summary>
-    /// After this time an owner that the caches do not have is asked for again: it may go without their having seen it.
+    /// An owner that is missing from the caches is checked again after this time: it may be deleted before they ever
+    /// see it.
     /// </summary>
     private static readonly TimeSpan Doubt = TimeSpan.FromSeconds(30);
 
@@ -40,7 +41,7 @@ internal static class GarbagePlan
         {
             Write[] disowning =
                 [.. dependents.Select(dependent => GarbagePatches.Disown(dependent, [item.Metadata.Uid]))];
-            // Others may be too new for the caches, which know them when they know these writes.
+            // Keep the finalizer for now: caches may lack newer dependents, but have them once they show these writes.
             return disowning.Length > 0 ? disowning : [GarbagePatches.RemoveFinalizer(item, Orphan)];
         }
 

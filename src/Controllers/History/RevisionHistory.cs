@@ -8,8 +8,8 @@ using Keelson.Objects.Selection;
 namespace Keelson.Controllers.History;
 
 /// <summary>
-/// The templates that a set has had, as ControllerRevisions (kubernetes, pkg/controller/history). One that comes back
-/// keeps its revision, which gets the next number.
+/// The templates that a set has had, as ControllerRevisions (kubernetes, pkg/controller/history). A template that is
+/// restored reuses its revision, which gets the next number.
 /// </summary>
 /// <param name="Latest">Of the present template.</param>
 /// <param name="Older">The others, oldest first.</param>
@@ -18,7 +18,7 @@ namespace Keelson.Controllers.History;
 internal sealed record RevisionHistory(
     ControllerRevision Latest, IReadOnlyList<ControllerRevision> Older, int Collisions, IReadOnlyList<Write> Writes)
 {
-    /// <summary>Tells the revision of a pod.</summary>
+    /// <summary>The label with a pod's revision.</summary>
     public const string PodLabel = "controller-revision-hash";
 
     private const int PrefixLengthMax = 223;
@@ -51,7 +51,7 @@ internal sealed record RevisionHistory(
                 : new(made, all, collisions, claims.Writes);
         }
 
-        // An adoption changes the version that an update names; the next plan does it then.
+        // An adoption changes the resource version, so an update would conflict; the next plan renumbers.
         if (latest.Revision >= number || claims.Writes.Count > 0)
         {
             return new(latest, all, owner.Collisions, claims.Writes);

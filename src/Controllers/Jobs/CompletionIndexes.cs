@@ -49,7 +49,7 @@ internal static class CompletionIndexes
             text.Append(text.Length == 0 ? "" : ",").Append(CultureInfo.InvariantCulture, $"{all[start]}");
             if (end > start)
             {
-                // Two neighbours are written as a list.
+                // Two consecutive indexes are written as a list, not as a range.
                 text.Append(end == start + 1 ? ',' : '-').Append(CultureInfo.InvariantCulture, $"{all[end]}");
             }
 

@@ -25,7 +25,7 @@ internal sealed class IndexFailures
         ILookup<int, Pod> failed = pods.Where(pod => JobPods.IsHeld(pod) && PodEnds.HasFailed(job, pod))
             .ToLookup(CompletionIndexes.Of);
         Failed = CompletionIndexes.Read(job.Status.FailedIndexes ?? "", count);
-        // The pods that a decided job ends are not the fault of their indexes.
+        // Pods terminated after the job's outcome is decided do not count against their indexes.
         bool isDecided = JobEnding.Known(job.Status) is not null;
         Failed.UnionWith(failed.Where(index => !isDecided && index.Key >= 0 && index.Key < count && index.Any(IsLast))
             .Select(static index => index.Key));
@@ -40,7 +40,7 @@ internal sealed class IndexFailures
             .ToDictionary(static index => index.Key, LastOf);
     }
 
-    /// <summary>Indexes that are given up.</summary>
+    /// <summary>Indexes that have failed for good.</summary>
     public SortedSet<int> Failed { get; }
 
     /// <summary>The last failed pods of indexes whose next pods do not exist yet.</summary>
@@ -66,7 +66,7 @@ internal sealed class IndexFailures
         }
     }
 
-    /// <summary>The failure of this pod ends its index.</summary>
+    /// <summary>Whether this pod's failure fails its index for good.</summary>
     private bool IsLast(Pod pod) => ActionFor(pod) switch
     {
         PodFailureRules.FailIndex => true,
@@ -81,7 +81,7 @@ internal sealed class IndexFailures
 
     private static int TotalOf(Pod pod) => Read(pod, Annotation) + Read(pod, IgnoredAnnotation);
 
-    /// <summary>People can change annotations; what is no number counts as none.</summary>
+    /// <summary>Users can change annotations; a value that is not a number counts as zero.</summary>
     private static int Read(Pod pod, string annotation) => int.TryParse(
         pod.Metadata.Annotations?.GetValueOrDefault(annotation), NumberStyles.None, CultureInfo.InvariantCulture,
         out int count) ? count : 0;

@@ -10,7 +10,7 @@ internal static class JobBackoff
 {
     private static readonly GrowingPause Pause = new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(10));
 
-    /// <summary>For a job whose pods are all alike: nothing if one may begin now.</summary>
+    /// <summary>The remaining backoff of a job without per-index limits; zero if a pod may start now.</summary>
     public static TimeSpan Left(IEnumerable<Pod> pods, Moment now)
     {
         Pod[] ended = [.. pods.Where(static pod => PodStates.HasEnded(pod) && !IsUnwanted(pod))];
@@ -33,6 +33,6 @@ internal static class JobBackoff
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 
-    /// <summary>The job itself has deleted the pod, which therefore says nothing about the next one.</summary>
+    /// <summary>The job itself deleted the pod, so it does not count towards the backoff.</summary>
     private static bool IsUnwanted(Pod pod) => pod.Metadata.DeletionTimestamp is not null && !JobPods.IsHeld(pod);
 }

@@ -52,8 +52,8 @@ internal sealed class JobController : IController
         && pod.Metadata.DeletionTimestamp is null && LabelSelectors.Matches(job.Spec.Selector, pod.Metadata.Labels);
 
     /// <summary>
-    /// Pods with the finalizer, by the names of their jobs, which may be gone and have left them behind. Labels say
-    /// nothing: people take them away, and adopted pods never had them.
+    /// Indexes pods with the finalizer by the name of their job, which may be gone. Labels are unreliable: users remove
+    /// them, and adopted pods never had them.
     /// </summary>
     private static IEnumerable<ObjectKey> JobsHolding(Pod pod) => !JobPods.IsHeld(pod) ? []
         : Owners.ControllerOf(pod) switch

@@ -4,7 +4,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.Jobs;
 
-/// <summary>Whether a job is decided, and why (kubernetes, pkg/controller/job/job_controller.go: syncJob).</summary>
+/// <summary>A job's outcome and its reason (kubernetes, pkg/controller/job/job_controller.go: syncJob).</summary>
 /// <param name="IsSuccess">Or else a failure.</param>
 /// <param name="Reason">For programs.</param>
 /// <param name="Message">For people.</param>
@@ -24,7 +24,7 @@ internal sealed record JobEnding(bool IsSuccess, string Reason, string Message)
             ? Seconds.ToTimeSpan(seconds) - now.Since(start)
             : null;
 
-    /// <summary>What the status says already: a decision is never taken back.</summary>
+    /// <summary>The outcome already recorded in the status, which is final.</summary>
     public static JobEnding? Known(JobStatus status) =>
         status.Conditions?.Find(static condition =>
             condition is { Type: Failing or Succeeding, Status: "True" }) is { } condition
@@ -63,7 +63,7 @@ internal sealed record JobEnding(bool IsSuccess, string Reason, string Message)
                 : null;
     }
 
-    /// <summary>The policy may be content with some of the indexes. The other pods end then.</summary>
+    /// <summary>The success policy may be met by some of the indexes. The other pods are then terminated.</summary>
     private static JobEnding? EnoughOf(Job job, JobPods pods) =>
         SuccessRules.Match(job, pods.Indexes) is >= 0 and var index
             ? new JobEnding(true, "SuccessPolicy", $"Matched rules at index {index}")

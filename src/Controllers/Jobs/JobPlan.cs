@@ -29,7 +29,7 @@ internal static class JobPlan
             pods = new JobPods(job, claims.Kept, isFailing: true);
         }
 
-        // Pods that a job no longer needs have not failed, however they end.
+        // Pods that a job no longer needs do not count as failed, however they end.
         IEnumerable<Pod> spared =
             ending is { IsSuccess: true } || job.Metadata.DeletionTimestamp is not null ? pods.Undecided : [];
         (JobStatus status, Report? news) = JobProgress.Of(job, pods, ending, now);
@@ -39,7 +39,7 @@ internal static class JobPlan
             : JobWork.Next(job, pods, now);
         return new Plan
         {
-            // A decision must be stored before the pods that led to it may go.
+            // The outcome must be stored before the pods that caused it are released.
             Writes =
             [
                 .. claims.Writes, .. WriteStatus(job, status, news), .. spared.Select(JobPods.Release), .. changes,

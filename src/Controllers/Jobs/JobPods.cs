@@ -57,7 +57,7 @@ internal sealed class JobPods
 
     public IReadOnlyList<Pod> All { get; }
 
-    /// <summary>Neither ended nor about to.</summary>
+    /// <summary>Pods that are neither terminated nor terminating.</summary>
     public IReadOnlyList<Pod> Active { get; }
 
     /// <summary>Those that are being deleted, and still run.</summary>
@@ -81,7 +81,7 @@ internal sealed class JobPods
     public int Failed => FailedInStatus + Uncounted.Failed!.Count
         + All.Count(pod => IsAwaiting(pod) && !_listed.Contains(pod.Metadata.Uid) && !IsIgnored(pod));
 
-    /// <summary>The counters have all pods that have ended.</summary>
+    /// <summary>The counters include all terminated pods.</summary>
     public bool AreCounted =>
         Uncounted is { Succeeded.Count: 0, Failed.Count: 0 } && Failures is null or { Awaiting.Count: 0 };
 
@@ -96,7 +96,7 @@ internal sealed class JobPods
 
     public static bool IsHeld(Pod pod) => pod.Metadata.Finalizers?.Contains(Finalizer) == true;
 
-    /// <summary>Lets a pod go without counting it, or after that.</summary>
+    /// <summary>Removes the tracking finalizer from a pod that has been counted or need not be.</summary>
     public static Write.Patch Release(Pod pod) => new(pod, $$$"""
         {"metadata":{"uid":"{{{pod.Metadata.Uid}}}","$deleteFromPrimitiveList/finalizers":["{{{Finalizer}}}"]}}
         """);
@@ -119,7 +119,7 @@ internal sealed class JobPods
 
     private bool Exists(int index) => index >= 0 && index < _job.Spec.Completions;
 
-    /// <summary>Of pods that were given up while they ended, a late success does not count.</summary>
+    /// <summary>A late success is ignored if the pod was already counted as failed while terminating.</summary>
     private IEnumerable<int> NewIndexes() => !IsIndexed ? [] : All
         .Where(pod => IsHeld(pod) && pod.Status.Phase == "Succeeded" && !_listed.Contains(pod.Metadata.Uid))
         .Select(CompletionIndexes.Of).Where(Exists);

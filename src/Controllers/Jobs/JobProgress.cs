@@ -4,7 +4,7 @@ using Keelson.Objects.BatchV1;
 namespace Keelson.Controllers.Jobs;
 
 /// <summary>
-/// What a job says of itself (kubernetes, pkg/controller/job/job_controller.go: syncJob, enactJobFinished).
+/// Computes a job's status (kubernetes, pkg/controller/job/job_controller.go: syncJob, enactJobFinished).
 /// </summary>
 internal static class JobProgress
 {
@@ -12,7 +12,9 @@ internal static class JobProgress
 
     public static bool IsFinished(JobStatus status) => Has(status, "Complete", "True") || Has(status, "Failed", "True");
 
-    /// <summary>The next status, and the event that tells of its news; null if there are none.</summary>
+    /// <summary>
+    /// The next status, and the event that reports the change; the event is null if there is nothing new.
+    /// </summary>
     /// <param name="job">With its present status.</param>
     /// <param name="pods">Its pods.</param>
     /// <param name="ending">Null while it has work to do.</param>
@@ -32,7 +34,9 @@ internal static class JobProgress
         return (status, ending is not null ? End(job, pods, status, ending, now) : Suspend(job, status, now));
     }
 
-    /// <summary>The decision comes first. The job has ended when all its pods have, and are counted.</summary>
+    /// <summary>
+    /// The outcome is recorded first. The job finishes once all its pods have terminated and been counted.
+    /// </summary>
     private static Report? End(
         Job job, JobPods pods, JobStatus status, JobEnding ending, DateTimeOffset now)
     {

@@ -6,7 +6,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Jobs;
 
 /// <summary>
-/// Which pods a job begins or ends next (kubernetes, pkg/controller/job/job_controller.go: manageJob).
+/// Which pods a job creates or deletes next (kubernetes, pkg/controller/job/job_controller.go: manageJob).
 /// </summary>
 internal static class JobWork
 {
@@ -60,7 +60,7 @@ internal static class JobWork
             DeletionOrder.Sort(useful, pods.Active, now).Take(Math.Max(0, useful.Length - wanted)));
     }
 
-    /// <summary>After failures the job waits as a whole, or each index for itself.</summary>
+    /// <summary>After failures, the backoff applies to the whole job or to each index separately.</summary>
     private static (IEnumerable<Write> Writes, TimeSpan? Again) Begin(
         Job job, JobPods pods, int count, Moment now)
     {

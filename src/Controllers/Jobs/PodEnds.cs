@@ -16,7 +16,9 @@ internal static class PodEnds
     /// <summary>Pods that are being deleted are replaced only when they have ended.</summary>
     public static bool WaitsForEnds(Job job) => job.Spec.PodReplacementPolicy == "Failed";
 
-    /// <summary>The best guess for pods whose node does not say (the same folder, backoff_utils.go).</summary>
+    /// <summary>
+    /// When the pod finished, estimated if its node did not report it (the same folder, backoff_utils.go).
+    /// </summary>
     public static DateTimeOffset TimeOf(Pod pod) =>
         LastExit(pod)
         ?? pod.Status.Conditions?.Find(static one => one is { Type: "Ready", Status: "False" })?.LastTransitionTime

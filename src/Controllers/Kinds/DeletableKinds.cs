@@ -12,8 +12,8 @@ using ResourceClaim = Keelson.Objects.ResourceV1.ResourceClaim;
 namespace Keelson.Controllers.Kinds;
 
 /// <summary>
-/// All kinds of the server whose objects can be deleted. Events are no part of it: they own nothing, belong to nobody
-/// and vanish by themselves.
+/// All kinds of the server whose objects can be deleted. Events are excluded: they have neither owners nor dependents,
+/// and expire by themselves.
 /// </summary>
 internal sealed class DeletableKinds : IKindFollower
 {
@@ -56,7 +56,7 @@ internal sealed class DeletableKinds : IKindFollower
         _visitor = visitor;
     }
 
-    /// <summary>Visits those that there are, and each that comes later.</summary>
+    /// <summary>Visits the current kinds, and each one added later.</summary>
     public static void Follow(Watches watches, IKindVisitor visitor) =>
         watches.Kinds.Follow(new DeletableKinds(watches, visitor));
 
@@ -81,7 +81,9 @@ internal sealed class DeletableKinds : IKindFollower
         }
     }
 
-    /// <summary>Others go on reading whole objects, which are there again when the kind is.</summary>
+    /// <summary>
+    /// Caches of whole objects stay: other controllers read them, and they refill if the kind returns.
+    /// </summary>
     public void Remove(KindDescription kind)
     {
         if (!Whole.ContainsKey(KindKeys.ResourceOf(kind)) && _watches.Find(kind) is { } cache)

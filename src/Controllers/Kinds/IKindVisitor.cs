@@ -11,6 +11,6 @@ internal interface IKindVisitor
     void Visit<T>(SharedInformer<T> informer, IWatchedCache cache)
         where T : KubernetesObject;
 
-    /// <summary>The server no longer has the kind, and the cache gets no more news.</summary>
+    /// <summary>The server no longer has the kind, and the cache gets no more updates.</summary>
     void Leave(IWatchedCache cache);
 }

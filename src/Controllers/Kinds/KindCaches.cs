@@ -3,8 +3,8 @@ using Keelson.Controllers.Loop;
 namespace Keelson.Controllers.Kinds;
 
 /// <summary>
-/// The caches of many kinds, in the order in which they came. Whoever reads sees those of one moment: changes are rare,
-/// and replace the whole.
+/// The caches of many kinds, in the order they were added. Readers see a snapshot: changes are rare, so they are
+/// copy-on-write.
 /// </summary>
 internal sealed class KindCaches
 {

@@ -3,8 +3,8 @@ using Keelson.Controllers.Plans;
 namespace Keelson.Controllers.Loop;
 
 /// <summary>
-/// Which writes of a plan run at the same time: neighbours that do the same to one kind, first one, then two, four and
-/// so on. If all of them are refused, for example by a quota, one attempt is enough to learn it (kubernetes,
+/// Which writes of a plan run at the same time: consecutive writes of one type to one kind, in batches of one, two,
+/// four and so on. If all of them are refused, for example by a quota, one attempt is enough to learn it (kubernetes,
 /// pkg/controller/replicaset: slowStartBatch).
 /// </summary>
 internal static class Batches

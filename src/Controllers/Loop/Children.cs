@@ -6,8 +6,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.Loop;
 
 /// <summary>
-/// Objects that belong to others, found in time that does not depend on how many others there are. What happens to one
-/// concerns its owner, or those that may adopt it.
+/// Finds an owner's dependents in time independent of the total number of objects. A change to a dependent queues its
+/// owner, or the owners that may adopt it.
 /// </summary>
 internal sealed class Children<TOwner, TChild>(
     ILister<TOwner> owners, ILister<TChild> children, Workqueue<ObjectKey> queue) : IObjectHandler<TChild>

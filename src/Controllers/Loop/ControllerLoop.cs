@@ -14,7 +14,8 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private const int Workers = 5;
 
     /// <summary>
-    /// An event wakes a key whose writes are on their way. This is for the case that it concerns others only.
+    /// A key that waits for its writes to reach the caches is normally requeued by their watch events. This delay is
+    /// the fallback for events that queue only other keys.
     /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
@@ -48,7 +49,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
         _executor = new PlanExecutor(client, _recorder);
     }
 
-    /// <summary>Works until it is cancelled. What happens in between runs waits for the next.</summary>
+    /// <summary>Runs until cancelled. Changes between runs stay queued for the next run.</summary>
     public Task RunAsync(CancellationToken stop) =>
         Task.WhenAll(Enumerable.Range(0, Workers).Select(_ => WorkAsync(stop)));
 

@@ -1,6 +1,6 @@
 namespace Keelson.Controllers.Loop;
 
-/// <summary>Is told which kinds the server has; see <see cref="KnownKinds"/>.</summary>
+/// <summary>Notified of the kinds that the server has; see <see cref="KnownKinds"/>.</summary>
 internal interface IKindFollower
 {
     void Add(KindDescription kind);

@@ -12,6 +12,6 @@ internal interface IWatchedCache
 
     IReadOnlyList<KubernetesObject> ByIndex(string index, string value);
 
-    /// <summary>The cache shows a write that made the version.</summary>
+    /// <summary>Whether the cache includes the write that produced this resource version.</summary>
     bool HasReached(long version);
 }

@@ -6,8 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Controllers.Loop;
 
 /// <summary>
-/// Asks the server for its kinds now and then, and soon after a definition has changed, and begins and ends their
-/// caches.
+/// Polls API discovery periodically and soon after a CRD changes, and starts and stops the caches of the kinds.
 /// </summary>
 /// <param name="client">As a user who may read the discovery documents.</param>
 /// <param name="informers">The caches.</param>
@@ -47,7 +46,7 @@ internal sealed class KindDiscovery(
         }
     }
 
-    /// <summary>Asks again and again until it is cancelled.</summary>
+    /// <summary>Polls until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         await using ITimer timer = time.CreateTimer(_ => Wake(), null, Interval - Pause, Interval);
@@ -55,7 +54,7 @@ internal sealed class KindDiscovery(
         {
             while (await _due.Reader.WaitToReadAsync(cancellation))
             {
-                // Definitions usually come in dozens.
+                // CRDs are usually installed by the dozen, so wait for the rest.
                 await Task.Delay(Pause, time, cancellation);
                 _due.Reader.TryRead(out _);
                 if (await TryAskAsync(cancellation) && !kinds.AreCached)
@@ -66,7 +65,7 @@ internal sealed class KindDiscovery(
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            // That is how it ends.
+            // Cancellation is the normal way to stop.
         }
     }
 

@@ -12,7 +12,7 @@ internal sealed class KnownKinds
 
     public IReadOnlyList<KindDescription> All => _all;
 
-    /// <summary>Some controller looks after all kinds.</summary>
+    /// <summary>Whether any controller handles all kinds.</summary>
     public bool IsFollowed => _followers.Count > 0;
 
     /// <summary>False while the cache of a new kind is being filled, so that its objects seem not to exist.</summary>
@@ -22,7 +22,7 @@ internal sealed class KnownKinds
         set => _areCached = value;
     }
 
-    /// <summary>Tells of the present kinds at once.</summary>
+    /// <summary>Notifies the follower of the current kinds at once.</summary>
     public void Follow(IKindFollower follower)
     {
         lock (_lock)

@@ -1,6 +1,6 @@
 namespace Keelson.Controllers.Loop;
 
-/// <summary>How a write or a plan ended; the greatest of several counts.</summary>
+/// <summary>How a write or a plan ended; of several outcomes, the highest value wins.</summary>
 internal enum Outcome
 {
     Done,
@@ -11,7 +11,7 @@ internal enum Outcome
     /// <summary>Somebody else was faster, or there is more to do: plan again.</summary>
     Outdated,
 
-    /// <summary>The server does not want the write.</summary>
+    /// <summary>The server rejected the write.</summary>
     Refused,
 
     /// <summary>The connection broke, or nobody awaits the answer. The write may have succeeded or not.</summary>

@@ -43,7 +43,7 @@ internal sealed class OwnWrites(Watches caches)
         return haveArrived;
     }
 
-    /// <summary>Finds out which versions the caches have to reach after a broken connection.</summary>
+    /// <summary>Finds the resource versions that the caches must reach after a broken connection.</summary>
     /// <param name="key">Whose plan it was.</param>
     /// <param name="readVersion">Asks the server for its newest version, which has the write if it was stored.</param>
     public async Task SettleAsync(ObjectKey key, Func<Write, Task<long>> readVersion)
@@ -65,7 +65,9 @@ internal sealed class OwnWrites(Watches caches)
         caches.Find(write.Target.Kind) is not { } cache
         || (version > 0 ? cache.HasReached(version) : IsDeleted(write.Target, cache));
 
-    /// <summary>The object is gone, or at least being deleted. Servers do not say which version that made.</summary>
+    /// <summary>
+    /// The object is gone, or at least being deleted. Servers do not return the resource version of a deletion.
+    /// </summary>
     private static bool IsDeleted(KubernetesObject value, IWatchedCache cache) =>
         cache.Find(value.Metadata.Namespace, value.Metadata.Name) is not { } known
         || known.Metadata.Uid != value.Metadata.Uid || known.Metadata.DeletionTimestamp is not null;

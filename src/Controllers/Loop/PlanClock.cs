@@ -3,12 +3,12 @@ using Keelson.Controllers.Plans;
 
 namespace Keelson.Controllers.Loop;
 
-/// <summary>Gives each plan its <see cref="Moment"/>, which knows the dates that the plan before asked about.</summary>
+/// <summary>Gives each plan its <see cref="Moment"/>, with the timestamps that the previous plan looked up.</summary>
 internal sealed class PlanClock(TimeProvider time)
 {
     private readonly long _began = time.GetTimestamp();
 
-    /// <summary>The plan for an object that is gone asks about nothing, and so frees the entry.</summary>
+    /// <summary>The plan for a deleted object looks up no timestamps, which frees its entry.</summary>
     private readonly ConcurrentDictionary<ObjectKey, IReadOnlyDictionary<DateTimeOffset, TimeSpan>> _known = new();
 
     public Plan Ask(IController controller, ObjectKey key)

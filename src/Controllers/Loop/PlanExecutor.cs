@@ -10,7 +10,7 @@ namespace Keelson.Controllers.Loop;
 /// <param name="recorder">Takes events.</param>
 internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
 {
-    /// <summary>Of one plan, so that no object makes all others wait.</summary>
+    /// <summary>The limit per plan, so that one object cannot starve the others.</summary>
     private const int WritesMax = 500;
 
     private const int PageMax = 500;
@@ -222,10 +222,10 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         "NotFound" when write is Write.Delete or Write.ConfirmAbsence => Outcome.Done,
         // Here it is the kind that is gone, and its objects with it.
         "NotFound" when write is Write.DeleteCollection or Write.ConfirmNone => Outcome.Done,
-        // The rest of the plan counted on the target, and the end of an orphan wakes nobody.
+        // The rest of the plan relied on the target, and deleting an orphan requeues no key.
         "NotFound" => write is Write.Patch ? Outcome.Outdated : Outcome.Void,
         "Conflict" or "AlreadyExists" => Outcome.Outdated,
-        // A patch names the uid of its target, which cannot be changed: the target is another object by now.
+        // A patch includes its target's uid, which is immutable: the object has been replaced.
         "Invalid" when write is Write.Patch => Outcome.Outdated,
         _ => refusal.IsNamespaceTerminating ? Outcome.Void : Outcome.Refused,
     };

@@ -16,7 +16,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
     /// <summary>All that the server has.</summary>
     public KnownKinds Kinds => kinds;
 
-    /// <summary>A change of an object concerns the key of the same name.</summary>
+    /// <summary>A change to an object queues that object's own key.</summary>
     public ILister<T> Follow<T>()
         where T : KubernetesObject, IDescribedKind => Follow<T>(static value => [ObjectKey.Of(value)]);
 
@@ -62,7 +62,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
         return children;
     }
 
-    /// <summary>A cache whose changes concern no key.</summary>
+    /// <summary>A cache whose changes queue no key.</summary>
     public SharedInformer<T> Read<T>()
         where T : KubernetesObject, IDescribedKind
     {
@@ -82,7 +82,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
     /// <summary>For a kind that the server no longer has: nothing more will be heard of its objects.</summary>
     public void Forget(KindDescription kind) => _caches.TryRemove(KeyOf(kind), out _);
 
-    /// <summary>The same, with <see cref="ControllerIndex"/>.</summary>
+    /// <summary>Like <c>Read</c>, with <see cref="ControllerIndex"/>.</summary>
     public ILister<T> ReadByController<T>()
         where T : KubernetesObject, IDescribedKind => ReadBy<T>(ControllerIndex.Name, ControllerIndex.ValuesOf);
 

@@ -42,7 +42,7 @@ internal static class NamespacePlan
             return new Plan { Writes = deletions.Length > 0 ? [noPods, .. deletions, .. status] : status };
         }
 
-        // A namespace that others still hold must not go on naming what is gone.
+        // If other finalizers keep the namespace, first update its status so that it lists no deleted content.
         bool stays = space.Spec.Finalizers.Count > 1 || space.Metadata.Finalizers is { Count: > 0 };
         return new Plan { Writes = stays && status.Length > 0 ? status : [.. Finish(space, kinds)] };
     }
@@ -54,8 +54,9 @@ internal static class NamespacePlan
         .DistinctBy(static value => value.Kind).Select(static value => new Write.DeleteCollection(value));
 
     /// <summary>
-    /// Pods go first: until they have ended, they need what they read and the policies that protect them. Upstream
-    /// names no content in this time, and reports a failure when pods outlast their grace for no visible reason.
+    /// Pods are deleted first: until they terminate, they need the objects they read and the policies that protect
+    /// them. During this phase upstream lists no content, and reports a failure if pods outlast their grace period for
+    /// no visible reason.
     /// </summary>
     private static Plan EndPods(Namespace space, Pod[] pods, Moment now)
     {

@@ -1,16 +1,16 @@
 namespace Keelson.Controllers.NodeLifecycle;
 
-/// <summary>Whether a node that is not ready may lose its pods.</summary>
+/// <summary>Whether pods may be evicted from a node that is not ready.</summary>
 internal enum Eviction
 {
-    /// <summary>It has to wait, unless it is losing them already.</summary>
+    /// <summary>The node has to wait, unless eviction has already started.</summary>
     Later,
 
     /// <summary>It is the node's turn.</summary>
     Now,
 
     /// <summary>
-    /// No node is ready: most likely it is this program that cannot hear them, and nobody could take the pods.
+    /// No node is ready: most likely this process is cut off from them, and no node could take the pods.
     /// </summary>
     Never,
 }

@@ -4,12 +4,12 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.NodeLifecycle;
 
 /// <summary>
-/// Lets the nodes of a zone lose their pods one after the other, slower or not at all while many are not ready
+/// Evicts pods from the nodes of a zone one node at a time, more slowly or not at all while many are not ready
 /// (kubernetes, pkg/controller/nodelifecycle/node_lifecycle_controller.go: handleDisruption).
 /// </summary>
 internal sealed class EvictionTurns(ILister<Node> nodes, Heartbeats heartbeats, EvictionLimits limits)
 {
-    /// <summary>All nodes are looked at for each state, and a cluster may have thousands that ask.</summary>
+    /// <summary>How long zone states are cached: computing them scans all nodes, and thousands may ask.</summary>
     private static readonly TimeSpan StateAge = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
@@ -18,7 +18,7 @@ internal sealed class EvictionTurns(ILister<Node> nodes, Heartbeats heartbeats, 
     private TimeSpan? _stateTime;
     private bool _isOut;
 
-    /// <summary>Takes the zone's turn if it has come.</summary>
+    /// <summary>Uses up the zone's next eviction slot if it is due.</summary>
     /// <param name="node">Not ready.</param>
     /// <param name="now">By the clock that nobody sets.</param>
     public Eviction For(Node node, TimeSpan now)
@@ -56,7 +56,7 @@ internal sealed class EvictionTurns(ILister<Node> nodes, Heartbeats heartbeats, 
         _isOut = _zones.Count > 0 && _zones.Values.All(static zone => zone.Ready == 0);
         if (wasOut && !_isOut)
         {
-            // The other nodes may only need a moment longer to be heard again.
+            // The other nodes may just need a moment longer to report again.
             heartbeats.Renew();
         }
 

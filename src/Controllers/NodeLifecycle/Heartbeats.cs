@@ -6,8 +6,9 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.NodeLifecycle;
 
 /// <summary>
-/// When each node was last heard of, by this process's clock that nobody sets: dates may be wrong or jump. A heartbeat
-/// is a renewal of the node's lease, or a new time in its status. It concerns no key, because nothing follows from it.
+/// When each node last sent a heartbeat, by this process's monotonic clock: wall clocks may be wrong or jump. A
+/// heartbeat is a renewal of the node's lease, or a new time in its status. It queues no key, because it needs no
+/// action.
 /// </summary>
 internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IObjectHandler<Node>
 {
@@ -15,10 +16,10 @@ internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IOb
 
     private readonly ConcurrentDictionary<string, long> _lastSeen = new(StringComparer.Ordinal);
 
-    /// <summary>A node without a lease counts from when it was asked for first.</summary>
+    /// <summary>For a node without a lease, the time counts from the first call.</summary>
     public TimeSpan SilenceOf(string node) => time.GetElapsedTime(_lastSeen.GetOrAdd(node, time.GetTimestamp()));
 
-    /// <summary>All nodes get their full time again.</summary>
+    /// <summary>Restarts the grace period of all nodes.</summary>
     public void Renew()
     {
         foreach (string node in _lastSeen.Keys)

@@ -20,7 +20,7 @@ internal sealed class NodeLifecycleController : IController
     private readonly ILister<Node> _nodes;
     private readonly ILister<Pod> _pods;
 
-    /// <summary>The uids of the nodes whose coming was reported, by name.</summary>
+    /// <summary>The uids of the nodes whose registration was reported, by name.</summary>
     private readonly ConcurrentDictionary<string, string> _known = new(StringComparer.Ordinal);
 
     public NodeLifecycleController(Watches watches, TimeProvider time, EvictionLimits limits)

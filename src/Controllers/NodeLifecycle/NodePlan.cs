@@ -33,7 +33,7 @@ internal static class NodePlan
         TimeSpan left = (NodeTaints.StatusOf(node, "Ready").Length == 0 ? StartGrace : Grace) - silence;
         if (left <= TimeSpan.Zero && Array.Exists(Reported, type => NodeTaints.StatusOf(node, type) != "Unknown"))
         {
-            // The taints follow when the status has come back.
+            // The taints follow once the cache shows the new status.
             return new Plan { Writes = [GiveUp(node, now)] };
         }
 
@@ -90,7 +90,7 @@ internal static class NodePlan
         Dictionary<string, string> labels = node.Metadata.Labels ?? [];
         (string Name, string Older)[] outdated = Array.FindAll(OlderLabels, label =>
             labels.TryGetValue(label.Name, out string? value) && labels.GetValueOrDefault(label.Older) != value);
-        // Taints that stay are the same objects.
+        // Unchanged taints are the same instances, so comparing references is enough.
         if (outdated.Length == 0 && taints.Count == before.Count && taints.TrueForAll(before.Contains))
         {
             return [];
@@ -103,7 +103,7 @@ internal static class NodePlan
     }
 
     /// <summary>
-    /// Services must not send requests there. A node that still reports says this of its pods itself.
+    /// Services must not send requests there. A node that still reports marks its pods as not ready itself.
     /// </summary>
     private static Write.Patch MarkNotReady(Pod pod, DateTimeOffset now) => PodPatches.NotReady(pod, now) with
     {

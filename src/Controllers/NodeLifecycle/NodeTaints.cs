@@ -50,7 +50,7 @@ internal static class NodeTaints
     /// <summary>The node says that it is not ready, or is silent.</summary>
     public static bool IsDown(Node node) => EvictingTaintOf(node) is not null;
 
-    /// <summary>The node should lose its pods, and nothing has been done about it yet.</summary>
+    /// <summary>The node's pods should be evicted, and eviction has not started.</summary>
     public static bool AwaitsEviction(Node node) =>
         IsDown(node) && node.Spec.Taints?.Exists(IsEvicting) != true;
 

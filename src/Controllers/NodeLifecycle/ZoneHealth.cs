@@ -19,7 +19,7 @@ internal readonly record struct ZoneHealth(int Ready, int NotReady)
     private static readonly string[] RegionLabels =
         ["failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region"];
 
-    /// <summary>By zone. Nodes may be labelled as not to count.</summary>
+    /// <summary>By zone. A label can exclude a node from the count.</summary>
     public static Dictionary<(string Region, string Zone), ZoneHealth> Of(IEnumerable<Node> nodes) => nodes
         .Where(static node => node.Metadata.Labels?.ContainsKey(ExcludingLabel) != true)
         .GroupBy(ZoneOf)
@@ -33,7 +33,7 @@ internal readonly record struct ZoneHealth(int Ready, int NotReady)
     public static (string Region, string Zone) ZoneOf(Node node) =>
         (Find(node, RegionLabels), Find(node, ZoneLabels));
 
-    /// <summary>Nodes that may lose their pods, in a second, while there is a ready node in some zone.</summary>
+    /// <summary>The eviction rate in nodes per second, provided that some zone has a ready node.</summary>
     public double EvictionRate(EvictionLimits limits)
     {
         int count = Ready + NotReady;

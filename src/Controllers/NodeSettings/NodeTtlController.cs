@@ -6,8 +6,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.NodeSettings;
 
 /// <summary>
-/// Tells nodes for how long they may keep secrets and ConfigMaps without asking again: the longer, the more nodes ask
-/// (kubernetes, pkg/controller/ttl/ttl_controller.go).
+/// Tells nodes how long they may cache Secrets and ConfigMaps: the more nodes, the longer (kubernetes,
+/// pkg/controller/ttl/ttl_controller.go).
 /// </summary>
 internal sealed class NodeTtlController : IController, IObjectHandler<Node>
 {

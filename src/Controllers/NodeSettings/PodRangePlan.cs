@@ -15,7 +15,7 @@ internal static class PodRangePlan
     /// <summary>Such nodes choose the addresses of their pods themselves, and may be thousands.</summary>
     private const string SimulatedLabel = "simulated.keelson/node";
 
-    /// <summary>Between looks at whether a node has left its range to one that waits.</summary>
+    /// <summary>How often to check whether a range has become free for a waiting node.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
     public static bool NeedsRange(Node node) => node.Spec.PodCIDR.Length == 0
@@ -54,7 +54,9 @@ internal static class PodRangePlan
     private static bool Overlap(IPNetwork one, IPNetwork other) =>
         one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
 
-    /// <summary>Into upstream's sizes, /24 and /64, and into no more than its 65,536 ranges.</summary>
+    /// <summary>
+    /// Splits the network into upstream's sizes, /24 and /64, and like upstream into at most 65,536 ranges.
+    /// </summary>
     private static IEnumerable<IPNetwork> Divide(IPNetwork cluster)
     {
         (int bits, int prefix) = cluster.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? (32, 24) : (128, 64);

@@ -46,8 +46,8 @@ internal sealed record Claims<T>(IReadOnlyList<T> Kept, IReadOnlyList<Write> Wri
             }
         }
 
-        // An owner that is deleted without its objects must not take them back because a cache is behind: the garbage
-        // collector would delete them.
+        // An owner that was deleted with orphaning must not re-adopt its dependents because of a stale cache: the
+        // garbage collector would delete them.
         return new Claims<T>(
             kept, adoptions.Count == 0 ? releases : [.. releases, new Write.Confirm(owner), .. adoptions]);
     }

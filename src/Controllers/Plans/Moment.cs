@@ -1,8 +1,8 @@
 namespace Keelson.Controllers.Plans;
 
 /// <summary>
-/// When a plan is made. The date is for writing into objects. Durations go by a clock that nobody sets: a date that
-/// jumps must not end a job or evict a pod, nor put either off.
+/// The time at which a plan is made. The wall clock time is for writing into objects. Durations use a monotonic clock:
+/// a clock jump must not end a job or evict a pod, nor delay either.
 /// </summary>
 internal sealed class Moment
 {
@@ -17,7 +17,7 @@ internal sealed class Moment
 
     public DateTimeOffset Date { get; }
 
-    /// <summary>Since some beginning that stays the same while the controller runs.</summary>
+    /// <summary>Monotonic time since an origin that stays fixed while the controller runs.</summary>
     public TimeSpan Elapsed { get; }
 
     /// <summary>The dates whose age was asked for, with their <see cref="Elapsed"/>; null if there are none.</summary>
@@ -25,12 +25,12 @@ internal sealed class Moment
 
     public static implicit operator DateTimeOffset(Moment moment) => moment.Date;
 
-    /// <summary>For a clock that is never set.</summary>
+    /// <summary>For a wall clock that never jumps.</summary>
     public static implicit operator Moment(DateTimeOffset date) => new(date, date - DateTimeOffset.UnixEpoch);
 
     /// <summary>
-    /// The age of a date in an object. Dates are compared only when one is seen for the first time, which is all that
-    /// a controller can do after its start; one in the future counts from then.
+    /// The age of a timestamp in an object. It is compared with the wall clock only when first seen, which is all that
+    /// a newly started controller can do; a future timestamp counts from then.
     /// </summary>
     public TimeSpan Since(DateTimeOffset stored)
     {

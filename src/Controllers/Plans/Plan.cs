@@ -5,7 +5,7 @@ internal sealed record Plan
 {
     public static Plan Nothing { get; } = new();
 
-    /// <summary>In order; neighbours that do the same to objects of one kind may run at the same time.</summary>
+    /// <summary>In order; consecutive writes of the same type to one kind may run concurrently.</summary>
     public IReadOnlyList<Write> Writes { get; init; } = [];
 
     /// <summary>Events that do not depend on a write.</summary>

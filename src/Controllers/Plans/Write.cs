@@ -24,10 +24,10 @@ internal abstract record Write(KubernetesObject Target)
     /// <summary>Writes the decision about a request for a certificate, which its status may not change.</summary>
     public sealed record UpdateApproval(KubernetesObject Target) : Write(Target);
 
-    /// <summary>Sets the number of replicas of an object of any kind that has one, whatever the rest is.</summary>
+    /// <summary>Sets the replicas of any scalable object, regardless of its other fields.</summary>
     public sealed record Scale(KubernetesObject Target, int Replicas) : Write(Target);
 
-    /// <summary>Changes a part of an object, whatever the rest is.</summary>
+    /// <summary>Changes part of an object, regardless of its other fields.</summary>
     public sealed record Patch(KubernetesObject Target, string Json) : Write(Target)
     {
         /// <summary>"status", or empty for the object itself.</summary>
@@ -36,13 +36,13 @@ internal abstract record Write(KubernetesObject Target)
         public PatchType Type { get; init; } = PatchType.StrategicMerge;
     }
 
-    /// <summary>Fails if the object is no longer the same, but another one of that name.</summary>
+    /// <summary>Fails if the object has been replaced by another of the same name.</summary>
     public sealed record Delete(KubernetesObject Target) : Write(Target)
     {
-        /// <summary>Null for the object's own.</summary>
+        /// <summary>Null for the object's default.</summary>
         public long? GracePeriodSeconds { get; init; }
 
-        /// <summary>What happens to the objects that it owns; null for the kind's own.</summary>
+        /// <summary>What happens to its dependents; null for the kind's default.</summary>
         public string? Propagation { get; init; }
 
         /// <summary>Also fails if the object has changed.</summary>

@@ -11,7 +11,10 @@ namespace Keelson.Controllers.Quotas;
 /// <summary>Looks after resource quotas by <see cref="QuotaPlan"/>, for all kinds that the server has.</summary>
 internal sealed class QuotaController : IController, IKindVisitor
 {
-    /// <summary>Caches agree again much sooner. It also limits how often a quota has its objects listed.</summary>
+    /// <summary>
+    /// How long to wait for the caches to agree, which normally takes far less. Also limits how often a quota's objects
+    /// are listed.
+    /// </summary>
     private static readonly TimeSpan DoubtMax = TimeSpan.FromMilliseconds(500);
 
     private readonly Watches _watches;
@@ -52,7 +55,7 @@ internal sealed class QuotaController : IController, IKindVisitor
         long version = long.Parse(quota.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
         ILookup<bool, IWatchedCache> isFilled =
             _caches.All.Where(cache => Counts(quota, cache.Kind)).ToLookup(static cache => cache.HasReached(1));
-        // The version is asked for before the objects, which can only be newer then.
+        // Check the version before listing the objects, so that they are at least that new.
         IEnumerable<CountedKind> kinds = isFilled[true]
             .Select(cache => new CountedKind(cache.Kind, cache.HasReached(version), cache.List(key.Namespace)));
         var count = new QuotaPlan(quota, kinds, now);

@@ -13,7 +13,7 @@ namespace Keelson.Controllers.Quotas;
 /// </remarks>
 internal sealed class QuotaPlan
 {
-    /// <summary>Timers cannot wait as long as a grace period may be.</summary>
+    /// <summary>A grace period can be longer than a timer's maximum.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
 
     private readonly ResourceQuota _quota;
@@ -42,7 +42,7 @@ internal sealed class QuotaPlan
     }
 
     /// <summary>
-    /// Count and status differ as they do for a moment after each new object, until both caches have heard of it.
+    /// The count and the status disagree, as they briefly do after each new object until both caches have it.
     /// </summary>
     public bool IsInDoubt => _doubted.Count > 0 || (!_isDue && !AreEqual(_used, _quota.Status.Used));
 
@@ -107,8 +107,8 @@ internal sealed class QuotaPlan
     }
 
     /// <summary>
-    /// A pod on a silent node would keep its replacement out for ever. It counts as ended when its grace period has
-    /// passed twice.
+    /// A pod on an unreachable node would block its replacement forever. It counts as terminated after twice its grace
+    /// period.
     /// </summary>
     private bool IsOverdue(Pod pod)
     {

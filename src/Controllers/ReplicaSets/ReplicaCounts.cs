@@ -10,7 +10,7 @@ internal static class ReplicaCounts
 {
     private const string Failure = "ReplicaFailure";
 
-    /// <summary>Without a failure: whoever writes it has found nothing left to do.</summary>
+    /// <summary>A status without a failure condition, for a plan that found nothing left to do.</summary>
     /// <param name="owner">Whose status it is.</param>
     /// <param name="pods">Its active pods.</param>
     /// <param name="now">The current time.</param>
@@ -26,7 +26,8 @@ internal static class ReplicaCounts
     };
 
     /// <summary>
-    /// Says why pods are missing, or too many. An earlier reason stays, or each attempt would be a write.
+    /// A status that says why there are too few or too many pods. An earlier reason is kept, or every retry would cause
+    /// a write.
     /// </summary>
     /// <param name="owner">Whose status it is.</param>
     /// <param name="pods">Its active pods.</param>

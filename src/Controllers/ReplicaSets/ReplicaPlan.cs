@@ -9,7 +9,7 @@ namespace Keelson.Controllers.ReplicaSets;
 /// <summary>Keeps the number of pods that a ReplicaSet or a ReplicationController wants.</summary>
 internal static class ReplicaPlan
 {
-    /// <summary>More would make one object's pods wait for another's for long.</summary>
+    /// <summary>Limits one plan, so that one owner's pods do not hold up another's for long.</summary>
     private const int ChangesMax = 500;
 
     /// <param name="owner">Who wants the pods.</param>
@@ -50,7 +50,7 @@ internal static class ReplicaPlan
     private static IEnumerable<Write> WriteStatus(ReplicaOwner owner, ReplicaSetStatus status) =>
         status.DeepEquals(owner.Status) ? [] : [new Write.UpdateStatus(owner.WithStatus(status))];
 
-    /// <summary>Nothing happens when a pod has been ready for long enough, so the time has to be remembered.</summary>
+    /// <summary>No event fires when a pod has been ready for long enough, so a requeue has to be scheduled.</summary>
     private static TimeSpan? NextAvailability(ReplicaOwner owner, IEnumerable<Pod> pods, Moment now) =>
         pods.Select(pod => PodStates.UntilAvailable(pod, owner.MinReadySeconds, now))
             .Where(static left => left > TimeSpan.Zero).Min();

@@ -8,14 +8,14 @@ using NetAddress = System.Net.IPAddress;
 namespace Keelson.Controllers.ServiceRanges;
 
 /// <summary>
-/// Says whether a ServiceCIDR gives addresses, and keeps one that is deleted for as long as services need it
-/// (kubernetes, pkg/controller/servicecidrs/servicecidrs_controller.go).
+/// Says whether a ServiceCIDR is ready to allocate addresses, and keeps one that is deleted for as long as services
+/// need it (kubernetes, pkg/controller/servicecidrs/servicecidrs_controller.go).
 /// </summary>
 internal static class ServiceRangePlan
 {
     public const string Finalizer = "networking.k8s.io/service-cidr-finalizer";
 
-    /// <summary>An API server that has not heard of the deletion may still give an address.</summary>
+    /// <summary>An API server that has not seen the deletion may still allocate an address.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
     /// <param name="range">The one to plan for.</param>
@@ -58,7 +58,7 @@ internal static class ServiceRangePlan
             && !Array.Exists(staying, network => Gives(network, address)));
     }
 
-    /// <summary>A network gives neither its own address nor, in IPv4, its last.</summary>
+    /// <summary>The network address is never allocated, nor is the IPv4 broadcast address.</summary>
     private static bool Gives(IPNetwork network, NetAddress address) =>
         network.Contains(address) && !address.Equals(network.BaseAddress)
         && (address.GetAddressBytes() is not { Length: 4 } bytes

@@ -2,7 +2,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.Services;
 
-/// <summary>The one form of the subsets of Endpoints (kubernetes, pkg/api/v1/endpoints/util.go).</summary>
+/// <summary>The canonical form of the subsets of Endpoints (kubernetes, pkg/api/v1/endpoints/util.go).</summary>
 internal static class EndpointSubsets
 {
     /// <summary>Ports that have the same addresses share a subset. The order depends on the content alone.</summary>
@@ -10,7 +10,7 @@ internal static class EndpointSubsets
         .SelectMany(Flatten)
         .GroupBy(static entry => KeyOf(entry.Port))
         .OrderBy(static port => port.Key, StringComparer.Ordinal)
-        // An address that is named as both counts as not ready.
+        // An address listed as both ready and not ready counts as not ready.
         .Select(static port => port.OrderBy(static entry => entry.Key, StringComparer.Ordinal)
             .ThenBy(static entry => entry.IsReady).DistinctBy(static entry => entry.Key).ToArray())
         .GroupBy(static port => string.Join(' ', port.Select(static entry => $"{entry.Key}/{entry.IsReady}")))
@@ -33,7 +33,7 @@ internal static class EndpointSubsets
 
     private sealed record Entry(EndpointPort? Port, EndpointAddress Address, bool IsReady)
     {
-        /// <summary>Pods in the network of one node share its address.</summary>
+        /// <summary>Host network pods on one node share its address.</summary>
         public string Key { get; } = $"{Address.Ip} {Address.TargetRef?.Uid}";
     }
 }

@@ -28,6 +28,6 @@ internal sealed class ServicePods(ILister<Service> services, ILister<Pod> pods)
     private static bool Matches(IReadOnlyList<LabelRequirement> selector, Pod pod) =>
         selector.All(requirement => requirement.Matches(pod.Metadata.Labels));
 
-    /// <summary>Also while it is ending: connections may have no other place to go.</summary>
+    /// <summary>Includes terminating pods: connections may have nowhere else to go.</summary>
     private static bool IsReachable(Pod pod) => !PodStates.HasEnded(pod) && pod.Status.PodIP.Length > 0;
 }

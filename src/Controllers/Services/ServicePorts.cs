@@ -22,10 +22,10 @@ internal static class ServicePorts
             .FirstOrDefault(other => other.Name == name && other.Protocol == port.Protocol)?.ContainerPortValue;
     }
 
-    /// <summary>The service wants no address of its own; names lead to its pods.</summary>
+    /// <summary>The service has no cluster IP; DNS resolves directly to its pods.</summary>
     public static bool IsHeadless(Service service) => service.Spec.ClusterIP == "None";
 
-    /// <summary>The pod's own name in DNS, which it has below a service that it names.</summary>
+    /// <summary>The pod's DNS hostname, which it has only under the service named as its subdomain.</summary>
     public static string HostnameOf(Pod pod, Service service) =>
         pod.Spec.Subdomain == service.Metadata.Name ? pod.Spec.Hostname : "";
 

@@ -5,8 +5,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.Services;
 
 /// <summary>
-/// When the change happened that new endpoints tell of, so that people can measure how long it takes until proxies know
-/// (kubernetes, staging/src/k8s.io/endpointslice/util/trigger_time_tracker.go).
+/// Tracks the time of the change that triggered an endpoints update, so that users can measure how long it takes to
+/// reach the proxies (kubernetes, staging/src/k8s.io/endpointslice/util/trigger_time_tracker.go).
 /// </summary>
 internal sealed class TriggerTimes
 {
@@ -32,7 +32,9 @@ internal sealed class TriggerTimes
 
     public void Forget(ObjectKey service) => _known.TryRemove(service, out _);
 
-    /// <summary>Writes the time into endpoints that have changed; without one, that of the last change goes.</summary>
+    /// <summary>
+    /// Annotates changed endpoints with the trigger time; without one, removes the previous annotation.
+    /// </summary>
     public static void Note(ObjectMeta endpoints, DateTimeOffset? trigger)
     {
         if (trigger is { } time)

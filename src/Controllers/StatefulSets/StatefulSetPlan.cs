@@ -39,7 +39,7 @@ internal static class StatefulSetPlan
             return new Plan { Writes = [.. telling] };
         }
 
-        // Pods below the partition come back as they were. Without one, so do those that the update has not reached.
+        // Pods below the partition keep their revision; without a partition, so do those not yet updated.
         long firstUpdated = Ordinals.Of(set).Start + (set.Spec.UpdateStrategy.Type == "OnDelete"
             ? 0
             : set.Spec.UpdateStrategy.RollingUpdate?.Partition ?? status.CurrentReplicas);
@@ -49,8 +49,8 @@ internal static class StatefulSetPlan
             ordinal => ordinal < firstUpdated && RevisionData.TemplateOf(current) is { } template
                 ? StatefulPods.Of(set, ordinal, current.Metadata.Name, template)
                 : StatefulPods.Of(set, ordinal, history.Latest.Metadata.Name, set.Spec.Template));
-        // The status comes before the pods, so that it is written even if they are refused. An adoption changes the
-        // version that an update of the pod names, so it has a plan for itself.
+        // The status comes before the pods, so that it is written even if they are refused. An adoption would make an
+        // update of the pod conflict, so it gets its own plan.
         return work with
         {
             Writes =

@@ -6,7 +6,8 @@ namespace Keelson.Controllers.Storage;
 internal static class ClaimChoice
 {
     /// <summary>
-    /// The same for a claim each time, and another for other claims: those that come together do not all try for one.
+    /// Stable for one claim but different between claims, so that concurrent claims do not all compete for the same
+    /// candidate.
     /// </summary>
     public static T? Among<T>(IEnumerable<T> equals, PersistentVolumeClaim claim)
         where T : KubernetesObject

@@ -16,7 +16,7 @@ internal static class PodsByClaim
         return claim => pods.ByIndex(Name, ObjectKey.Of(claim).ToString());
     }
 
-    /// <summary>Asked at each change of each pod, and most have none.</summary>
+    /// <summary>Called on every pod change, and most pods have no claims.</summary>
     public static IEnumerable<ObjectKey> ClaimsOf(Pod pod) =>
         pod.Spec.Volumes?.Exists(static one => one.PersistentVolumeClaim is not null || one.Ephemeral is not null)
             == true

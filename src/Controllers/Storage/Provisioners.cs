@@ -13,8 +13,8 @@ internal static class Provisioners
     public const string MigratedAnnotation = "pv.kubernetes.io/migrated-to";
 
     /// <summary>
-    /// The program that answers to a name, which for those once built into Kubernetes is a CSI driver
-    /// (csi-translation-lib, plugins); null if there is none.
+    /// The external provisioner for a name; for a former in-tree provisioner, its CSI driver (csi-translation-lib,
+    /// plugins); null if there is none.
     /// </summary>
     public static string? ProgramOf(string provisioner) => provisioner switch
     {

@@ -7,7 +7,9 @@ namespace Keelson.Controllers.Storage;
 /// <summary>Small questions about claims and volumes, and changes that fail if the object has changed.</summary>
 internal static class StorageWrites
 {
-    /// <summary>Events are kept for an hour, and what waits should always say why.</summary>
+    /// <summary>
+    /// How often to repeat an event: events expire after an hour, and a waiting object should always show why.
+    /// </summary>
     public static readonly TimeSpan Reminder = TimeSpan.FromMinutes(20);
 
     public static bool WantsMore(PersistentVolumeClaim claim) => claim.Status.Phase == "Bound"

@@ -2,7 +2,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.TaintEviction;
 
-/// <summary>A pod's time on a tainted node, by the clock that nobody sets.</summary>
+/// <summary>How long a pod may stay on a tainted node, by the monotonic clock.</summary>
 /// <param name="Pod">As last seen.</param>
 /// <param name="Start">When the controller first saw it with a taint that it does not tolerate for ever.</param>
 /// <param name="Length">How long it may stay from then.</param>

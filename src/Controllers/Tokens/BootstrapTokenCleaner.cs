@@ -11,7 +11,7 @@ namespace Keelson.Controllers.Tokens;
 /// </summary>
 internal sealed class BootstrapTokenCleaner(Watches watches) : IController
 {
-    /// <summary>Tokens go by the date, and timers do not notice when that is set.</summary>
+    /// <summary>Tokens expire by the wall clock, and timers do not notice when it is set.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
 
     private readonly ILister<Secret> _tokens = watches.FollowSelected<Secret>(
@@ -22,7 +22,7 @@ internal sealed class BootstrapTokenCleaner(Watches watches) : IController
             ? Of(secret, now)
             : Plan.Nothing;
 
-    /// <summary>The time may have been put off meanwhile, so that a change must prevent the deletion.</summary>
+    /// <summary>The expiration may have been extended meanwhile, so any change must prevent the deletion.</summary>
     public static Plan Of(Secret secret, DateTimeOffset now) => new BootstrapToken(secret).End is var end && end <= now
         ? new Plan { Writes = [new Write.Delete(secret) { IsOfThisVersion = true }] }
         : new Plan { Again = PauseUntil(end, now) };

@@ -52,7 +52,7 @@ internal sealed class ClusterInfoSigner : IController
         };
     }
 
-    /// <summary>The signature leaves out what it signs (RFC 7515, appendix F).</summary>
+    /// <summary>A signature with a detached payload (RFC 7515, appendix F).</summary>
     private static string Sign(string content, BootstrapToken token)
     {
         string header = Encode($$"""{"alg":"HS256","kid":"{{token.Id}}"}""");

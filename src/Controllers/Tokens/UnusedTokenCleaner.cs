@@ -7,8 +7,8 @@ using Keelson.Objects.Credentials;
 namespace Keelson.Controllers.Tokens;
 
 /// <summary>
-/// Marks tokens as invalid that earlier versions of Kubernetes made for each account and nobody uses, and deletes them
-/// after the same time again. Those that users have asked for stay (kubernetes,
+/// Invalidates unused legacy tokens that earlier Kubernetes versions generated for each account, and deletes them after
+/// the same period again. Tokens that users created are kept (kubernetes,
 /// pkg/controller/serviceaccount/legacy_serviceaccount_token_cleaner.go).
 /// </summary>
 internal sealed class UnusedTokenCleaner : IController
@@ -64,7 +64,7 @@ internal sealed class UnusedTokenCleaner : IController
             ? new Plan { Writes = [new Write.Delete(secret) { IsOfThisVersion = true }] }
             : Tomorrow;
 
-        // A day counts from its end.
+        // A date without a time counts from the end of that day.
         bool IsLongAgo(string? day) => now - TokenSecrets.ReadDay(day) - TimeSpan.FromDays(1) >= period;
     }
 }

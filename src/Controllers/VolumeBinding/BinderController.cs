@@ -14,7 +14,7 @@ namespace Keelson.Controllers.VolumeBinding;
 /// </summary>
 internal sealed class BinderController : IController
 {
-    /// <summary>Objects by what they name of the other kind; those that name nothing by their class.</summary>
+    /// <summary>Indexes claims by their volume and volumes by their claim; unbound ones by their class.</summary>
     private const string Index = "counterpart";
 
     private readonly ILister<PersistentVolumeClaim> _claims;
@@ -73,7 +73,7 @@ internal sealed class BinderController : IController
             ? _volumes.Find("", claim.Spec.VolumeName) is { } named ? [named] : []
             :
             [
-                // In this order, a volume that is reserved between the two looks is not missed.
+                // In this order, a volume that is reserved between the two lookups is not missed.
                 .. _volumes.ByIndex(Index, OfClass(VolumeMatching.ClassOf(claim))),
                 .. _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()),
             ];

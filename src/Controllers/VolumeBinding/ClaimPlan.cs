@@ -15,7 +15,9 @@ internal static class ClaimPlan
 {
     private const string PreResizeAnnotation = "volume.alpha.kubernetes.io/pre-resize-capacity";
 
-    /// <summary>What is applied together with a claim comes within this time, and needs no event.</summary>
+    /// <summary>
+    /// Objects applied together with a claim arrive within this time, so no event is reported before it.
+    /// </summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
 
     public static Plan Of(PersistentVolumeClaim claim, ClaimSurroundings around, Moment now)
@@ -160,7 +162,9 @@ internal static class ClaimPlan
         return new Plan { Writes = [new Write.Update(copy)] };
     }
 
-    /// <summary>The next step. A plan writes each object once, because a write names the version before.</summary>
+    /// <summary>
+    /// The next step. A plan writes each object once, because a second write would have a stale resource version.
+    /// </summary>
     private static Plan Bind(PersistentVolumeClaim claim, PersistentVolume volume)
     {
         if (!VolumeMatching.IsReservedFor(volume, claim) || volume.Spec.ClaimRef!.Uid.Length == 0)
@@ -183,7 +187,7 @@ internal static class ClaimPlan
             }
         });
 
-    /// <summary>Later the capacity is written by those who let the volume grow.</summary>
+    /// <summary>Sets the capacity only on binding; after that, whoever expands the volume writes it.</summary>
     private static Write[] SetBound(PersistentVolumeClaim claim, PersistentVolume volume)
     {
         if (claim.Status.Phase == "Bound"

@@ -7,8 +7,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.VolumeBinding;
 
 /// <summary>
-/// Tells a claim that asks for more than it has whom it waits for (kubernetes, pkg/controller/volume/expand). Volumes
-/// grow by those who made them.
+/// Reports what a claim that requests more than its capacity is waiting for (kubernetes, pkg/controller/volume/expand).
+/// The expansion itself is up to the volume's provisioner.
 /// </summary>
 internal sealed class ExpandController(Watches watches) : IController
 {

@@ -22,7 +22,7 @@ internal static class VolumePhasePlan
 
         if (claim is null || claim.Metadata.Uid != named.Uid)
         {
-            // A provisioner may know of a claim that the cache has not heard of, and what is released gets deleted.
+            // The cache may lack a claim that a provisioner already knows, and a released volume gets deleted.
             var absent = new Write.ConfirmAbsence(new PersistentVolumeClaim
             {
                 Metadata = { Namespace = named.Namespace, Name = named.Name, Uid = named.Uid },
@@ -62,7 +62,7 @@ internal static class VolumePhasePlan
         };
     }
 
-    /// <summary>What a user has reserved for a name stays reserved for it.</summary>
+    /// <summary>A volume that a user pre-bound to a claim name stays reserved for that name.</summary>
     private static void Unbind(PersistentVolume volume)
     {
         if (volume.Metadata.Annotations?.Remove(VolumeMatching.ByControllerAnnotation) == true)

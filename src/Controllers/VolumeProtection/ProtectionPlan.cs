@@ -7,8 +7,8 @@ using Keelson.Objects.StorageV1;
 namespace Keelson.Controllers.VolumeProtection;
 
 /// <summary>
-/// Keeps what is deleted for as long as it is in use (kubernetes, pkg/controller/volume: pvcprotection, pvprotection
-/// and vacprotection). Admission gives new objects the finalizer; older ones get it here.
+/// Delays the deletion of an object for as long as it is in use (kubernetes, pkg/controller/volume: pvcprotection,
+/// pvprotection and vacprotection). Admission gives new objects the finalizer; older ones get it here.
 /// </summary>
 internal static class ProtectionPlan
 {
@@ -58,8 +58,8 @@ internal static class ProtectionPlan
     }
 
     /// <summary>
-    /// A pod without a node will not get one now. One that its node has let go must not hold its own claim, because it
-    /// may itself wait for that.
+    /// An unscheduled pod will not be scheduled now. A pod that its node has finished with must not block its own
+    /// ephemeral claim, because it may itself be waiting for that claim's deletion.
     /// </summary>
     private static bool Uses(Pod pod, PersistentVolumeClaim claim) =>
         pod.Spec.NodeName.Length > 0
