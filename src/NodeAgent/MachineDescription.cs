@@ -10,7 +10,7 @@ public static class MachineDescription
 {
     private const int PodsMax = 110;
 
-    /// <summary>What the machine keeps for itself before pods are evicted (pkg/kubelet/eviction defaults).</summary>
+    /// <summary>Memory reserved for the machine: the eviction threshold (pkg/kubelet/eviction defaults).</summary>
     private static readonly Quantity ReservedMemory = Quantity.Parse("100Mi");
 
     /// <param name="addresses">Reachable from the other nodes, the main one first.</param>

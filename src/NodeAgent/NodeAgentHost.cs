@@ -20,8 +20,8 @@ using Keelson.NodeAgent.Workers;
 namespace Keelson.NodeAgent;
 
 /// <summary>
-/// A node's agent: runs the pods that are bound to the node, and reports them and the node. What it runs goes on when
-/// it ends, and the next agent of the node finds it.
+/// A node's agent: runs the pods that are bound to the node, and reports them and the node. Its pods keep running when
+/// it stops, and the node's next agent adopts them.
 /// </summary>
 public sealed class NodeAgentHost : IAsyncDisposable
 {
@@ -90,7 +90,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the agent, and none of its pods.</summary>
+    /// <summary>Stops the agent, but none of its pods.</summary>
     public async ValueTask DisposeAsync()
     {
         _options.Pods.Disconnect(_options.NodeName);
@@ -128,7 +128,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Pods cannot have the part of the disk below which they are evicted.</summary>
+    /// <summary>Reserves the disk's eviction threshold, so that it is not allocatable to pods.</summary>
     private static NodeDescription WithDiskReserve(NodeAgentOptions options)
     {
         Dictionary<string, Quantity> reserved = new(options.Node.Reserved);
@@ -208,7 +208,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // As asked.
+            // The requested cancellation.
         }
     }
 
@@ -219,7 +219,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             try
             {
                 Task following = _agent.Runtime.GetContainerEventsAsync(_workers.Wake, cancellation);
-                // What happened before is not reported.
+                // The stream does not report earlier events, so resync all pods.
                 _workers.WakeAll();
                 await following;
             }

@@ -19,7 +19,7 @@ public sealed record NodeAgentOptions
 
     public required IContainerRuntime Runtime { get; init; }
 
-    /// <summary>Asks containers whether they are well.</summary>
+    /// <summary>Runs the probes of containers.</summary>
     public required IProber Prober { get; init; }
 
     public required NodeDescription Node { get; init; }
@@ -33,7 +33,7 @@ public sealed record NodeAgentOptions
 
     public NodeSettings Settings { get; init; } = new();
 
-    /// <summary>Containers learn of these by environment variables; null for none.</summary>
+    /// <summary>The services that containers get environment variables for; null for none.</summary>
     public ILister<Service>? Services { get; init; }
 
     /// <summary>No events about what goes well.</summary>

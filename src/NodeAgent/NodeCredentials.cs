@@ -4,7 +4,7 @@ using Keelson.NodeAgent.Logging;
 
 namespace Keelson.NodeAgent;
 
-/// <summary>Gets the certificate by which the API server knows a node, and the next one in time.</summary>
+/// <summary>Obtains the node's client certificate for the API server, and renews it in time.</summary>
 /// <param name="node">The node's name.</param>
 /// <param name="options">How the node reaches the cluster. Its kubeconfig need not exist yet.</param>
 /// <param name="bootstrap">A kubeconfig with a bootstrap token; null for none. Only read when it is needed.</param>

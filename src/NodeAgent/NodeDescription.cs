@@ -6,7 +6,7 @@ public sealed record NodeDescription
     /// <summary>"cpu", "memory", "ephemeral-storage", "pods".</summary>
     public required IReadOnlyDictionary<string, Quantity> Capacity { get; init; }
 
-    /// <summary>What pods cannot have of it.</summary>
+    /// <summary>The part of the capacity that is not allocatable to pods.</summary>
     public IReadOnlyDictionary<string, Quantity> Reserved { get; init; } = new Dictionary<string, Quantity>();
 
     public IReadOnlyDictionary<string, Quantity> Allocatable => Capacity.ToDictionary(

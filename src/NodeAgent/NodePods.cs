@@ -43,7 +43,7 @@ public sealed class NodePods : IObjectHandler<Pod>
         {
             NodeEntry entry = EntryOf(node);
             entry.Receiver = receiver;
-            // Pods that an earlier agent took have their place before new ones ask for it.
+            // Pods that an earlier agent admitted come first, so that new ones cannot take their resources.
             foreach (Pod pod in entry.Pods.Values.OrderBy(static pod => pod.Status.StartTime is null)
                 .ThenBy(static pod => pod.Metadata.CreationTimestamp))
             {

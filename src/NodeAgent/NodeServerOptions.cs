@@ -10,9 +10,9 @@ namespace Keelson.NodeAgent;
 public sealed record NodeServerOptions(IPEndPoint Listen, Func<SslServerAuthenticationOptions> Tls)
 {
     /// <summary>
-    /// Whose certificate a caller shows; null for an unknown one. The API server is asked what callers may do, and who
-    /// has sent a token. Without it every client may do everything: then <see cref="Tls"/> must accept the API server's
-    /// certificate only.
+    /// Maps a client certificate to its user; returns null for an unknown one. The API server authorizes callers and
+    /// authenticates tokens. If this is not set, every client may do everything, so <see cref="Tls"/> must accept only
+    /// the API server's certificate.
     /// </summary>
     public Func<X509Certificate2, NodeCaller?>? Identify { get; init; }
 

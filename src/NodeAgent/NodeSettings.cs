@@ -4,7 +4,7 @@ namespace Keelson.NodeAgent;
 public sealed record NodeSettings
 {
     /// <summary>
-    /// The addresses of the cluster's DNS service; empty if there is none, and pods ask as the node does.
+    /// The addresses of the cluster's DNS service; empty if there is none, and pods then use the node's resolvers.
     /// </summary>
     public IReadOnlyList<string> ClusterDns { get; init; } = [];
 
@@ -13,7 +13,7 @@ public sealed record NodeSettings
     /// <summary>The node's name servers, which pods get unless they ask the cluster's.</summary>
     public string ResolverFile { get; init; } = "/etc/resolv.conf";
 
-    /// <summary>Kernel settings that pods may set beside the safe ones: names, or beginnings with a star.</summary>
+    /// <summary>Sysctls that pods may set besides the safe ones: names, or prefixes ending in a star.</summary>
     public IReadOnlyList<string> AllowedUnsafeSysctls { get; init; } = [];
 
     /// <summary>
@@ -21,7 +21,7 @@ public sealed record NodeSettings
     /// </summary>
     public string DataDirectory { get; init; } = "";
 
-    /// <summary>Manifests of pods that run without the API server's word; empty for none.</summary>
+    /// <summary>The folder with static pod manifests; empty for none.</summary>
     public string StaticPodDirectory { get; init; } = "";
 
     /// <summary>How old the contents of ConfigMaps, Secrets and others may get in volumes.</summary>
@@ -36,7 +36,7 @@ public sealed record NodeSettings
     /// <summary>Where log collectors find a link to the log of each container; empty for no links.</summary>
     public string LogLinkDirectory { get; init; } = "";
 
-    /// <summary>A log that has so many bytes is closed, and another one begun.</summary>
+    /// <summary>A log is rotated at this size.</summary>
     public long LogBytesMax { get; init; } = 10 << 20;
 
     /// <summary>How often the size of logs is looked at.</summary>
@@ -45,10 +45,10 @@ public sealed record NodeSettings
     /// <summary>How many files of a container's log are kept.</summary>
     public int LogFilesMax { get; init; } = 5;
 
-    /// <summary>Unused images are removed when so many percent of their disk are full; 0 for never.</summary>
+    /// <summary>Unused images are removed when their disk is this many percent full; 0 for never.</summary>
     public int ImageHighPercent { get; init; }
 
-    /// <summary>Then they are removed until no more than this is full.</summary>
+    /// <summary>Image removal stops when the disk is at most this many percent full.</summary>
     public int ImageLowPercent { get; init; } = 80;
 
     /// <summary>Younger images stay: a container may be about to use them.</summary>
@@ -64,10 +64,10 @@ public sealed record NodeSettings
     /// </summary>
     public string EvictionHard { get; init; } = "";
 
-    /// <summary>How often these are looked at.</summary>
+    /// <summary>How often the eviction thresholds are checked.</summary>
     public TimeSpan PressureCheckPeriod { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long the node says that it is short of something after it no longer is.</summary>
+    /// <summary>How long the node keeps reporting a pressure condition after its cause has gone.</summary>
     public TimeSpan PressureHold { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The control group around all pods, "/kubepods" for example; empty for the runtime's own.</summary>

@@ -1,7 +1,7 @@
 namespace Keelson.NodeAgent.Admission;
 
 /// <summary>
-/// Chooses the pods that end so that a critical one gets what it requests: the fewest guaranteed ones, then the fewest
+/// Chooses the pods to preempt so that a critical pod gets its requests: the fewest guaranteed ones, then the fewest
 /// burstable ones, then the others (kubernetes, pkg/kubelet/preemption/preemption.go).
 /// </summary>
 internal static class CriticalPreemption
@@ -21,7 +21,7 @@ internal static class CriticalPreemption
         foreach (string quality in Classes)
         {
             List<Pod> own = candidates.FindAll(one => one.Status.QosClass == quality);
-            // Those of the lower classes would end before.
+            // Assume that the pods of the lower QoS classes are preempted first.
             candidates.RemoveAll(own.Contains);
             chosen.AddRange(ChooseNearest(own, Subtract(shortages, [.. chosen, .. candidates])));
         }
@@ -29,7 +29,7 @@ internal static class CriticalPreemption
         return chosen;
     }
 
-    /// <summary>Always the pod that leaves the least to be found.</summary>
+    /// <summary>Greedy: always takes the pod that leaves the smallest remaining shortage.</summary>
     private static List<Pod> ChooseNearest(List<Pod> pods, List<Shortage> shortages)
     {
         List<Pod> left = [.. pods];

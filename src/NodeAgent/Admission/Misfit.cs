@@ -1,6 +1,6 @@
 namespace Keelson.NodeAgent.Admission;
 
-/// <summary>Why a node does not take a pod.</summary>
+/// <summary>Why a node rejects a pod.</summary>
 /// <param name="Reason">In a word, for the pod's status: "OutOfcpu".</param>
 /// <param name="Message">In a sentence.</param>
 internal sealed record Misfit(string Reason, string Message)

@@ -4,9 +4,8 @@ using Keelson.Objects.Selection;
 namespace Keelson.NodeAgent.Admission;
 
 /// <summary>
-/// The rules by which a node takes pods or refuses them. The scheduler has the same ones, but pods also come by
-/// manifests on the node, by users who name the node, and faster than the scheduler learns of others (kubernetes,
-/// pkg/kubelet/lifecycle/predicate.go).
+/// A node's admission rules. The scheduler has the same ones, but static pods and pods with a preset nodeName bypass
+/// it, and its view of the node may be stale (kubernetes, pkg/kubelet/lifecycle/predicate.go).
 /// </summary>
 internal static class NodeFit
 {
@@ -69,7 +68,7 @@ internal static class NodeFit
         IEnumerable<string> resources = [
             PodAmounts.Pods,
             .. CommonResources.Where(requests.ContainsKey),
-            // What no node has by itself, such as devices, may be given out by others.
+            // Extended resources that the node does not list, such as devices, may be managed elsewhere.
             .. requests.Keys.Except(CommonResources)
                 .Where(name => capacity.ContainsKey(name) || !name.Contains('/', StringComparison.Ordinal))
                 .Order(StringComparer.Ordinal),

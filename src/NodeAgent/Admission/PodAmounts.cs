@@ -5,7 +5,7 @@ internal static class PodAmounts
 {
     public const string Pods = "pods";
 
-    /// <summary>What a pod requests of one resource. Every pod is one pod.</summary>
+    /// <summary>A pod's request for one resource; always 1 for the resource "pods".</summary>
     public static long Of(string resource, Pod pod) =>
         resource == Pods ? 1
         : PodResources.Count(resource, PodResources.SumRequests(pod.Spec).GetValueOrDefault(resource));

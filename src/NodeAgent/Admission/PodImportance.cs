@@ -14,7 +14,7 @@ internal static class PodImportance
         || StaticPodAnnotations.MirrorOf(pod) is not null
         || pod.Spec.Priority >= CriticalPriority;
 
-    /// <summary>One pod may end another to get its place.</summary>
+    /// <summary>Whether one pod may preempt another.</summary>
     public static bool MayPreempt(Pod pod, Pod other) =>
         (IsCritical(pod) && !IsCritical(other)) || pod.Spec.Priority > other.Spec.Priority;
 }

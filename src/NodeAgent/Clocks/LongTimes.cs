@@ -1,11 +1,11 @@
 namespace Keelson.NodeAgent.Clocks;
 
-/// <summary>Times of pods, which may be longer than the 49.7 days that a timer takes.</summary>
+/// <summary>Durations from pod specs, which may exceed a timer's maximum of 49.7 days.</summary>
 internal static class LongTimes
 {
     private static readonly TimeSpan Longest = TimeSpan.FromDays(49);
 
-    /// <summary>For limits that nobody waits to see, and for those who look again anyway.</summary>
+    /// <summary>Caps a duration: for timeouts too long to matter, and for callers that check again anyway.</summary>
     public static TimeSpan Limit(TimeSpan wanted) => wanted < Longest ? wanted : Longest;
 
     public static async Task DelayAsync(TimeSpan delay, TimeProvider time, CancellationToken cancellation)

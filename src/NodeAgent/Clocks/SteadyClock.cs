@@ -1,8 +1,8 @@
 namespace Keelson.NodeAgent.Clocks;
 
 /// <summary>
-/// A clock that nobody sets: it began at the wall clock's time, and counts what has passed since. The agent measures
-/// all durations by it. Its times must not be compared with those of objects or of the runtime.
+/// A monotonic clock: the wall clock's time at its creation plus the elapsed time. The agent measures all durations
+/// with it. Its times must not be compared with those of objects or of the runtime.
 /// </summary>
 internal sealed class SteadyClock(TimeProvider time)
 {

@@ -3,8 +3,8 @@ using Keelson.Client;
 namespace Keelson.NodeAgent.Clocks;
 
 /// <summary>
-/// Wakes one waiting task. Signals that come while it is busy are one; none is lost, if the facts are changed before
-/// <see cref="Set"/> and read after <see cref="WaitAsync"/>.
+/// Wakes one waiting task. Signals that arrive while it is busy are coalesced; none is lost if the state is changed
+/// before <see cref="Set"/> and read after <see cref="WaitAsync"/>.
 /// </summary>
 internal sealed class WakeSignal(TimeProvider time, SteadyClock clock)
 {

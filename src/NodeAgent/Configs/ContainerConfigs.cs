@@ -4,7 +4,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Configs;
 
 /// <summary>
-/// What the runtime is told of a container (kubernetes, pkg/kubelet/kuberuntime/kuberuntime_container.go:
+/// Builds a container's configuration for the runtime (kubernetes, pkg/kubelet/kuberuntime/kuberuntime_container.go:
 /// generateContainerConfig).
 /// </summary>
 internal static class ContainerConfigs

@@ -43,7 +43,7 @@ internal static class ContainerEnvironment
     }
 
     /// <summary>
-    /// Every container learns of the API server, and of the services of its namespace unless told not to.
+    /// Every container gets variables for the API server, and for its namespace's services unless that is disabled.
     /// </summary>
     private static bool IsKnownTo(Pod pod, Service service) =>
         service.Spec.ClusterIP is not ("" or "None")

@@ -2,10 +2,10 @@ using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Configs;
 
-/// <summary>How a pod looks names up (kubernetes, pkg/kubelet/network/dns/dns.go: GetPodDNS).</summary>
+/// <summary>A pod's DNS configuration (kubernetes, pkg/kubelet/network/dns/dns.go: GetPodDNS).</summary>
 internal static class DnsSettings
 {
-    // What the C library reads of resolv.conf.
+    // The C library reads at most this many servers from resolv.conf.
     private const int ServersMax = 3;
     private const int SearchesMax = 32;
     private const int SearchLineMax = 2048;

@@ -3,7 +3,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Configs;
 
 /// <summary>
-/// What a pod can learn of itself by variables and files (kubernetes, pkg/fieldpath/fieldpath.go and
+/// The downward API's values, for environment variables and files (kubernetes, pkg/fieldpath/fieldpath.go and
 /// pkg/api/v1/resource/helpers.go).
 /// </summary>
 internal static class DownwardValues
@@ -54,7 +54,9 @@ internal static class DownwardValues
         return count.ToString(CultureInfo.InvariantCulture);
     }
 
-    /// <summary>With two that only the node has (kubernetes, pkg/kubelet/config/config.go).</summary>
+    /// <summary>
+    /// The pod's annotations, plus two that only the node has (kubernetes, pkg/kubelet/config/config.go).
+    /// </summary>
     private static Dictionary<string, string> AnnotationsOf(Pod pod, PodInputs inputs)
     {
         Dictionary<string, string> all = new(pod.Metadata.Annotations ?? []);

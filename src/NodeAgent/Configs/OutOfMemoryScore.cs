@@ -3,8 +3,8 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Configs;
 
 /// <summary>
-/// The order in which the kernel ends containers when the node runs out of memory: the more of it one asked for, the
-/// later (kubernetes, pkg/kubelet/qos/policy.go).
+/// The order in which the kernel's OOM killer picks containers: the larger the memory request, the later (kubernetes,
+/// pkg/kubelet/qos/policy.go).
 /// </summary>
 internal static class OutOfMemoryScore
 {
@@ -20,7 +20,7 @@ internal static class OutOfMemoryScore
             : Math.Clamp(BestEffort - (int)(BestEffort * share), BestEffort + Guaranteed, BestEffort - 1);
     }
 
-    /// <summary>A sidecar ends no sooner than the containers that it serves.</summary>
+    /// <summary>A sidecar is killed no sooner than the containers that it serves.</summary>
     private static double RequestOf(PodSpec spec, Container container)
     {
         double least = ContainerRules.IsSidecar(container) ? (spec.Containers ?? []).Min(OwnRequestOf) : 0;

@@ -1,6 +1,6 @@
 namespace Keelson.NodeAgent.Configs;
 
-/// <summary>What a pod calls itself (kubernetes, pkg/kubelet/kubelet_pods.go: GeneratePodHostNameAndDomain).</summary>
+/// <summary>A pod's hostname (kubernetes, pkg/kubelet/kubelet_pods.go: GeneratePodHostNameAndDomain).</summary>
 internal static class PodHostname
 {
     private const int LabelLengthMax = 63;
@@ -17,7 +17,7 @@ internal static class PodHostname
         ? $"{ShortOf(pod)}.{pod.Spec.Subdomain}.{pod.Metadata.Namespace}.svc.{clusterDomain}"
         : null;
 
-    /// <summary>What the program hostname says.</summary>
+    /// <summary>The name that the <c>hostname</c> command prints.</summary>
     /// <exception cref="ConfigException">The kernel cannot hold it.</exception>
     public static string ForKernel(Pod pod, string clusterDomain)
     {

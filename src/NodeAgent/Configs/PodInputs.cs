@@ -11,7 +11,7 @@ internal sealed record PodInputs
     /// <inheritdoc cref="ConfigMaps"/>
     public IReadOnlyDictionary<string, Secret> Secrets { get; init; } = new Dictionary<string, Secret>();
 
-    /// <summary>Those that containers learn of by environment variables.</summary>
+    /// <summary>The services that containers get environment variables for.</summary>
     public IReadOnlyList<Service> Services { get; init; } = [];
 
     /// <summary>Tokens of the pod's service account, by what they are for.</summary>

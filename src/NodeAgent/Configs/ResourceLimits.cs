@@ -16,7 +16,7 @@ internal static class ResourceLimits
     private const long Period = 100_000;
     private const long QuotaLeast = 1000;
 
-    /// <summary>A million processors. Amounts can be so high that their quota would be no number.</summary>
+    /// <summary>A million CPUs. Larger amounts could overflow the quota.</summary>
     private const long CpuMost = 1_000_000_000;
 
     private static readonly Dictionary<string, string> WholeGroup = new() { ["memory.oom.group"] = "1" };
@@ -39,23 +39,23 @@ internal static class ResourceLimits
         Quantity request = container.Resources.Requests?.TryGetValue("cpu", out Quantity own) == true ? own : cpu;
         return Of(request, cpu, memory) with
         {
-            // The same limit for both leaves nothing for swap, into which a container would grow beyond its limit.
+            // Equal memory and memory+swap limits disable swap, which would let a container exceed its limit.
             MemoryAndSwapLimit = machine.LimitsSwap ? memory : 0,
             OutOfMemoryScore = OutOfMemoryScore.Of(pod, container, node.GetValueOrDefault("memory").Value),
             HugePageLimits = HugePageLimitsOf(pod.Spec, container),
-            // A container that runs out of memory ends as a whole. Version 1 cannot do that, and ends one process.
+            // An OOM kill takes the whole container. Cgroup v1 cannot do that, and kills one process.
             Unified = !machine.HasUnifiedCgroups ? ImmutableDictionary<string, string>.Empty
                 : machine.LimitsSwap ? WithoutSwap : WholeGroup,
         };
     }
 
-    /// <summary>For the group around all containers. It has a limit if the pod has one, or every container.</summary>
+    /// <summary>For the pod's cgroup. It has a limit if the pod has one, or if every container does.</summary>
     public static ContainerResources OfPod(PodSpec spec) => Of(
         PodResources.SumRequests(spec).GetValueOrDefault("cpu"),
         LimitOf(spec, "cpu"),
         LimitOf(spec, "memory").Value);
 
-    /// <summary>What the pod's RuntimeClass takes for itself; null for nothing.</summary>
+    /// <summary>The overhead of the pod's RuntimeClass; null for none.</summary>
     public static ContainerResources? OfOverhead(PodSpec spec) => spec.Overhead is { Count: > 0 } own
         ? Of(own.GetValueOrDefault("cpu"), own.GetValueOrDefault("cpu"), own.GetValueOrDefault("memory").Value)
         : null;

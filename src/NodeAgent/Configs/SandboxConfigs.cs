@@ -4,7 +4,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Configs;
 
 /// <summary>
-/// What the runtime is told of a pod's sandbox (kubernetes, pkg/kubelet/kuberuntime/kuberuntime_sandbox.go:
+/// Builds a pod's sandbox configuration for the runtime (kubernetes, pkg/kubelet/kuberuntime/kuberuntime_sandbox.go:
 /// generatePodSandboxConfig).
 /// </summary>
 internal static class SandboxConfigs

@@ -14,6 +14,6 @@ internal sealed record SandboxInputs
     /// <inheritdoc cref="PodNamespaces.FirstHostUser"/>
     public uint? FirstHostUser { get; init; }
 
-    /// <summary>How the node itself looks names up.</summary>
+    /// <summary>The node's own DNS configuration.</summary>
     public DnsConfig NodeDns { get; init; } = new([], [], []);
 }

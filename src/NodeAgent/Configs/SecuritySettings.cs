@@ -37,9 +37,9 @@ internal static class SecuritySettings
         return common with
         {
             IsPrivileged = ContainerRules.AllOf(spec).Any(static one => one.SecurityContext?.Privileged == true),
-            // Runtimes refuse a group without a user, and the sandbox's image is theirs.
+            // Runtimes reject a group without a user, and only the runtime knows the sandbox image's user.
             RunAsGroup = common.RunAsUser is null ? null : common.RunAsGroup,
-            // A profile for the pod's programs may forbid what the sandbox's own needs.
+            // The pod's seccomp profile may forbid calls that the sandbox's own process needs.
             SeccompProfile = common.SeccompProfile == Unconfined ? Unconfined : "RuntimeDefault",
             MaskedPaths = [],
             ReadOnlyPaths = [],
@@ -81,7 +81,7 @@ internal static class SecuritySettings
         .Select(one => one.SecurityContext?.RunAsUser ?? spec.SecurityContext?.RunAsUser)
         .Distinct().ToArray() is [var user] ? user : null;
 
-    /// <summary>Why a container that must not run as root would; null if it does not.</summary>
+    /// <summary>Why the container would violate runAsNonRoot; null if it would not.</summary>
     public static string? RootFaultOf(PodSpec spec, SecurityContext? own, RuntimeImage image)
     {
         long? user = own?.RunAsUser ?? spec.SecurityContext?.RunAsUser;

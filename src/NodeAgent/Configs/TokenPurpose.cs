@@ -1,6 +1,6 @@
 namespace Keelson.NodeAgent.Configs;
 
-/// <summary>What tells two tokens of a pod apart. The names of their files do not: most are "token".</summary>
+/// <summary>Identifies one of a pod's tokens. File names cannot: most are "token".</summary>
 /// <param name="Audience">Empty for the API server.</param>
 /// <param name="Seconds">How long it is valid.</param>
 internal readonly record struct TokenPurpose(string Audience, long Seconds)

@@ -38,7 +38,7 @@ internal static class VariableExpansion
         int end = text[dollar + 1] == '(' ? text.IndexOf(')', dollar) : -1;
         if (end < 0)
         {
-            // "$$" is one dollar sign; "$x" and "$(" without an end are themselves.
+            // "$$" is one dollar sign; "$x" and an unclosed "$(" are copied unchanged.
             result.Append(text[dollar] == text[dollar + 1] ? "$" : text.Substring(dollar, 2));
             return 2;
         }

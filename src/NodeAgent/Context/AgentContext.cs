@@ -38,10 +38,10 @@ internal sealed record AgentContext
 
     public required NodeSettings Settings { get; init; }
 
-    /// <summary>What pods can have of the node.</summary>
+    /// <summary>The node's allocatable resources.</summary>
     public required IReadOnlyDictionary<string, Quantity> Allocatable { get; init; }
 
-    /// <summary>The services that containers learn of; null for none.</summary>
+    /// <summary>The services that containers get environment variables for; null for none.</summary>
     public ILister<Service>? Services { get; init; }
 
     public required PodEvents Events { get; init; }

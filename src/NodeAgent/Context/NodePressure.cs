@@ -9,7 +9,7 @@ internal sealed class NodePressure(TimeSpan hold)
     /// <summary>"MemoryPressure", "DiskPressure", or none.</summary>
     public IReadOnlyList<string> Conditions => Volatile.Read(ref _conditions);
 
-    /// <summary>A condition stays for a while after its cause has gone, so that pods do not come and go.</summary>
+    /// <summary>A condition stays for a while after its cause has gone, to prevent flapping.</summary>
     public void Observe(IEnumerable<string> conditions, DateTimeOffset now)
     {
         foreach (string one in conditions)

@@ -36,7 +36,7 @@ internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
         recorder.Record(EventRecorder.ReferenceTo(claim), type, reason, message);
     }
 
-    /// <summary>Tells of what is new in a status and has had no event: a missed deadline, and pauses.</summary>
+    /// <summary>Records events for status changes that have had none: a missed deadline, and backoffs.</summary>
     public void Changes(Pod pod, PodStatus after)
     {
         if (after.Reason == PodEnding.Expired.Reason && after.Reason != pod.Status.Reason)

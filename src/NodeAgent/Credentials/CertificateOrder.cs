@@ -45,7 +45,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
             }
             catch (Exception exception) when (ApiException.IsTransient(exception))
             {
-                // The connection says that it waits.
+                // The connection already logs that it is waiting.
             }
 
             await Task.Delay(RetryDelay, time, cancellation);

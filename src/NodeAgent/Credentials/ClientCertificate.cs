@@ -20,7 +20,7 @@ internal sealed record ClientCertificate(string User, DateTimeOffset End, DateTi
         using X509Certificate2 read = TlsIdentity.ReadCertificate(certificate, key);
         DateTimeOffset start = new(read.NotBefore), end = new(read.NotAfter);
         // At 70 to 90 % of its life, so that nodes that joined together do not ask together (client-go,
-        // util/certificate/certificate_manager.go). The hash stands for chance, and is the same after a restart.
+        // util/certificate/certificate_manager.go). The hash serves as jitter that is stable across restarts.
         double share = 0.7 + (0.2 * Hash64.Compute(read.RawData) / ulong.MaxValue);
         return new(CertificateSubject.Read(read.SubjectName.RawData).Name, end, start + ((end - start) * share));
     }

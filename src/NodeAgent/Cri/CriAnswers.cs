@@ -48,7 +48,7 @@ internal static class CriAnswers
         {
             Size = (long)message.Size,
             Names = [.. message.RepoDigests, .. message.RepoTags],
-            // containerd 1.6 does not say that it needs this one.
+            // containerd 1.6 does not mark the sandbox image as pinned.
             IsPinned = message.Pinned || message.RepoTags.Contains(sandbox),
         };
 
@@ -94,7 +94,7 @@ internal static class CriAnswers
         return config.RootElement.TryGetProperty("sandboxImage", out JsonElement name) ? name.GetString() ?? "" : "";
     }
 
-    /// <summary>containerd 1.6 to 2.1 tell the settings of their CNI library alike.</summary>
+    /// <summary>containerd 1.6 to 2.1 report their CNI settings in the same format.</summary>
     public static CniFolders CniFoldersOf(StatusResponse status)
     {
         JsonNode? settings = status.Info.TryGetValue("cniconfig", out string? text) ? JsonNode.Parse(text) : null;
@@ -106,7 +106,7 @@ internal static class CriAnswers
 
     /// <param name="message">The status.</param>
     /// <param name="listed">The same container from a list, which alone names the sandbox.</param>
-    /// <param name="note">What the container left behind as its last word; may be empty.</param>
+    /// <param name="note">The container's termination message; may be empty.</param>
     public static RuntimeContainer Of(ContainerStatus message, RuntimeContainer listed, string note) => listed with
     {
         State = Of(message.State),
@@ -131,8 +131,8 @@ internal static class CriAnswers
         };
 
     /// <summary>
-    /// containerd 1.6 and 1.7 say OOMKilled also of containers that go on, of which only a child was killed, and of
-    /// their neighbours in the pod.
+    /// containerd 1.6 and 1.7 also report OOMKilled for containers that keep running after only a child process was
+    /// killed, and for other containers in their pod.
     /// </summary>
     private static string ReasonOf(ContainerStatus message) =>
         message.Reason != OutOfMemory || message.ExitCode == KilledExitCode ? message.Reason

@@ -46,7 +46,7 @@ internal static class SandboxMessages
         return message;
     }
 
-    /// <remarks>CRI's default for processes is the pod's namespace, in which the sandbox has the number 1.</remarks>
+    /// <remarks>CRI's default for processes is the pod's namespace, in which the sandbox is PID 1.</remarks>
     public static NamespaceOption Of(PodNamespaces spaces) => new()
     {
         Network = spaces.UsesHostNetwork ? NamespaceMode.Node : NamespaceMode.Pod,

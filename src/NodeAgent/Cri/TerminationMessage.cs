@@ -7,9 +7,8 @@ using ContainerStatus = Keelson.NodeAgent.Cri.Messages.ContainerStatus;
 namespace Keelson.NodeAgent.Cri;
 
 /// <summary>
-/// The last word of a container that has ended: what it wrote into its termination message file. If it failed without
-/// one, it may be the end of its log (kubernetes, pkg/kubelet/kuberuntime/kuberuntime_container.go:
-/// getTerminationMessage).
+/// The termination message of a container: what it wrote to its message file or, optionally, the tail of its log if it
+/// failed without one (kubernetes, pkg/kubelet/kuberuntime/kuberuntime_container.go: getTerminationMessage).
 /// </summary>
 internal static class TerminationMessage
 {
@@ -53,7 +52,7 @@ internal static class TerminationMessage
         }
 
         using FileStream file = File.OpenRead(mount.HostPath);
-        // The end of a longer one tells more than its beginning.
+        // If the file is too long, its end is the more useful part.
         file.Position = Math.Max(0, file.Length - BytesMax);
         byte[] bytes = new byte[BytesMax];
         return Encoding.UTF8.GetString(bytes, 0, file.ReadAtLeast(bytes, BytesMax, throwOnEndOfStream: false));

@@ -7,10 +7,10 @@ internal sealed class CsiDrivers
 {
     private readonly ConcurrentDictionary<string, DriverLink> _links = new(StringComparer.Ordinal);
 
-    /// <summary>Held for a volume while a driver is asked about it, and while it is counted who has it.</summary>
+    /// <summary>Held per volume during driver calls, and while counting the pods that use it.</summary>
     public NamedLocks Locks { get; } = new();
 
-    /// <summary>The staging folders for which a driver has said to this agent that the volume is there.</summary>
+    /// <summary>The staging folders that a driver has confirmed as staged since this agent started.</summary>
     public ConcurrentDictionary<string, bool> Staged { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Publishes and grows volumes while their pods run.</summary>

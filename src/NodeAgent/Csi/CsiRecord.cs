@@ -7,7 +7,7 @@ using Keelson.NodeAgent.Files;
 namespace Keelson.NodeAgent.Csi;
 
 /// <summary>
-/// What the node must know to give a pod's CSI volume back, when the API server may have forgotten both. It is written
+/// What the node must know to release a pod's CSI volume, when the API server may have forgotten both. It is written
 /// before a driver is asked for anything, and removed last. The folders are the kubelet's, since drivers read them.
 /// </summary>
 /// <remarks>
@@ -29,7 +29,7 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
     /// <summary>It is attached to the node, whose status has to say that it is in use.</summary>
     public bool IsAttached { get; init; }
 
-    /// <summary>The driver was asked to publish it, and has not said that it did nothing.</summary>
+    /// <summary>Publishing was requested, and the driver has not returned a final error.</summary>
     public bool MayBePublished { get; init; }
 
     /// <summary>The same for all pods that have the volume.</summary>

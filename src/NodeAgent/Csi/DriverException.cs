@@ -9,7 +9,8 @@ internal sealed class DriverException(StatusCode code, string detail)
     public StatusCode Code => code;
 
     /// <summary>
-    /// The driver has done nothing, and will not (kubernetes, pkg/volume/csi/csi_client.go: isFinalError).
+    /// The operation has definitely failed and is not still in progress (kubernetes, pkg/volume/csi/csi_client.go:
+    /// isFinalError).
     /// </summary>
     public bool IsFinal => code is not (StatusCode.Cancelled or StatusCode.DeadlineExceeded or StatusCode.Unavailable
         or StatusCode.ResourceExhausted or StatusCode.Aborted);

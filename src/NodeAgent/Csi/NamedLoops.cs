@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Keelson.NodeAgent.Csi;
 
-/// <summary>Loops that run beside their owners, each until it is stopped by its name.</summary>
+/// <summary>Named background loops, each running until it is stopped by its name.</summary>
 internal sealed class NamedLoops
 {
     private readonly ConcurrentDictionary<string, (CancellationTokenSource Stop, Task Task)> _loops =
@@ -36,7 +36,7 @@ internal sealed class NamedLoops
         }
         catch (OperationCanceledException)
         {
-            // As asked.
+            // The requested cancellation.
         }
     }
 

@@ -44,7 +44,7 @@ internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider t
         }
     }
 
-    /// <summary>The address of a socket has 107 bytes, and the node's folder may take most of them.</summary>
+    /// <summary>A Unix socket address is limited to 107 bytes, and the node's folder may take most of them.</summary>
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
     {
         int file = NativeFiles.OpenName(NativeFiles.Resolve(path) ?? path);

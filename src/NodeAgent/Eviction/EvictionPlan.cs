@@ -5,7 +5,7 @@ using Keelson.NodeAgent.Runtime;
 namespace Keelson.NodeAgent.Eviction;
 
 /// <summary>
-/// Chooses the pod that ends when a node runs out of memory or disk, and says why (kubernetes,
+/// Chooses the pod to evict when a node runs out of memory or disk, and says why (kubernetes,
 /// pkg/kubelet/eviction/helpers.go: rankMemoryPressure, rankDiskPressureFunc, evictionMessage).
 /// </summary>
 internal static class EvictionPlan
@@ -16,8 +16,8 @@ internal static class EvictionPlan
     public static string ResourceOf(string signal) => signal == EvictionThreshold.Memory ? Memory : Disk;
 
     /// <summary>
-    /// First those that take more than they requested, among them the least important, and of these the one that takes
-    /// most above its request. Null if nothing may end.
+    /// Prefers pods that use more than they requested, then the lowest priority, then the largest excess over the
+    /// request. Null if no pod may be evicted.
     /// </summary>
     public static PodUsage? Choose(string resource, IEnumerable<PodUsage> pods) => pods
         .Where(static one => !PodImportance.IsCritical(one.Pod))

@@ -10,12 +10,12 @@ using Keelson.NodeAgent.Workers;
 namespace Keelson.NodeAgent.Eviction;
 
 /// <summary>
-/// Ends pods, one at a time, while the node is short of memory or disk, and those that pass their own limits
+/// Evicts pods, one at a time, while the node is short of memory or disk, and pods that exceed their own limits
 /// (kubernetes, pkg/kubelet/eviction/eviction_manager.go: synchronize).
 /// </summary>
 internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, ImageCleanup images)
 {
-    /// <summary>The containers have no time for more (the same file: immediateEvictionGracePeriodSeconds).</summary>
+    /// <summary>The grace period of evicted pods (the same file: immediateEvictionGracePeriodSeconds).</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
     private readonly NodeResources _resources = new(agent);
@@ -43,7 +43,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         }
     }
 
-    /// <summary>Ends the pods that use more of the disk than they have allowed themselves.</summary>
+    /// <summary>Evicts the pods that exceed their own storage limits.</summary>
     private async Task EnforceLimitsAsync(CancellationToken cancellation)
     {
         PodWorker[] limited =
@@ -119,7 +119,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         CancellationToken cancellation)
     {
         string resource = EvictionPlan.ResourceOf(signal.Name);
-        // A new pod that the node is about to refuse has nothing to give back.
+        // Evicting a new pod that the node is about to reject would free nothing.
         IEnumerable<Pod> running =
             pods.Where(static one => one.IsAdmitted && !one.HasFinished).Select(static one => one.Pod);
         if (EvictionPlan.Choose(resource, await _resources.ReadPodsAsync(running, cancellation)) is { } chosen)

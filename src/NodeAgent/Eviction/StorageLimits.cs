@@ -11,7 +11,7 @@ internal static class StorageLimits
 {
     public static bool HasAny(PodSpec spec) => LimitedVolumesOf(spec).Any() || !LimitOf(spec).IsZero;
 
-    /// <summary>Which limit the pod has passed, in a sentence; null if none.</summary>
+    /// <summary>Which limit the pod has exceeded, as a sentence; null if none.</summary>
     public static string? FindExcess(PodUsage usage) =>
         VolumeExcesses(usage).Concat(PodExcesses(usage)).Concat(ContainerExcesses(usage)).FirstOrDefault();
 

@@ -1,8 +1,8 @@
 namespace Keelson.NodeAgent.Files;
 
 /// <summary>
-/// Gives the files of a volume to a pod's fsGroup (kubernetes, pkg/volume/volume_linux.go). Containers of other pods
-/// may put links in the place of files at any moment, so each file is opened first, and no link is followed.
+/// Changes the group of a volume's files to a pod's fsGroup (kubernetes, pkg/volume/volume_linux.go). Containers of
+/// other pods may put links in the place of files at any moment, so each file is opened first, and no link is followed.
 /// </summary>
 internal static class GroupOwnership
 {
@@ -32,7 +32,7 @@ internal static class GroupOwnership
         }
     }
 
-    /// <summary>A folder comes after its files, so that a root that is right says that all is.</summary>
+    /// <summary>Changes a folder after its files, so that a correct root implies a correct tree.</summary>
     private static void Change(string path, uint group, int depth, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
@@ -52,7 +52,7 @@ internal static class GroupOwnership
                 Change(entry, group, depth + 1, cancellation);
             }
 
-            // Read first: a change of the group clears the bits that set the user and the group.
+            // Read the mode first: changing the group clears the setuid and setgid bits.
             UnixFileMode? mode = type == FileType.Link ? null : File.GetUnixFileMode(opened);
             NativeFiles.SetGroup(file, group);
             if (mode is { } before)

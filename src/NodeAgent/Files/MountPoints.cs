@@ -5,7 +5,7 @@ internal static class MountPoints
 {
     private static readonly Lock Sharing = new();
 
-    /// <summary>Removes a folder with all in it. What is mounted there is taken off, and keeps its files.</summary>
+    /// <summary>Removes a folder and its contents. Mounts in it are unmounted, and their files are kept.</summary>
     /// <exception cref="IOException">Something cannot be removed.</exception>
     public static void RemoveTree(string path)
     {
@@ -18,7 +18,7 @@ internal static class MountPoints
         RemovePlace(path);
     }
 
-    /// <summary>Takes off what is mounted at a place, and removes the place.</summary>
+    /// <summary>Unmounts a path and removes the mount point.</summary>
     /// <exception cref="IOException">It has files of its own.</exception>
     public static void RemovePlace(string path)
     {
@@ -28,7 +28,7 @@ internal static class MountPoints
         }
     }
 
-    /// <summary>Takes off the volumes in a node's folder, and what <see cref="Share"/> mounted.</summary>
+    /// <summary>Unmounts the volumes in a node's folder, and what <see cref="Share"/> mounted.</summary>
     public static void UnmountVolumes(string folder)
     {
         folder = NativeFiles.Resolve(folder) ?? folder;
@@ -47,15 +47,15 @@ internal static class MountPoints
         }
     }
 
-    /// <summary>Something is mounted there. Asks nothing of that file system, whose server may not answer.</summary>
+    /// <summary>Whether the path is a mount point. Does not touch that file system, whose server may hang.</summary>
     public static bool IsListed(string place) =>
         NativeFiles.Resolve(Path.GetDirectoryName(place)!) is { } folder
         && Path.Join(folder, Path.GetFileName(place)) is var path
         && Array.Exists(MountEntry.ReadAll(), one => one.Place == path);
 
     /// <summary>
-    /// Lets mounts pass between a node's folder and containers that have it. Where systemd runs they do already;
-    /// elsewhere the folder is mounted on itself (kubernetes, pkg/volume/util/hostutil: DoMakeRShared).
+    /// Enables mount propagation between a node's folder and containers that mount it. Under systemd it is already on;
+    /// elsewhere the folder is bind-mounted on itself (kubernetes, pkg/volume/util/hostutil: DoMakeRShared).
     /// </summary>
     public static void Share(string folder)
     {
@@ -77,7 +77,9 @@ internal static class MountPoints
         }
     }
 
-    /// <summary>The mounts that are covered now would keep their places from being removed, so they go.</summary>
+    /// <summary>
+    /// Also unmounts the originals that the bind mount hides, which would keep their mount points from being removed.
+    /// </summary>
     private static void MountOnItself(string folder)
     {
         int covered = NativeFiles.OpenName(folder);

@@ -65,16 +65,18 @@ internal static class NativeFiles
             : Encoding.UTF8.GetString(resolved[..resolved.IndexOf((byte)0)]);
     }
 
-    /// <summary>Lets a file or folder appear at another place too.</summary>
+    /// <summary>Bind-mounts a file or folder.</summary>
     public static void MountBind(string source, string target) => Check(
         Mount(ref Text(source)[0], ref Text(target)[0], ref Text("")[0], Bind, ref Text("")[0]), $"bind {target}");
 
-    /// <summary>The same with all that is mounted below the folder.</summary>
+    /// <summary>Bind-mounts a folder recursively.</summary>
     public static void MountBindAll(string source, string target) => Check(
         Mount(ref Text(source)[0], ref Text(target)[0], ref Text("")[0], Bind | Recursive, ref Text("")[0]),
         $"bind {target}");
 
-    /// <summary>What is mounted below a mount from now on appears in its copies too (mount_namespaces(7)).</summary>
+    /// <summary>
+    /// Makes a mount recursively shared, so that later mounts below it propagate (mount_namespaces(7)).
+    /// </summary>
     public static void ShareAll(string path) => Check(
         Mount(ref Text("")[0], ref Text(path)[0], ref Text("")[0], Shared | Recursive, ref Text("")[0]),
         $"share {path}");
@@ -83,8 +85,8 @@ internal static class NativeFiles
     public static bool Unmount(string path) => Unmount(ref Text(path)[0], Detach | NoFollow) == 0;
 
     /// <summary>
-    /// Removes a file, a link or an empty folder, and takes off what is mounted there first. The kernel says that a
-    /// folder is a mount before it says that it is not empty, so that a caller never goes down into one.
+    /// Removes a file, a link or an empty folder, unmounting it first if needed. The kernel reports a mount point
+    /// before it reports a non-empty folder, so a caller never descends into a mount.
     /// </summary>
     /// <returns>False for a folder that has entries of its own.</returns>
     public static bool TryRemove(string path)
@@ -105,11 +107,11 @@ internal static class NativeFiles
         }
     }
 
-    /// <summary>Opens a file only to name it; of a link, the link itself.</summary>
+    /// <summary>Opens a file with O_PATH, without following a link.</summary>
     /// <returns>A descriptor, which the caller closes; negative if there is no such file.</returns>
     public static int OpenName(string path) => Open(ref Text(path)[0], PathOnly, 0);
 
-    /// <summary>Gives an open file to a group; of a link, the link itself.</summary>
+    /// <summary>Changes the group of an open file, without following a link.</summary>
     public static void SetGroup(int file, uint group)
     {
         const int emptyPath = 0x1000;
@@ -144,7 +146,7 @@ internal static class NativeFiles
 
             if (isNew)
             {
-                // The volume's permissions, from which the umask has taken some.
+                // Restore the volume's permissions, which the umask has reduced.
                 File.SetUnixFileMode(PathOf(current), mode);
             }
         }

@@ -7,7 +7,7 @@ namespace Keelson.NodeAgent.Files;
 /// pods/UID/volumes/TYPE/NAME            where a volume is mounted that outlives the pod; TYPE has a tilde
 /// pods/UID/claims/NAME                  an empty file for each persistent volume that the pod has
 /// pods/UID/parts/NAME-CONTAINER-INDEX   a part of a volume, for a mount with subPath
-/// pods/UID/containers/NAME-ATTEMPT      what a container writes as its last word
+/// pods/UID/containers/NAME-ATTEMPT      a container's termination message
 /// pods/UID/hosts                        /etc/hosts of the containers
 /// pods/UID/users                        the first of the node's users that its user namespace has
 /// </code>
@@ -29,7 +29,9 @@ internal sealed class PodFolder(string data, string uid)
         && Directory.Exists(pods)
             ? Directory.GetDirectories(pods).Select(one => new PodFolder(data, Path.GetFileName(one))) : [];
 
-    /// <summary>Volumes are open to all, for any user in a container, so this keeps the node's users out.</summary>
+    /// <summary>
+    /// Volumes are open to any user in a container, so this folder's mode keeps the host's users out.
+    /// </summary>
     public void Create()
     {
         Directory.CreateDirectory(Root);
@@ -56,7 +58,7 @@ internal sealed class PodFolder(string data, string uid)
     /// <summary>Removes everything, but nothing that is only mounted there.</summary>
     public void Remove() => MountPoints.RemoveTree(Root);
 
-    /// <summary>Parts keep their volumes in use.</summary>
+    /// <summary>Removes the subPath mounts, which keep their volumes busy.</summary>
     public void RemoveParts() => MountPoints.RemoveTree(Path.Combine(Root, "parts"));
 
     public void RemoveMarks() => MountPoints.RemoveTree(Path.Combine(Root, "claims"));

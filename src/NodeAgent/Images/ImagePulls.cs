@@ -8,7 +8,7 @@ namespace Keelson.NodeAgent.Images;
 /// <summary>Gets a container's image onto the node (kubernetes, pkg/kubelet/images/image_manager.go).</summary>
 internal sealed class ImagePulls(AgentContext agent)
 {
-    /// <summary>Then the status no longer shows the error itself, but that it pauses.</summary>
+    /// <summary>After this time the status shows the backoff instead of the error itself.</summary>
     private static readonly TimeSpan ErrorShown = TimeSpan.FromSeconds(5);
 
     /// <summary>

@@ -38,7 +38,7 @@ internal static class InputsReader
             SeenAt = now.SeenAt,
         };
 
-    /// <summary>The API server's own service is in another namespace, for most pods.</summary>
+    /// <summary>The API server's own service, which for most pods is in another namespace.</summary>
     private static Service[] Find(AgentContext agent, string space) =>
         space != "default" && agent.Services?.Find("default", "kubernetes") is { } server ? [server] : [];
 

@@ -3,8 +3,8 @@ using Keelson.NodeAgent.Runtime;
 namespace Keelson.NodeAgent.Isolation;
 
 /// <summary>
-/// The control group around the containers of each pod, with the pod's limits. Pods of one quality of service are
-/// together (kubernetes, pkg/kubelet/cm/pod_container_manager_linux.go; the kernel's admin-guide/cgroup-v2.rst).
+/// The cgroup of each pod, with the pod's limits. Pods are grouped by QoS class (kubernetes,
+/// pkg/kubelet/cm/pod_container_manager_linux.go; the kernel's admin-guide/cgroup-v2.rst).
 /// </summary>
 /// <param name="root">The group around all pods; empty to leave groups to the runtime.</param>
 /// <param name="machine">Tells the version.</param>
@@ -74,7 +74,7 @@ internal sealed class PodCgroups(
         }
     }
 
-    /// <summary>A start that was cut short leaves its container's group too. A group's files go with it.</summary>
+    /// <summary>An interrupted start also leaves its container's cgroup. Removing a cgroup removes its files.</summary>
     private static void RemoveTree(string group)
     {
         Array.ForEach(Directory.GetDirectories(group), RemoveTree);
@@ -112,7 +112,7 @@ internal sealed class PodCgroups(
         Directory.CreateDirectory(FolderOf("cpu", group));
         Directory.CreateDirectory(FolderOf("memory", group));
         string[] names = group.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        // In version 2 a group has the controllers that each of those above it hands down.
+        // In cgroup v2, a group has only the controllers that all its ancestors enable for their children.
         for (int depth = 0; machine.HasUnifiedCgroups && depth < names.Length; depth++)
         {
             Write("", string.Join('/', names[..depth]), "cgroup.subtree_control", "+cpu +memory");
@@ -135,7 +135,8 @@ internal sealed class PodCgroups(
     }
 
     /// <summary>
-    /// A class competes with each guaranteed pod: burstable pods by the sum of their weights, the others by the least.
+    /// Sets the CPU weight with which a QoS class competes with each guaranteed pod: the sum of its pods' weights for
+    /// Burstable, the minimum for BestEffort.
     /// </summary>
     private void WeighClass(string quality)
     {

@@ -4,7 +4,7 @@ namespace Keelson.NodeAgent.Isolation;
 internal static class SwapAccounting
 {
     /// <summary>
-    /// Only a group that was handed the memory controller shows it, and the root never is one (the kernel's
+    /// Only a cgroup with the memory controller enabled shows this, and the root never does (the kernel's
     /// admin-guide/cgroup-v2.rst). Under a plain init there may be none before the first pod.
     /// </summary>
     /// <param name="mount">Where the kernel shows the groups.</param>

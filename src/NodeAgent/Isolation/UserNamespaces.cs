@@ -4,8 +4,8 @@ using Keelson.NodeAgent.Runtime;
 namespace Keelson.NodeAgent.Isolation;
 
 /// <summary>
-/// Gives each pod with <c>hostUsers: false</c> users of the node that no other pod has. The choice is a file among the
-/// pod's, so it survives the agent and goes with the pod (kubernetes, pkg/kubelet/userns/userns_manager.go).
+/// Gives each pod with <c>hostUsers: false</c> a range of host user IDs that no other pod has. The choice is a file
+/// among the pod's, so it survives the agent and goes with the pod (kubernetes, pkg/kubelet/userns/userns_manager.go).
 /// </summary>
 internal sealed class UserNamespaces(NodeSettings settings)
 {
@@ -16,7 +16,7 @@ internal sealed class UserNamespaces(NodeSettings settings)
     {
         if (!settings.KeepsFiles)
         {
-            // Nothing runs on such a node.
+            // A node without files runs no real containers.
             return PodNamespaces.UserCount;
         }
 

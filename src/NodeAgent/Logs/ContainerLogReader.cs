@@ -66,7 +66,7 @@ internal sealed class ContainerLogReader(string path, LogSelection options, Time
             file.ReadExactly(block, 0, count);
             for (int index = count - 1; index >= 0; index--)
             {
-                // The end of the last line begins no other.
+                // The final newline does not start another line.
                 if (block[index] == (byte)'\n' && start + index + 1 < end && ++found == lines)
                 {
                     return start + index + 1;

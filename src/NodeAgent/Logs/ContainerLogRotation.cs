@@ -51,7 +51,7 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
     private async Task RotateAsync(string path, string container, CancellationToken cancellation)
     {
         string[] old = [.. Directory.GetFiles(Path.GetDirectoryName(path)!, Path.GetFileName(path) + ".*").Order()];
-        // The current file is one of them, and the one that it becomes another.
+        // Leave room in the limit for the file being rotated and for the new current file.
         foreach (string oldest in old.SkipLast(Math.Max(0, agent.Settings.LogFilesMax - 2)))
         {
             File.Delete(oldest);

@@ -101,7 +101,9 @@ public sealed class NodeNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>The machine would no longer reach the neighbour that has the address.</summary>
+    /// <summary>
+    /// Finds a local subnet that contains the address: taking it would cut off the neighbour that has it.
+    /// </summary>
     private static string? FindOverlap(IPAddress address) =>
         (from card in NetworkInterface.GetAllNetworkInterfaces()
          where card.NetworkInterfaceType != NetworkInterfaceType.Loopback
@@ -157,7 +159,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // As asked, or with the informers.
+            // Cancelled, or stopped with the informers.
         }
     }
 }

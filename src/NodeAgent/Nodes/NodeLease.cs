@@ -4,12 +4,12 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.NodeAgent.Nodes;
 
-/// <summary>The Lease by which a node shows that it lives (client-go, component-helpers/apimachinery/lease).</summary>
+/// <summary>The Lease that serves as a node's heartbeat (client-go, component-helpers/apimachinery/lease).</summary>
 internal sealed class NodeLease(AgentContext agent)
 {
     private const string Space = "kube-node-lease";
 
-    /// <summary>Others take the node for dead that long after the last renewal.</summary>
+    /// <summary>Others consider the node dead this long after the last renewal.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(40);
 
     private Lease? _lease;

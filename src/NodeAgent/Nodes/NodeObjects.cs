@@ -70,7 +70,7 @@ internal static class NodeObjects
         // Others may have added resources that the agent does not know, such as devices.
         status.Capacity = Merge(status.Capacity, description.Capacity);
         status.Allocatable = Merge(status.Capacity, description.Allocatable);
-        // The node's own addresses serve until its cloud has spoken.
+        // The node's own addresses are used until the cloud controller sets them.
         status.Addresses = description.Cloud is not null && status.Addresses is { Count: > 0 } ? status.Addresses :
         [
             .. description.Addresses.Select(static one => new NodeAddress { Type = "InternalIP", Address = one }),
@@ -96,7 +96,7 @@ internal static class NodeObjects
         ];
     }
 
-    /// <summary>Whether a new status tells more than that the node still lives.</summary>
+    /// <summary>Whether a new status differs by more than its heartbeat.</summary>
     public static bool HasNews(NodeStatus known, NodeStatus next) =>
         !WithoutHeartbeats(known).DeepEquals(WithoutHeartbeats(next));
 

@@ -9,8 +9,8 @@ using Keelson.Rpc.Server;
 namespace Keelson.NodeAgent.Nodes;
 
 /// <summary>
-/// Registers a node and shows that it lives: a Lease every ten seconds, and its status every five minutes or when the
-/// API server has another one (kubernetes, pkg/kubelet/apis/config/v1beta1/defaults.go).
+/// Registers a node and sends its heartbeats: a Lease every ten seconds, and its status every five minutes or when the
+/// stored one differs (kubernetes, pkg/kubelet/apis/config/v1beta1/defaults.go).
 /// </summary>
 internal sealed class NodeReports(AgentContext agent, NodeDescription description)
 {
@@ -23,10 +23,10 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private DateTimeOffset _reportedAt;
     private bool _awaitsRuntime;
 
-    /// <summary>Is shown the node as each heartbeat finds it.</summary>
+    /// <summary>Called with the node as read at each heartbeat.</summary>
     public required Action<Node> Seen { get; init; }
 
-    /// <summary>That of the port's certificate, if it may be renewed.</summary>
+    /// <summary>The fingerprint of the serving certificate, if that may be renewed.</summary>
     public Func<string>? Fingerprint { get; init; }
 
     private NodeDescription Description =>
@@ -56,7 +56,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        // Nodes that were started together do not report together.
+        // Jitter, so that nodes that started together do not report together.
         ulong hash = Hash64.Compute(System.Text.Encoding.UTF8.GetBytes(agent.NodeName));
         await PauseAsync(Period * ((hash % 1000) / 1000.0), cancellation);
         while (true)
@@ -75,8 +75,8 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     }
 
     /// <summary>
-    /// Ends early when a runtime that was not ready has become so: that of a new node waits for the pod network, which
-    /// needs the registered node.
+    /// Ends early when the runtime becomes ready: on a new node it waits for the pod network, which needs the node to
+    /// be registered.
     /// </summary>
     private async Task PauseAsync(TimeSpan pause, CancellationToken cancellation)
     {
@@ -116,7 +116,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
 
     /// <summary>
     /// The node is read each time, because others change it: after a gap, the controller declares it unreachable. Its
-    /// pods are evicted unless it contradicts soon.
+    /// pods are evicted unless the node corrects that soon.
     /// </summary>
     private async Task BeatAsync(CancellationToken cancellation)
     {
@@ -193,7 +193,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
     }
 
-    /// <summary>The node registered before.</summary>
+    /// <summary>Updates the metadata of a node that is already registered.</summary>
     private async Task<Node> DescribeAsync(CancellationToken cancellation)
     {
         Node node = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);

@@ -28,7 +28,7 @@ internal sealed class PlanDraft(PodSituation situation)
     {
         RuntimeContainer? last = Situation.Runtime.Latest(name);
         ContainerMemory memory = Situation.Memory[name].For(ContainerConfigs.Find(Situation.Spec, name).Image);
-        // A start that has left an ended container is a crash like any other.
+        // A failed start that left an exited container is handled like any other crash.
         if (memory.Fault is { } fault && fault.RetryAt > Situation.Now
             && !(last is { State: ContainerRunState.Exited } && last.Id == fault.ContainerId))
         {
@@ -111,7 +111,7 @@ internal sealed class PlanDraft(PodSituation situation)
         LookAgain(fault.Later is null || isLater ? fault.RetryAt : fault.LaterFrom);
     }
 
-    /// <summary>The runtime may have lost containers that the status still tells of.</summary>
+    /// <summary>The runtime may have lost containers that the status still lists.</summary>
     private int AttemptsOf(string name) =>
         ContainerRules.StatusOf(Situation.Pod.Status, name) is { ContainerID.Length: > 0 } before
             ? before.RestartCount + 1 : 0;

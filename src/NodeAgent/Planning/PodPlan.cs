@@ -3,12 +3,12 @@ namespace Keelson.NodeAgent.Planning;
 /// <summary>What to do for a pod now.</summary>
 internal sealed record PodPlan
 {
-    /// <summary>In this order; neighbouring stops together.</summary>
+    /// <summary>In order; consecutive stops run concurrently.</summary>
     public required IReadOnlyList<PodStep> Steps { get; init; }
 
     public required PodStatus Status { get; init; }
 
-    /// <summary>When time alone changes the plan.</summary>
+    /// <summary>When to plan again even if nothing else changes.</summary>
     public DateTimeOffset? LookAgainAt { get; init; }
 
     /// <summary>Nothing of the pod runs, and the API server may forget it.</summary>

@@ -23,7 +23,7 @@ internal static class PodPlanner
 
         if (!VolumePlan.Add(draft))
         {
-            // Containers would start without their files.
+            // Start nothing yet: containers would lack their volumes.
         }
         else if (situation.Runtime.ReadySandbox is not { } sandbox)
         {
@@ -78,7 +78,7 @@ internal static class PodPlanner
     {
         foreach (EphemeralContainer one in draft.Situation.Spec.EphemeralContainers ?? [])
         {
-            // They are started once.
+            // Ephemeral containers are never restarted.
             if (draft.Situation.Runtime.Latest(one.Name) is null)
             {
                 draft.Start(one.Name);
@@ -91,7 +91,7 @@ internal static class PodPlanner
         }
     }
 
-    /// <summary>Of each container one ended attempt stays beside the last, for its log and its exit code.</summary>
+    /// <summary>Keeps one exited attempt of each container besides the latest, for its log and exit code.</summary>
     private static void Prune(PlanDraft draft)
     {
         RuntimePod runtime = draft.Situation.Runtime;

@@ -13,7 +13,7 @@ internal abstract record PodStep
     /// <summary>Makes the pod's volumes, or brings them up to date.</summary>
     public sealed record PrepareVolumes : PodStep;
 
-    /// <summary>Takes the volumes that outlive the pod out of its folder.</summary>
+    /// <summary>Unmounts the volumes that outlive the pod from its folder.</summary>
     public sealed record ReleaseVolumes : PodStep;
 
     /// <summary>Removes the pod's files.</summary>

@@ -52,7 +52,9 @@ internal static class VolumePlan
         return false;
     }
 
-    /// <summary>It is mounted from elsewhere, once, and given back when the pod has ended.</summary>
+    /// <summary>
+    /// Whether the volume outlives the pod: mounted once from elsewhere, and released when the pod ends.
+    /// </summary>
     public static bool IsLasting(Volume volume) => volume
         is { PersistentVolumeClaim: not null } or { Ephemeral: not null } or { Csi: not null } or { Nfs: not null };
 
@@ -65,7 +67,7 @@ internal static class VolumePlan
             or { Ephemeral: not null }
         || (one.Projected is not null && !one.Name.StartsWith("kube-api-access-", StringComparison.Ordinal)));
 
-    /// <summary>Something has changed that a pod can learn of itself.</summary>
+    /// <summary>Whether anything that the downward API exposes has changed.</summary>
     private static bool IsOutdated(Pod? shown, Pod pod) => shown is not null && !ReferenceEquals(shown, pod)
         && (!AreEqual(shown.Metadata.Labels, pod.Metadata.Labels)
             || !AreEqual(shown.Metadata.Annotations, pod.Metadata.Annotations)

@@ -1,9 +1,9 @@
 namespace Keelson.NodeAgent.Probes;
 
-/// <summary>Talks to containers: asks whether they are well, and tells them of their start and end.</summary>
+/// <summary>Runs the probes and lifecycle hooks of containers.</summary>
 public interface IProber
 {
-    /// <summary>Asks once. Does not throw for a container that cannot be reached: that is an answer.</summary>
+    /// <summary>Probes once. An unreachable container is a failed probe, not an exception.</summary>
     Task<ProbeAnswer> ProbeAsync(ProbeTarget target, Probe probe, CancellationToken cancellation);
 
     /// <summary>Runs a postStart or preStop hook.</summary>

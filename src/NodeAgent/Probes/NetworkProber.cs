@@ -4,7 +4,7 @@ using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Probes;
 
-/// <summary>Asks containers by a command in them or over the pod's network (kubernetes, pkg/probe).</summary>
+/// <summary>Probes containers by exec or over the pod's network (kubernetes, pkg/probe).</summary>
 public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) : IProber, IDisposable
 {
     private readonly HttpGet _http = new();
@@ -33,7 +33,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
             return "";
         }
 
-        // A hook has no timeout of its own: whoever runs it gives it up.
+        // A hook has no timeout of its own: the caller cancels it.
         var probe = new Probe
         {
             Exec = hook.Exec,
@@ -42,7 +42,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
             TimeoutSeconds = 0,
         };
         ProbeAnswer answer = await ProbeAsync(target, probe, cancellation);
-        // Whatever an HTTP server answers, it has heard (kubernetes, pkg/kubelet/lifecycle/handlers.go).
+        // Any HTTP response counts as delivered (kubernetes, pkg/kubelet/lifecycle/handlers.go).
         return answer.IsSuccess || answer.WasReached ? "" : answer.Output.Length > 0 ? answer.Output : "command failed";
     }
 

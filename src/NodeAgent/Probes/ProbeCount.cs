@@ -1,7 +1,8 @@
 namespace Keelson.NodeAgent.Probes;
 
 /// <summary>
-/// How often a probe found the same in a row, and what follows (kubernetes, pkg/kubelet/prober/worker.go: doProbe).
+/// Counts a probe's consecutive equal results, and derives its verdict (kubernetes, pkg/kubelet/prober/worker.go:
+/// doProbe).
 /// </summary>
 /// <param name="Last">The last answer; null before the first.</param>
 /// <param name="Run">How many were the same.</param>

@@ -9,7 +9,7 @@ internal sealed record MachineUsage(DateTimeOffset StartedAt, TimeSpan CpuTime, 
     /// <summary>With caches.</summary>
     public long UsedMemory => Memory["MemTotal"] - Memory["MemFree"];
 
-    /// <summary>Without the files that were not used lately, as for a control group.</summary>
+    /// <summary>Excludes inactive file pages, as for a cgroup.</summary>
     public long WorkingSet => UsedMemory - Memory["Inactive(file)"];
 
     public long UsedSwap => Memory["SwapTotal"] - Memory["SwapFree"];

@@ -9,10 +9,10 @@ internal static class ContainerLabels
     public const string PodUid = "io.kubernetes.pod.uid";
     public const string ContainerName = "io.kubernetes.container.name";
 
-    /// <summary>Where the container writes its last word.</summary>
+    /// <summary>Where the container writes its termination message.</summary>
     public const string MessagePath = "io.kubernetes.container.terminationMessagePath";
 
-    /// <summary>What counts as its last word if it wrote none.</summary>
+    /// <summary>What serves as its termination message if it wrote none.</summary>
     public const string MessagePolicy = "io.kubernetes.container.terminationMessagePolicy";
 
     /// <summary>Ours: an init container has the value <see cref="Init"/>, because it has to end by itself.</summary>

@@ -5,7 +5,7 @@ namespace Keelson.NodeAgent.Runtime;
 /// <summary>Limits of a container's control group: CRI's LinuxContainerResources.</summary>
 public sealed record ContainerResources
 {
-    /// <summary>The weight against other containers when processors are short.</summary>
+    /// <summary>The CPU weight relative to other containers under contention.</summary>
     public long CpuShares { get; init; }
 
     /// <summary>Microseconds of processor time in each <see cref="CpuPeriod"/>; 0 for no limit.</summary>

@@ -1,6 +1,6 @@
 namespace Keelson.NodeAgent.Runtime;
 
-/// <summary>What one way to run containers can do: CRI's RuntimeHandler.</summary>
+/// <summary>The features of a runtime handler: CRI's RuntimeHandler.</summary>
 /// <param name="Name">As a RuntimeClass names it; empty for the default.</param>
 public sealed record HandlerSupport(string Name)
 {

@@ -73,7 +73,7 @@ public interface IContainerRuntime
     Task<Uri> PortForwardAsync(string sandboxId, IReadOnlyList<int> ports, CancellationToken cancellation) =>
         PortForwardAsync(sandboxId, cancellation);
 
-    /// <summary>Writes on in a new file, because the log of the container was renamed.</summary>
+    /// <summary>Reopens the container's log file after it was rotated.</summary>
     Task ReopenContainerLogAsync(string id, CancellationToken cancellation);
 
     /// <summary>Reports the uid of each pod in which a container or the sandbox has changed, until cancelled.</summary>

@@ -19,8 +19,8 @@ public sealed record PodNamespaces
     public string TargetContainerId { get; init; } = "";
 
     /// <summary>
-    /// The node's user and group that are root in the pod, followed by the pod's other <see cref="UserCount"/> ones.
-    /// Null if the pod has the node's users.
+    /// The host user and group ID that is root in the pod, and the first of the pod's <see cref="UserCount"/> IDs. Null
+    /// if the pod uses the host's users.
     /// </summary>
     public uint? FirstHostUser { get; init; }
 }

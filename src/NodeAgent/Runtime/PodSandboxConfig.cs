@@ -7,7 +7,7 @@ public sealed record PodSandboxConfig
 
     public int Attempt { get; init; }
 
-    /// <summary>Empty in the node's network, which has the node's name.</summary>
+    /// <summary>Empty for host network pods, which use the node's hostname.</summary>
     public string Hostname { get; init; } = "";
 
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
@@ -33,7 +33,7 @@ public sealed record PodSandboxConfig
     /// <summary>What holds for the sandbox itself.</summary>
     public ContainerSecurity? Security { get; init; }
 
-    /// <summary>The way to run its containers, from its RuntimeClass; empty for the default.</summary>
+    /// <summary>The runtime handler from its RuntimeClass; empty for the default.</summary>
     public string Handler { get; init; } = "";
 
     /// <summary>Of all containers together. A handler that makes a virtual machine sizes it by these.</summary>

@@ -1,6 +1,6 @@
 namespace Keelson.NodeAgent.Runtime;
 
-/// <summary>What a container runtime can do beyond what all can.</summary>
+/// <summary>The optional features of a container runtime.</summary>
 public sealed record RuntimeSupport
 {
     /// <summary>Empty if the runtime does not say, as containerd before 2.0.</summary>

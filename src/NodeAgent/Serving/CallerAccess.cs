@@ -51,7 +51,7 @@ internal sealed class CallerAccess(AgentContext agent, Func<X509Certificate2, No
             $"Forbidden (user={caller.Name}, verb={verb}, resource=nodes, subresource(s)=[{asked}])");
     }
 
-    /// <summary>A right to any of them is enough. Who only collects metrics needs none to run programs.</summary>
+    /// <summary>Permission for any one of these is enough. A metrics collector thus needs no right to exec.</summary>
     private static string[] SubresourcesOf(string[] path) => path switch
     {
         ["stats" or "metrics", ..] => [path[0]],
@@ -71,7 +71,7 @@ internal sealed class CallerAccess(AgentContext agent, Func<X509Certificate2, No
     private Task<bool> IsAllowedAsync(
         NodeCaller caller, string verb, string subresource, CancellationToken cancellation)
     {
-        // Lengths keep apart what could run together.
+        // Length prefixes keep the concatenated fields unambiguous.
         string key = string.Concat(
             ((string[])[caller.Name, verb, subresource, .. caller.Groups]).Select(static one => $"{one.Length} {one}"));
         return _permissions.GetAsync(

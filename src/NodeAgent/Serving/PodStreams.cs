@@ -14,8 +14,8 @@ namespace Keelson.NodeAgent.Serving;
 internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisposable
 {
     /// <summary>
-    /// A program that ends within this time is not attached to. Its output would be past already; a client that is
-    /// refused reads the log instead. The kubelet takes as long to notice that a container runs.
+    /// A container that exits within this time is not attached to: its output would already be gone, and a refused
+    /// client reads the log instead. The kubelet takes as long to notice that a container runs.
     /// </summary>
     private static readonly TimeSpan ShortLife = TimeSpan.FromSeconds(1);
 
@@ -50,7 +50,9 @@ internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisp
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>Under the kubelet's names, or those that API servers of the first releases pass on.</summary>
+    /// <summary>
+    /// Accepts the kubelet's parameter names, and those that API servers of the first releases pass on.
+    /// </summary>
     private static StreamOptions StreamsOf(IQueryCollection query)
     {
         bool Has(params string[] names) => names.Any(name => query[name] == "true" || query[name] == "1");

@@ -2,7 +2,7 @@ using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Simulated;
 
-/// <summary>A container that only its records know of.</summary>
+/// <summary>A container that exists only as a record.</summary>
 internal sealed class SimulatedContainer(RuntimeContainer facts, SimulatedBehaviour behaviour)
 {
     public RuntimeContainer Facts { get; private set; } = facts;
@@ -12,7 +12,7 @@ internal sealed class SimulatedContainer(RuntimeContainer facts, SimulatedBehavi
     /// <summary>Ends it by itself; null if it runs for ever.</summary>
     public ITimer? Timer { get; set; }
 
-    /// <summary>When it was started, by the clock that nobody sets.</summary>
+    /// <summary>When it was started, by the monotonic clock.</summary>
     public long StartStamp { get; private set; }
 
     public void Start(DateTimeOffset now, long stamp)

@@ -29,7 +29,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
 
     public Task<string> StatusAsync(CancellationToken cancellation) => Task.FromResult("");
 
-    /// <summary>Where nothing runs, nothing lacks protection.</summary>
+    /// <summary>Claims support for isolation features: nothing runs here, so nothing is left unprotected.</summary>
     public Task<RuntimeSupport> ReadSupportAsync(CancellationToken cancellation) => Task.FromResult(new RuntimeSupport
     {
         Handlers = [new HandlerSupport("") { HasRecursiveReadOnlyMounts = true, HasUserNamespaces = true }],

@@ -1,8 +1,8 @@
 namespace Keelson.NodeAgent.Situation;
 
 /// <summary>
-/// The resources that the node has granted a pod. They differ from its spec between a resize and the node's consent
-/// (kubernetes, pkg/kubelet/allocation/allocation_manager.go).
+/// The resources that the node has granted a pod. They differ from its spec between a resize and the node's acceptance
+/// of it (kubernetes, pkg/kubelet/allocation/allocation_manager.go).
 /// </summary>
 internal static class Allocation
 {

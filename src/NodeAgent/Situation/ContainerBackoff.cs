@@ -1,8 +1,8 @@
 namespace Keelson.NodeAgent.Situation;
 
 /// <summary>
-/// Growing pauses between attempts: 10 s, doubled up to 5 min, forgotten after 10 min without a failure (client-go,
-/// util/flowcontrol/backoff.go; kubernetes, pkg/kubelet/kubelet.go: MaxCrashLoopBackOff).
+/// Exponential backoff between attempts: 10 s, doubled up to 5 min, forgotten after 10 min without a failure
+/// (client-go, util/flowcontrol/backoff.go; kubernetes, pkg/kubelet/kubelet.go: MaxCrashLoopBackOff).
 /// </summary>
 /// <param name="Delay">The pause after the next failure; zero before the first.</param>
 /// <param name="Since">When the delay was set.</param>

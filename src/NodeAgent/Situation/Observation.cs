@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Keelson.NodeAgent.Situation;
 
-/// <summary>Adds to the memory what has to be known as it was when it was first seen.</summary>
+/// <summary>Records values that must be kept as first seen: allocations, applied specs and event times.</summary>
 internal static class Observation
 {
     public static PodMemory Add(PodMemory memory, PodSituation now)
@@ -19,7 +19,7 @@ internal static class Observation
         return memory with { SteadyTimes = times.ToImmutableDictionary(static time => time, now.SteadyTimeOf) };
     }
 
-    /// <summary>After a restart of the agent, the status tells what containers have.</summary>
+    /// <summary>After an agent restart, the allocated resources are recovered from the pod's status.</summary>
     private static ContainerMemory Add(ContainerMemory known, Container container, PodSituation now)
     {
         ResourceRequirements allocated = known.Allocated

@@ -29,7 +29,7 @@ internal sealed record PodMemory
 
     public ResizeMemory Resize { get; init; } = new();
 
-    /// <summary>The steady clock's times for those of the wall clock from which durations count.</summary>
+    /// <summary>Maps the wall clock times that durations count from to monotonic times.</summary>
     public ImmutableDictionary<DateTimeOffset, DateTimeOffset> SteadyTimes { get; init; } =
         ImmutableDictionary<DateTimeOffset, DateTimeOffset>.Empty;
 

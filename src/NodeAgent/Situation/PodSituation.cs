@@ -58,8 +58,8 @@ internal sealed record PodSituation
         IsDeleted || Pod.Metadata.DeletionTimestamp is not null || HasFinished || Ending is not null;
 
     /// <summary>
-    /// When something happened that the wall clock has dated. It is converted when it is first seen and then kept,
-    /// so that setting the clock changes no duration.
+    /// Converts a past wall clock time to monotonic time. The result is kept from when it was first seen, so that
+    /// setting the clock changes no duration.
     /// </summary>
     public DateTimeOffset SteadyTimeOf(DateTimeOffset past) =>
         Memory.SteadyTimes.TryGetValue(past, out DateTimeOffset known) ? known

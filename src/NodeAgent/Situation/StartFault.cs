@@ -10,7 +10,7 @@ internal sealed record StartFault(string Reason, string Message, DateTimeOffset 
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// What is said instead from <see cref="LaterFrom"/> on: after "ErrImagePull" "ImagePullBackOff".
+    /// The fault to report instead from <see cref="LaterFrom"/> on: "ImagePullBackOff" after "ErrImagePull".
     /// </summary>
     public StartFault? Later { get; init; }
 

@@ -13,7 +13,7 @@ internal sealed record VolumeMemory(bool AreReady, DateTimeOffset? LookAgainAt)
     /// <summary>How often in a row the volumes could not be made, or not be released.</summary>
     public int Failures { get; init; }
 
-    /// <summary>The pod has ended, and <see cref="LookAgainAt"/> is about giving its volumes back.</summary>
+    /// <summary>The pod has ended, and <see cref="LookAgainAt"/> is about releasing its volumes.</summary>
     public bool IsReleasing { get; init; }
 
     /// <summary>The volumes that outlive the pod are free for others.</summary>
@@ -22,6 +22,8 @@ internal sealed record VolumeMemory(bool AreReady, DateTimeOffset? LookAgainAt)
     /// <summary>The pod's files are gone, as the pod is.</summary>
     public bool AreRemoved { get; init; }
 
-    /// <summary>The pod as its volumes show it; null if they do not.</summary>
+    /// <summary>
+    /// The version of the pod that its volumes were last written from; null if none shows API objects.
+    /// </summary>
     public Pod? Shown { get; init; }
 }

@@ -4,7 +4,7 @@ namespace Keelson.NodeAgent.Situation;
 /// <param name="Path">A folder or a file; a device for a volume in block mode.</param>
 internal sealed record VolumeRoot(string Path)
 {
-    /// <summary>Whatever the mounts of containers say.</summary>
+    /// <summary>Read-only regardless of the containers' volume mounts.</summary>
     public bool IsReadOnly { get; init; }
 
     /// <summary>The runtime may give its files the SELinux label of the pod.</summary>

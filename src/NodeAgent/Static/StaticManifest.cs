@@ -36,7 +36,7 @@ internal static class StaticManifest
             [StaticPodAnnotations.Seen] = now.ToString("O", CultureInfo.InvariantCulture),
         };
         pod.Spec.NodeName = node;
-        // Nobody else could start it again.
+        // Tolerate all NoExecute taints: no controller would recreate an evicted static pod.
         (pod.Spec.Tolerations ??= []).Add(new Toleration { Operator = "Exists", Effect = "NoExecute" });
         pod.Status.Phase = "Pending";
         ObjectDefaults.Apply(pod);

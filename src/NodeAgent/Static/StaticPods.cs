@@ -85,7 +85,7 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
             }
         }
 
-        // Each is told once, not at every look.
+        // Report each error once, not on every scan.
         foreach ((string path, string reason) in faults.Except(_faults))
         {
             agent.Logger.ManifestUnreadable(path, reason);

@@ -34,7 +34,7 @@ internal static class ResourceMetrics
             usage, (pod, one) => usage.StartOf(pod, one).ToUnixTimeSeconds()));
         page.Add("container_swap_limit_bytes", "Swap that it may use", OfContainers(
             usage, static (_, one) => (double)one.Swap + one.SwapAvailable));
-        // A measurement that fails is answered with an error instead.
+        // Always 0: if a measurement fails, the whole request fails.
         page.Add("resource_scrape_error", "1 if something could not be measured", [("", 0)]);
         return page.ToString();
     }

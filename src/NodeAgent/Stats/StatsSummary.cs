@@ -85,7 +85,7 @@ internal sealed class StatsSummary(NodeUsage usage)
     private JsonObject Cpu(double cores, long ticks)
     {
         JsonObject json = Numbers(("usageNanoCores", (long)(cores * NanoCores)));
-        // A large machine fills a signed number in a few years.
+        // On a large machine, a signed counter would overflow in a few years.
         json["usageCoreNanoSeconds"] = (ulong)ticks * TimeSpan.NanosecondsPerTick;
         return json;
     }

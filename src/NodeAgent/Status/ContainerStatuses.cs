@@ -11,12 +11,14 @@ namespace Keelson.NodeAgent.Status;
 internal sealed class ContainerStatuses(
     PodSituation now, IReadOnlyDictionary<string, ContainerStateWaiting> waiting, bool hasEnded)
 {
-    /// <summary>The exit code of a container whose own is not known.</summary>
+    /// <summary>The exit code reported when the real one is unknown.</summary>
     private const int LostExitCode = 137;
 
     private const string LostReason = "ContainerStatusUnknown";
 
-    /// <summary>The last words of all containers of a pod share it (pkg/kubelet/container/runtime.go).</summary>
+    /// <summary>
+    /// Shared by the termination messages of all of a pod's containers (pkg/kubelet/container/runtime.go).
+    /// </summary>
     private const int MessageBytesMax = 12 * 1024;
 
     private bool HasInitContainers => now.Spec.InitContainers is { Count: > 0 };

@@ -16,7 +16,7 @@ internal static class PodStatuses
     {
         if (hasEnded && now.HasFinished && (now.Runtime.IsEmpty || ReportedConditions.TellOfNoSandbox(now.Pod.Status)))
         {
-            // The last word has been said.
+            // The final status has already been reported.
             return now.Pod.Status;
         }
 
@@ -41,7 +41,7 @@ internal static class PodStatuses
         ReportedConditions.Set(status, now);
         if (hasEnded && status.Phase is (PodPhases.Pending or PodPhases.Running))
         {
-            // A pod that is over has succeeded or failed. Upstream says so after it has made the conditions
+            // A terminated pod must be Succeeded or Failed. Upstream sets this after computing the conditions
             // (pkg/kubelet/status/status_manager.go: TerminatePod).
             status.Phase = PodPhases.Failed;
         }

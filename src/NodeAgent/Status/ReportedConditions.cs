@@ -53,7 +53,7 @@ internal static class ReportedConditions
     public static bool TellOfNoSandbox(PodStatus status) =>
         status.Conditions?.Exists(static one => one.Type == Own[0] && one.Status == False) == true;
 
-    /// <summary>They are there only while they are true.</summary>
+    /// <summary>The resize conditions are present only while they are true.</summary>
     private static IEnumerable<(string Type, Verdict Verdict)> OfResize(PodSituation now)
     {
         ResizeMemory resize = now.Memory.Resize;

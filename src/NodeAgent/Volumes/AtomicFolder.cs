@@ -39,7 +39,7 @@ internal static class AtomicFolder
             WriteFile(target, file, group);
         }
 
-        // Whatever the agent's umask is. Folders inherit the group from the volume's.
+        // Set the mode regardless of the agent's umask. Folders inherit the volume's group.
         foreach (string made in Directory.GetDirectories(target, "*", SearchOption.AllDirectories).Append(target))
         {
             File.SetUnixFileMode(made, FileModes.ReadableFolder | (group is null ? default : UnixFileMode.SetGroup));
@@ -56,7 +56,9 @@ internal static class AtomicFolder
         }
     }
 
-    /// <summary>Where the files of a version are, which stays the same; null for other folders.</summary>
+    /// <summary>
+    /// The folder of the current version, whose files never change; null if this is not an atomic folder.
+    /// </summary>
     public static string? CurrentOf(string folder) =>
         new FileInfo(Path.Combine(folder, Data)).LinkTarget is { } version ? Path.Combine(folder, version) : null;
 
@@ -76,7 +78,9 @@ internal static class AtomicFolder
             path, group is null ? file.Mode : file.Mode | UnixFileMode.UserRead | UnixFileMode.GroupRead);
     }
 
-    /// <summary>The names at the top lead to the current version; those that it no longer has go.</summary>
+    /// <summary>
+    /// Links the top-level names to the current version, and removes the links that it no longer has.
+    /// </summary>
     private static void Link(string folder, IReadOnlyList<VolumeFile> files)
     {
         HashSet<string> names = [.. files.Select(static one => one.Path.Split('/')[0])];

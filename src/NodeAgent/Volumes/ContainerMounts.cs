@@ -77,7 +77,7 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         };
     }
 
-    /// <summary>Without one of its variables the path would be another pod's, or the whole volume.</summary>
+    /// <summary>A missing variable is an error: the path would become another pod's, or the whole volume.</summary>
     private string Expand(string expression)
     {
         Dictionary<string, string> variables = config.Environment.ToDictionary();
@@ -111,7 +111,7 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The reason could tell the pod's owner of files on the node.
+            // Omit the reason, which could reveal files on the node to the pod's owner.
             throw new ConfigException(
                 $"failed to prepare subPath for volumeMount \"{volume.Name}\" of container \"{container.Name}\"");
         }

@@ -44,7 +44,7 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
         return new VolumeRoot(source.Record.Target)
         {
             IsReadOnly = source.IsReadOnly,
-            // The label of one pod would lock out the pods of other nodes.
+            // One pod's SELinux label would lock out the pods on other nodes.
             MayBeRelabelled = volume.Persistent?.Spec.AccessModes?.Contains("ReadWriteMany") != true,
         };
     }
@@ -94,12 +94,12 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
         }
         catch (Exception exception) when (exception is ApiException or HttpRequestException)
         {
-            // The node's next report says it.
+            // The node's next status report catches up.
             agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
         }
     }
 
-    /// <summary>Runs beside the pod's worker, which a driver that hangs must not keep from its containers.</summary>
+    /// <summary>Runs in the background, so that a hanging driver does not block the pod's worker.</summary>
     private async Task KeepAsync(CsiSource source, CsiMount mount, CsiExpansion? expansion, CancellationToken stop)
     {
         PodVolume volume = source.Volume;

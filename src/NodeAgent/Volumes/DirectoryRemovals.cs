@@ -41,7 +41,7 @@ internal sealed class DirectoryRemovals(AgentContext agent)
         .Where(static one => one.Value == NodeDirectories.Requested
             && one.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
         .Select(static one => one.Key[NodeDirectories.RemovalPrefix.Length..])
-        // The API server lets no other name pass, and none must ever lead out of the folder.
+        // The API server allows no other names, and a name must never lead out of the folder.
         .Where(static name => name.Length > 0 && char.IsAsciiLetterOrDigit(name[0]) && !name.Contains('/'));
 
     /// <summary>What fails or has to wait is tried again with the next heartbeat.</summary>

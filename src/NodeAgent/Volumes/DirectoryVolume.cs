@@ -30,7 +30,7 @@ internal sealed class DirectoryVolume(NodeSettings settings) : IVolumeType
         {
             if (!Directory.Exists(path))
             {
-                // It comes with its mode or not at all: later that is the containers' to change.
+                // Create it atomically with its mode: afterwards, containers may change the mode.
                 string draft = Directory.CreateDirectory(Path.Combine(FolderOf(settings), ".new")).FullName;
                 File.SetUnixFileMode(draft, FileModes.WritableFolder);
                 Directory.Move(draft, path);

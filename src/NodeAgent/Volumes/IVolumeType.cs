@@ -23,8 +23,8 @@ internal interface IVolumeType
     VolumeRoot RootOf(PodVolume volume);
 
     /// <summary>
-    /// Gives back all volumes of this type that a pod has, when its containers have ended. They are found in the pod's
-    /// folder, because the API server may have forgotten the pod. What is only files in that folder may stay.
+    /// Releases all volumes of this type that a pod has, when its containers have ended. They are found in the pod's
+    /// folder, because the API server may have forgotten the pod. Volumes that are just files in that folder may stay.
     /// </summary>
     /// <exception cref="IOException">One of them is still there.</exception>
     Task RemoveAsync(PodFolder folder, CancellationToken cancellation);

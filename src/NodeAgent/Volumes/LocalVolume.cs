@@ -64,7 +64,7 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
             return;
         }
 
-        // Of pods that begin together each would leave it to the others, but for the look at the folder's mode.
+        // Without the mode check, pods that start together would each leave this to the others.
         if (!volume.Folder.Shares(volume.Name) || !File.GetUnixFileMode(place).HasFlag(UnixFileMode.SetGroup))
         {
             GroupOwnership.Apply(place, security, cancellation);

@@ -12,7 +12,7 @@ internal sealed class Mounter(TimeProvider time)
     /// <summary>Two pods must not both find a disk empty.</summary>
     private static readonly SemaphoreSlim Formatting = new(1);
 
-    /// <summary>Lets a folder appear at the place too.</summary>
+    /// <summary>Bind-mounts a folder.</summary>
     public Task BindAsync(string folder, string place, IReadOnlyList<string> options, CancellationToken cancellation)
     {
         if (options.Count > 0)
@@ -53,8 +53,8 @@ internal sealed class Mounter(TimeProvider time)
     }
 
     /// <summary>
-    /// blkid ends with 2 if it knows nothing on the disk, not even a table of partitions, but also if it cannot read
-    /// the disk. So that is tried first.
+    /// blkid exits with 2 if it recognises nothing on the disk, not even a partition table, but also if it cannot read
+    /// the disk. So a read is tried first.
     /// </summary>
     private async Task<bool> IsEmptyAsync(string disk, CancellationToken cancellation)
     {
@@ -74,7 +74,7 @@ internal sealed class Mounter(TimeProvider time)
         }
     }
 
-    /// <summary>It is not given up with the pod: half a file system would be taken for data.</summary>
+    /// <summary>Not cancelled with the pod: a half-written file system would be mistaken for data.</summary>
     private Task<string> FormatAsync(string disk, string type, bool isReadOnly) =>
         isReadOnly ? throw new ConfigException($"cannot mount unformatted disk {disk} as it is in read-only mode")
         : !type.All(char.IsAsciiLetterOrDigit) ? throw new ConfigException($"\"{type}\" is no type of file system")

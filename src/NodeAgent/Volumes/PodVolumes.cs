@@ -11,8 +11,8 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>
-/// Makes the volumes of a pod, each by its type, keeps those up to date that show objects of the API, and gives them
-/// back (kubernetes, pkg/kubelet/volumemanager).
+/// Makes the volumes of a pod, each by its type, keeps those up to date that show objects of the API, and releases them
+/// (kubernetes, pkg/kubelet/volumemanager).
 /// </summary>
 internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
 {
@@ -63,7 +63,7 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
         return areReady;
     }
 
-    /// <summary>Gives back the volumes that outlive the pod, or remembers when to try again.</summary>
+    /// <summary>Releases the volumes that outlive the pod, or records when to retry.</summary>
     public async Task ReleaseAsync(PodSituation now, CancellationToken cancellation)
     {
         var released = new VolumeMemory(false, null) { IsReleasing = true, AreReleased = true };
@@ -90,7 +90,10 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
             memory with { Volumes = new VolumeMemory(false, null) { AreReleased = true, AreRemoved = true } });
     }
 
-    /// <summary>Both of two pods that ask at once may be refused, and ask again.</summary>
+    /// <summary>
+    /// Marks the volume as used by this pod. Two pods racing for a ReadWriteOncePod volume may both be refused, and
+    /// retry.
+    /// </summary>
     private static void Mark(PodVolume volume, PersistentVolume persistent)
     {
         string mark = volume.Folder.MarkOf(volume.Name);
@@ -150,7 +153,7 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
                 return await MakeAsync(volume, cancellation);
             }
 
-            // A node that makes no files still waits for what they would be made of.
+            // A node that keeps no files still waits for the objects that the volume needs.
             _ = VolumeFiles.Of(volume.Source, volume.Pod, volume.Inputs);
             return new VolumeRoot("");
         }

@@ -60,7 +60,7 @@ internal static class VolumeFiles
             _ => throw new ConfigException("this node has no such source for projected volumes"),
         };
 
-    /// <summary>Where it is known who runs the containers, nobody else can read the token.</summary>
+    /// <summary>If the containers' user is known, only that user can read the token.</summary>
     private static VolumeFile Of(ServiceAccountTokenProjection token, int? mode, PodSpec spec, PodInputs inputs)
     {
         long? user = SecuritySettings.CommonUserOf(spec);

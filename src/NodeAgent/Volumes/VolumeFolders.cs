@@ -84,7 +84,7 @@ internal sealed class VolumeFolders(PodSpec spec, long nodeMemory)
         }
         catch (IOException)
         {
-            // Linux knows that option since 6.4 (tmpfs(5)).
+            // The noswap option needs Linux 6.4 (tmpfs(5)).
             NativeFiles.MountMemory("tmpfs", path, size);
         }
     }

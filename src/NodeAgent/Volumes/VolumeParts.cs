@@ -3,13 +3,13 @@ using Keelson.NodeAgent.Files;
 namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>
-/// Parts of volumes, for mounts with a subPath. Containers can write into most volumes, also links that lead out of
-/// them, and at any moment. So a part is opened without following links, and mounted at a place that containers cannot
-/// change (kubernetes, pkg/volume/util/subpath/subpath_linux.go).
+/// Mounts with a subPath. In most volumes, containers can at any moment create links that lead outside. So the subPath
+/// is opened without following links, and bind-mounted where containers cannot change it (kubernetes,
+/// pkg/volume/util/subpath/subpath_linux.go).
 /// </summary>
 internal static class VolumeParts
 {
-    /// <summary>Lets the part appear at the place. Folders that are missing are made.</summary>
+    /// <summary>Bind-mounts the subPath, creating missing folders.</summary>
     /// <exception cref="IOException">The part is outside of the volume, or cannot be made.</exception>
     public static void Bind(string volume, string part, string place)
     {
@@ -30,7 +30,7 @@ internal static class VolumeParts
         }
     }
 
-    /// <summary>The way to the part, with links replaced that stay within the volume.</summary>
+    /// <summary>The components of the subPath, after resolving links that stay within the volume.</summary>
     private static string[] NamesOf(string root, string part)
     {
         string way = Path.GetRelativePath(root, Resolve(Path.Join(root, part).TrimEnd('/')));

@@ -7,12 +7,12 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Workers;
 
 /// <summary>
-/// Ends one container: its preStop hook, then the request to end, then the end (kubernetes,
+/// Stops one container: its preStop hook, then the stop signal, then the kill (kubernetes,
 /// pkg/kubelet/kuberuntime/kuberuntime_container.go: killContainer).
 /// </summary>
 internal sealed class ContainerStop(AgentContext agent)
 {
-    /// <summary>Whatever the hook has used up.</summary>
+    /// <summary>The minimum grace period, however long the hook has taken.</summary>
     private static readonly TimeSpan GraceLeast = TimeSpan.FromSeconds(2);
 
     /// <param name="now">The pod.</param>
@@ -34,7 +34,7 @@ internal sealed class ContainerStop(AgentContext agent)
 
         if (Left() is { Ticks: > 0 } patience)
         {
-            // The errors of others are theirs to report, and without time left nobody waits.
+            // Other containers report their own errors; the wait ends when the grace period runs out.
             await Task.WhenAny(turn.WaitAsync(LongTimes.Limit(patience), agent.Time, cancellation));
         }
 

@@ -1,8 +1,8 @@
 namespace Keelson.NodeAgent.Workers;
 
 /// <summary>
-/// For calls that start a sandbox or a container. A runtime whose caller hangs up goes on for a while, and makes
-/// control groups after the pod's were removed. The kubelet does not call these off at all (kubernetes,
+/// For calls that start a sandbox or a container. A runtime keeps working for a while after a call is cancelled, and
+/// creates cgroups after the pod's were removed. The kubelet never cancels these calls (kubernetes,
 /// pkg/kubelet/kubelet.go: SyncPod); here they get some seconds more.
 /// </summary>
 internal sealed class LateCancellation : IDisposable

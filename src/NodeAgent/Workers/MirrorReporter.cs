@@ -27,7 +27,7 @@ internal sealed class MirrorReporter(AgentContext agent, string manifest = "") :
         }
 
         mirror ??= await CreateAsync(pod, cancellation);
-        // What the API server alone knows of the mirror stays.
+        // Keep the mirror's status fields that only the API server sets.
         PodStatus next = status.Clone();
         next.QosClass = mirror.Status.QosClass;
         if (!mirror.Status.DeepEquals(next))
@@ -66,7 +66,9 @@ internal sealed class MirrorReporter(AgentContext agent, string manifest = "") :
         }
     }
 
-    /// <summary>A node may not read pods that are not on it, and those that do not exist are not.</summary>
+    /// <summary>
+    /// Treats Forbidden as not found: a node may read only its own pods, and a missing pod is not one.
+    /// </summary>
     private async Task<Pod?> FindAsync(Pod pod, CancellationToken cancellation)
     {
         try

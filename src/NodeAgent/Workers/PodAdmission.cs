@@ -6,7 +6,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Workers;
 
 /// <summary>
-/// Takes pods one after another, so that no two get the same place on the node (kubernetes, pkg/kubelet/kubelet.go:
+/// Admits pods one at a time, so that no two are granted the same resources (kubernetes, pkg/kubelet/kubelet.go:
 /// HandlePodAdditions).
 /// </summary>
 internal sealed class PodAdmission(AgentContext agent)
@@ -16,7 +16,7 @@ internal sealed class PodAdmission(AgentContext agent)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, PodWorker> _taken = new(StringComparer.Ordinal);
 
-    /// <summary>An earlier agent of the node took the pod. It stays, whatever has changed since.</summary>
+    /// <summary>For a pod that an earlier agent admitted. It stays, whatever has changed since.</summary>
     public void Keep(PodWorker worker)
     {
         lock (_gate)
@@ -93,7 +93,9 @@ internal sealed class PodAdmission(AgentContext agent)
 
     private IEnumerable<PodWorker> Running() => _taken.Values.Where(static one => !one.HasFinished);
 
-    /// <summary>A pod that the API server has forgotten never says that it has finished.</summary>
+    /// <summary>
+    /// Checks the admitted set, because a pod deleted from the API server never reports a final phase.
+    /// </summary>
     private bool IsRunning(PodWorker worker)
     {
         lock (_gate)
@@ -102,7 +104,7 @@ internal sealed class PodAdmission(AgentContext agent)
         }
     }
 
-    /// <summary>Ends less important pods, and waits until they have ended.</summary>
+    /// <summary>Preempts less important pods, and waits until they have terminated.</summary>
     private async Task<Misfit?> MakeRoomAsync(
         PodWorker worker, IReadOnlyList<Shortage> shortages, CancellationToken cancellation)
     {

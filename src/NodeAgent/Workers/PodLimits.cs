@@ -12,8 +12,8 @@ internal sealed class PodLimits(AgentContext agent)
     private (long CpuShares, long CpuQuota, long Memory)? _written;
 
     /// <summary>
-    /// Gives the group the limits of the spec, unless it has them. Without limits of its own a pod does without: each
-    /// of its containers has its own.
+    /// Applies the spec's limits to the cgroup if they differ. A failure is tolerated for a pod without pod-level
+    /// limits: each of its containers has its own.
     /// </summary>
     /// <exception cref="ConfigException">The pod has limits of its own, and they cannot be set.</exception>
     public void Follow(Pod pod)

@@ -26,6 +26,6 @@ internal sealed class PodReporter(AgentContext agent) : IPodReporter
         }
     }
 
-    /// <summary>The API server had forgotten the pod before.</summary>
+    /// <summary>Nothing to do: the pod is already gone from the API server.</summary>
     public Task EndAsync(Pod pod, CancellationToken cancellation) => Task.CompletedTask;
 }

@@ -64,7 +64,7 @@ internal sealed class PodSteps
                 return true;
             case PodStep.RemoveVolumes:
                 _logs.Remove(now.Pod.Metadata.Uid);
-                // First: as long as the pod has its folder, this step is planned again, also by the next agent.
+                // Cgroups first: while the pod's folder exists, this step is retried, even by the next agent.
                 _agent.Cgroups.Remove(now.Pod.Metadata.Uid);
                 await _volumes.RemoveAsync(now.Pod, cancellation);
                 return true;

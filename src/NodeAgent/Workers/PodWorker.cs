@@ -11,8 +11,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Workers;
 
 /// <summary>
-/// Brings one pod to what its spec says: looks, plans, acts, and waits until something changes. Ends when nothing is
-/// left of the pod.
+/// Reconciles one pod: observes, plans, acts, and waits for a change. Ends when nothing is left of the pod.
 /// </summary>
 internal sealed class PodWorker
 {
@@ -95,7 +94,7 @@ internal sealed class PodWorker
             _isDeleted |= isDeleted;
             if (isUrgent)
             {
-                // What is under way takes too long now: a pull, or a longer grace period.
+                // Cancel work that would now take too long: a pull, or a longer grace period.
                 _acting?.Cancel();
             }
         }
@@ -110,7 +109,7 @@ internal sealed class PodWorker
         string? lastFault = null;
         while (!isOver)
         {
-            // Nothing else looks at it in a round whose steps all complete at once.
+            // Nothing else checks the token in a round whose steps all complete synchronously.
             cancellation.ThrowIfCancellationRequested();
             try
             {
@@ -172,7 +171,7 @@ internal sealed class PodWorker
         Task work = ActAsync(now, plan, cancellation);
         try
         {
-            // A state that lasts no time is not worth a write: simulated containers start at once.
+            // A momentary state is not worth a write: simulated containers start at once.
             isReported = now.IsDeleted
                 || (plan.Steps.Count > 0 && work.IsCompleted)
                 || await ReportAsync(asked.Pod, plan.Status, cancellation);

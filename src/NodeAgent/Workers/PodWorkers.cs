@@ -159,7 +159,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         _stop.Dispose();
     }
 
-    /// <summary>Nobody knows how long it may take to end, so that it gets the least.</summary>
+    /// <summary>A stand-in for a deleted pod. Its grace period is unknown, so it gets the minimum.</summary>
     private static Pod Forgotten(PodIdentity left)
     {
         var pod = new Pod();
@@ -194,7 +194,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
 
     private async Task RunAsync(PodWorker worker)
     {
-        // The caller, which holds the lock and tells others of the same event, does not do the work.
+        // Leave the caller's thread: it holds the lock and delivers the same event to others.
         await Task.Yield();
         try
         {

@@ -6,7 +6,7 @@ namespace Keelson.NodeAgent.Workers;
 /// <summary>Probes one attempt of a container again and again.</summary>
 internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget target, Probe probe)
 {
-    /// <summary>Hears of every answer, also of those that do not count yet.</summary>
+    /// <summary>Called with every result, even before a threshold is reached.</summary>
     public required Action<ProbeAnswer> Answered { get; init; }
 
     /// <summary>Ends when nothing that it can find matters any more.</summary>

@@ -125,7 +125,7 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
             }
             catch (OperationCanceledException)
             {
-                // As asked.
+                // The requested cancellation.
             }
 
             Stop.Dispose();

@@ -46,7 +46,7 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
         return fault is null;
     }
 
-    /// <summary>The runtime is told the same with the sandbox and with each of its containers.</summary>
+    /// <summary>The runtime gets the same configuration for the sandbox and for each of its containers.</summary>
     /// <exception cref="ConfigException">The pod cannot have what it asks for.</exception>
     public async Task<PodSandboxConfig> ConfigureAsync(Pod pod, int attempt, CancellationToken cancellation) =>
         SandboxConfigs.Of(pod, attempt, agent.Settings, _inputs ??= await ReadInputsAsync(pod, cancellation));

@@ -11,12 +11,14 @@ using Keelson.Objects.DiscoveryV1;
 
 namespace Keelson.NodeAgent.Network.Balancers;
 
-/// <summary>Answers on the node's links for the addresses that <see cref="AnnouncementPlan"/> gives it.</summary>
+/// <summary>
+/// Answers ARP and NDP on the node's links for the addresses that <see cref="AnnouncementPlan"/> assigns to it.
+/// </summary>
 internal sealed class BalancerAnnouncer
 {
     private const int MacDigits = 12;
 
-    /// <summary>Between looks at the machine's links and addresses.</summary>
+    /// <summary>How often the machine's links and addresses are checked.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan BetweenAnnouncements = TimeSpan.FromSeconds(1);
@@ -119,7 +121,7 @@ internal sealed class BalancerAnnouncer
             return [];
         }
 
-        // Without the pod network, a node has had no reason to follow the others before.
+        // Without the pod network, nothing has needed to watch the other nodes until now.
         if (_nodes is null)
         {
             _nodes = _options.Informers.For<Node>();

@@ -33,7 +33,7 @@ internal static class FrameSockets
         }
     }
 
-    /// <summary>Or the kernel would copy all traffic of IPv6 to this process (linux/filter.h).</summary>
+    /// <summary>Without this filter the kernel would copy all IPv6 traffic to this process (linux/filter.h).</summary>
     private static void AcceptOnlySolicitations(Socket socket)
     {
         const ushort loadByte = 0x30, skipUnlessEqual = 0x15, keepBytes = 0x06;

@@ -8,13 +8,13 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.NodeAgent.Network.Balancers;
 
 /// <summary>
-/// Answers for some addresses of one family on one link. The machine does not have them: the rules for services take
-/// the packets that come, and none of the node's own ports is open there. Nothing outlasts the process, so a node whose
-/// program has died does not contradict its successor.
+/// Answers ARP or NDP for some addresses of one family on one link. The addresses are not assigned to the machine: the
+/// service rules handle their packets, and none of the node's own ports is open on them. No state outlives the process,
+/// so a node whose agent has died does not contradict its successor.
 /// </summary>
 internal sealed class LinkResponder : IAsyncDisposable
 {
-    /// <summary>More than is read of any question.</summary>
+    /// <summary>Enough for the part of any request that is read.</summary>
     public const int FrameBytes = 128;
 
     /// <summary>A frame may be lost, and the predecessor may answer for a moment longer.</summary>
@@ -25,7 +25,7 @@ internal sealed class LinkResponder : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Socket _frames;
 
-    /// <summary>Its groups make the card and the switches deliver the questions of IPv6.</summary>
+    /// <summary>Joins the multicast groups, so that the NIC and switches deliver neighbour solicitations.</summary>
     private readonly Socket? _member;
 
     private readonly HashSet<IPAddress> _groups = [];

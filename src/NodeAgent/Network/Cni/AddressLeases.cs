@@ -44,7 +44,7 @@ internal sealed class AddressLeases : IDisposable
 
     public IReadOnlyList<IPAddress>? Find(string link) => _lines.GetValueOrDefault(link);
 
-    /// <summary>The next free address of each range, so that one that was just given back rests longest.</summary>
+    /// <summary>The next free address of each range, so that a just released one is reused last.</summary>
     /// <exception cref="CniException">A range is full.</exception>
     public IPAddress[] Choose(IReadOnlyList<IPNetwork> ranges, KernelNetwork node)
     {

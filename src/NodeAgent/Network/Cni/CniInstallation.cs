@@ -14,7 +14,10 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     /// <summary>It sorts last, so that the runtime prefers the file of any other plugin.</summary>
     public const string FileName = "zz-keelson.conflist";
 
-    /// <summary>Installers of other plugins write over <c>loopback</c>; through a link they would hit us.</summary>
+    /// <summary>
+    /// A script, not a link: other plugins' installers overwrite <c>loopback</c>, and through a link would overwrite
+    /// our program.
+    /// </summary>
     private const string LoopbackScript = "#!/bin/sh\nexec \"${0%/*}/" + CniSettings.Type + "\"\n";
 
     private const UnixFileMode Executable = (UnixFileMode)0b111_101_101;
@@ -69,7 +72,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
 
     public void RemoveConfiguration() => Delete(Configuration);
 
-    /// <summary>They stay if another plugin's pods need <c>loopback</c> from us.</summary>
+    /// <summary>Removes the plugin's programs, unless another plugin's pods need our <c>loopback</c>.</summary>
     /// <param name="program">The original, which stays even if its owner keeps it among the plugins.</param>
     public void RemovePrograms(string program)
     {
@@ -91,7 +94,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         }
     }
 
-    /// <summary>As that of Multus does, or a copy with more plugins in its chain.</summary>
+    /// <summary>Whether a configuration calls our plugin, as Multus's does, or a copy with a longer chain.</summary>
     private static bool DelegatesToUs(string text) => text.Contains(FileName, StringComparison.Ordinal)
         || string.Concat(text.Where(static one => !char.IsWhiteSpace(one)))
             .Contains($"\"type\":\"{CniSettings.Type}\"", StringComparison.Ordinal);

@@ -2,5 +2,5 @@ using System.Net;
 
 namespace Keelson.NodeAgent.Network.Cni;
 
-/// <summary>An address of a pod, and the one by which the pod knows its node.</summary>
+/// <summary>An address of a pod, and the gateway address at which the pod reaches its node.</summary>
 internal sealed record PodAddress(IPAddress Address, IPAddress Gateway);

@@ -8,8 +8,8 @@ using Keelson.NodeAgent.Network.Netlink;
 namespace Keelson.NodeAgent.Network.Cni;
 
 /// <summary>
-/// The pair of links between a pod and its node. The pod's addresses have no network around them: all that it sends,
-/// also to its neighbours, is routed by the node.
+/// The veth pair between a pod and its node. The pod's addresses have no subnet: the node routes everything that it
+/// sends, even to pods on the same node.
 /// </summary>
 internal static class PodInterfaces
 {
@@ -25,7 +25,7 @@ internal static class PodInterfaces
 
     public static Link SetUpNodeEnd(KernelNetwork node, string name, IReadOnlyList<PodAddress> addresses)
     {
-        // A pod may neither send from another's address nor offer itself to the node as a router.
+        // A pod may neither spoof its source address nor advertise itself to the node as a router.
         NetworkSysctls.Set($"ipv4/conf/{name}/rp_filter", "1");
         NetworkSysctls.Set($"ipv6/conf/{name}/accept_ra", "0");
         Link link = SetUp(node, name, addresses);
@@ -36,7 +36,7 @@ internal static class PodInterfaces
             node.Routes.Add(new Route(PodRanges.Only(address), link.Index) { Source = gateway });
             if (address.Family == IPFamily.IPv6)
             {
-                // A router asks for its neighbours from a link-local address; the kernel's own is ready seconds later.
+                // Neighbour solicitations need a link-local source; the kernel's own is ready only seconds later.
                 node.Addresses.Add(new LinkAddress(link.Index, IPAddress.Parse("fe80::1"), 64));
             }
         }

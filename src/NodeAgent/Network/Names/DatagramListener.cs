@@ -6,7 +6,7 @@ namespace Keelson.NodeAgent.Network.Names;
 
 /// <summary>
 /// Serves a UDP socket on a thread of its own: waking the thread pool costs more than an answer, and a pool that is
-/// busy with pods does not delay names.
+/// busy with pods does not delay DNS.
 /// </summary>
 internal sealed class DatagramListener(Socket socket, Responder responder, NameCounters counters)
 {

@@ -3,8 +3,8 @@ using Keelson.Network.Names;
 namespace Keelson.NodeAgent.Network.Names;
 
 /// <summary>
-/// Answers questions about names outside the cluster, from the cache or by the resolvers. Equal questions share one
-/// query, which also ends the circle if a resolver forwards to this server.
+/// Answers queries for names outside the cluster, from the cache or the upstream resolvers. Identical queries share one
+/// upstream query, which also breaks the loop if a resolver forwards to this server.
 /// </summary>
 internal sealed class Forwarder(NameServerOptions options, NameCounters counters, CancellationToken stop)
 {
@@ -50,7 +50,7 @@ internal sealed class Forwarder(NameServerOptions options, NameCounters counters
         }
     }
 
-    /// <summary>Waits for the questions that are with the resolvers, after the stop.</summary>
+    /// <summary>After the stop, waits for the upstream queries in flight.</summary>
     public Task WaitForEndAsync()
     {
         lock (_lock)

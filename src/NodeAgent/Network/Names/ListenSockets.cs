@@ -56,13 +56,13 @@ internal sealed class ListenSockets : IDisposable
 
     private void Bind(IPEndPoint endpoint)
     {
-        // TCP comes first: it fails beside another server at this address, whose datagrams UDP would take.
+        // Bind TCP first: it fails if another server has this address, whereas UDP would steal its datagrams.
         Tcp.Bind(endpoint);
         Tcp.Listen();
         if (OperatingSystem.IsLinux() && endpoint.Port != 0)
         {
-            // For a resolver of the machine that has the port on all addresses. The runtime sets this for TCP itself,
-            // and its own option would add SO_REUSEPORT.
+            // SO_REUSEADDR, in case a local resolver has this port on all addresses. .NET sets it for TCP itself, and
+            // its own option would add SO_REUSEPORT.
             Udp.SetRawSocketOption(SocketLevel, ReuseAddress, BitConverter.GetBytes(1));
         }
 

@@ -3,7 +3,7 @@ namespace Keelson.NodeAgent.Network.Names;
 /// <summary>What clients and resolvers can make a name server hold, and for how long.</summary>
 internal sealed record NameLimits
 {
-    /// <summary>Different questions that are with the resolvers; each has a socket.</summary>
+    /// <summary>Distinct upstream queries in flight; each has a socket.</summary>
     public int ForwardsMax { get; init; } = 256;
 
     /// <summary>Queries that wait for those.</summary>

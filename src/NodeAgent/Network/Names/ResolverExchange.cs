@@ -21,7 +21,7 @@ internal static class ResolverExchange
             DnsMessage response = await AskOverUdpAsync(resolver, query, cancellation);
             if (response is { Code: ResponseCode.FormErr or ResponseCode.NotImp, Edns: null })
             {
-                // RFC 6891, section 7: so answers a resolver that does not know EDNS.
+                // RFC 6891, section 7: this is how a resolver without EDNS support answers.
                 query = question.ToQuery(CreateId(), hasEdns: false);
                 response = await AskOverUdpAsync(resolver, query, cancellation);
             }

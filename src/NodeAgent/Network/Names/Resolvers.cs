@@ -21,7 +21,7 @@ internal sealed class Resolvers(NameServerOptions options)
         int first = Math.Max(0, Array.IndexOf(all, _preferred));
         bool isSilent = true;
 
-        // A datagram may be lost, so an only resolver that is silent is asked twice.
+        // A datagram may be lost, so a sole resolver is retried once after a timeout.
         for (int turn = 0; turn < all.Length || (turn == 1 && isSilent); turn++)
         {
             IPEndPoint resolver = all[(first + turn) % all.Length];
@@ -30,7 +30,7 @@ internal sealed class Resolvers(NameServerOptions options)
             DnsMessage? response = await ResolverExchange.AskAsync(resolver, question, ending.Token);
             if (response?.Code is ResponseCode.NoError or ResponseCode.NXDomain)
             {
-                // One name that a resolver cannot find is no reason to leave it.
+                // Switch resolvers only after a timeout, not because one failed for a single name.
                 _preferred = isSilent ? resolver : _preferred;
                 return response;
             }

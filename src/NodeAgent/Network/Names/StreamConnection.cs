@@ -46,7 +46,7 @@ internal sealed class StreamConnection(Socket socket, Responder responder, NameS
             // The client is gone, idle or too slow.
         }
 
-        // A client that has closed its half still reads.
+        // A client that has half-closed the connection still reads responses.
         await Task.WhenAll(pending);
     }
 

@@ -4,7 +4,7 @@ using Keelson.Network.Names;
 
 namespace Keelson.NodeAgent.Network.Names;
 
-/// <summary>Messages over TCP, each behind its length.</summary>
+/// <summary>Length-prefixed DNS messages over TCP.</summary>
 internal static class StreamFrames
 {
     /// <returns>Null if the stream ends, or the message is too long.</returns>

@@ -15,7 +15,9 @@ internal sealed class AddressTable(NetlinkSocket socket)
     public List<LinkAddress> List() =>
         socket.List(new NetlinkRequest(Get, 0, new byte[HeaderBytes]), "list addresses", Parse);
 
-    /// <summary>It can be used at once: nobody is asked whether it is taken. It may be there already.</summary>
+    /// <summary>
+    /// Adds an address without duplicate address detection, so it is usable at once. It may already exist.
+    /// </summary>
     public void Add(LinkAddress address) => socket.Ask(Addition(address, scope: 0), $"add address {address.Address}");
 
     /// <summary>

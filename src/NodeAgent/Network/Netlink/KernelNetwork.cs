@@ -1,6 +1,6 @@
 namespace Keelson.NodeAgent.Network.Netlink;
 
-/// <summary>The tables of the network namespace in which the thread is that makes this.</summary>
+/// <summary>The tables of the network namespace of the thread that creates this object.</summary>
 internal sealed class KernelNetwork : IDisposable
 {
     private readonly NetlinkSocket _socket = NetlinkSocket.ForRouting();

@@ -5,7 +5,7 @@ namespace Keelson.NodeAgent.Network.Netlink;
 /// <summary>An address of a network interface.</summary>
 internal sealed record LinkAddress(int Link, IPAddress Address, int PrefixLength)
 {
-    /// <summary>An address without a network around it.</summary>
+    /// <summary>A host address, without a subnet.</summary>
     public static LinkAddress Alone(int link, IPAddress address) =>
         new(link, address, address.GetAddressBytes().Length * 8);
 }

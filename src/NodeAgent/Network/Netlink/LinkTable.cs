@@ -36,7 +36,7 @@ internal sealed class LinkTable(NetlinkSocket socket)
     /// <summary>For a link that must be there.</summary>
     public Link Read(string name) => Find(name) ?? throw new IOException($"read link {name}: it is gone");
 
-    /// <summary>Makes a pair, both ends down; the peer is born in the namespace that is open as a file.</summary>
+    /// <summary>Creates a veth pair with both ends down; the peer is created in the given namespace.</summary>
     public void AddVeth(string name, string peer, int peerNamespace, int mtu)
     {
         const ushort vethPeer = 1, namespaceFile = 28;
@@ -90,7 +90,7 @@ internal sealed class LinkTable(NetlinkSocket socket)
         };
     }
 
-    /// <summary>The kernel does not tell "any" as a local address, nor its family.</summary>
+    /// <summary>The kernel omits a wildcard local address, and with it the address family.</summary>
     private static VxlanSettings VxlanOf(NetlinkAttributes data) => new(
         data.Number(VxlanId),
         BinaryPrimitives.ReadUInt16BigEndian(data[VxlanPort]),

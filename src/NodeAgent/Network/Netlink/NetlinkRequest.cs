@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Keelson.NodeAgent.Network.Netlink;
 
-/// <summary>Builds a request: the header of its table, then attributes. Numbers are in the machine's order.</summary>
+/// <summary>Builds a request: the header of its table, then attributes. Numbers are in host byte order.</summary>
 internal sealed class NetlinkRequest
 {
     public const int HeaderBytes = 16;

@@ -98,7 +98,7 @@ internal sealed class NetlinkSocket : IDisposable
     private static NetlinkException Error(string what, int number, string detail = "") =>
         new($"{what}: {new Win32Exception(number).Message}{(detail.Length > 0 ? $" ({detail})" : "")}", number);
 
-    /// <summary>An error has its number, the request's header, and perhaps a sentence.</summary>
+    /// <summary>An error message has the errno, the request's header, and optionally a text.</summary>
     private static void CheckEnd(ReadOnlySpan<byte> body, bool isExplained, string what)
     {
         int number = body.Length >= sizeof(int) ? -MemoryMarshal.Read<int>(body) : 0;

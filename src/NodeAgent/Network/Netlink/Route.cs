@@ -8,7 +8,7 @@ internal sealed record Route(IPNetwork Destination, int Link, IPAddress? Gateway
     /// <summary>For what the machine itself sends that way.</summary>
     public IPAddress? Source { get; init; }
 
-    /// <summary>The gateway is a neighbour, though it is in no network of the link.</summary>
+    /// <summary>The gateway is directly reachable, although it is in no subnet of the link.</summary>
     public bool IsOnLink { get; init; }
 
     public int Metric { get; init; }

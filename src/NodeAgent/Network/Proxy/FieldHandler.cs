@@ -2,7 +2,7 @@ using Keelson.Client.Caches;
 
 namespace Keelson.NodeAgent.Network.Proxy;
 
-/// <summary>Hears of objects that come and go, and of those updates that change certain fields.</summary>
+/// <summary>Notified of added and deleted objects, and of updates that change certain fields.</summary>
 internal sealed class FieldHandler<T>(Func<T, IEnumerable<object?>> fieldsOf, Action<T> changed) : IObjectHandler<T>
     where T : KubernetesObject
 {

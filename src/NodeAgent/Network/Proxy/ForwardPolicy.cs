@@ -4,8 +4,8 @@ using Keelson.NodeAgent.Files;
 namespace Keelson.NodeAgent.Network.Proxy;
 
 /// <summary>
-/// Docker and ufw let iptables drop whatever is forwarded, and no other table can overrule a drop. Where that is so,
-/// packets of pods are accepted there; network policies have their own table, and still hold.
+/// Docker and ufw make iptables drop all forwarded packets, and no other table can override a drop. In that case, pod
+/// traffic is accepted in iptables; network policies have their own table and still apply.
 /// </summary>
 internal sealed class ForwardPolicy(IPFamily family, TimeProvider time)
 {

@@ -9,7 +9,10 @@ namespace Keelson.NodeAgent.Network.Proxy;
 /// <summary>Keeps the kernel's table of one family as its rules say. Each change takes effect at once.</summary>
 internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger logger)
 {
-    /// <summary>The listing shows no elements, so those that somebody removed come back only then.</summary>
+    /// <summary>
+    /// How often the whole table is rewritten. The listing shows no set elements, so only a rewrite restores those that
+    /// others removed.
+    /// </summary>
     private static readonly TimeSpan RewritePeriod = TimeSpan.FromHours(1);
 
     private readonly Tool _nft = new("nft", time);
@@ -47,7 +50,7 @@ internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger log
     }
 
     /// <summary>
-    /// Looks at the kernel's table, after a write: mends what others did to it, and removes what is unused.
+    /// After a write, checks the kernel's table: repairs changes by others, and removes what is unused.
     /// </summary>
     /// <exception cref="IOException">It cannot be read or written.</exception>
     public async Task CheckAsync(CancellationToken cancellation)
@@ -56,7 +59,7 @@ internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger log
             Family, await _nft.RunAsync(["--terse", "list", "ruleset", Family.Keyword], cancellation));
         if (_writtenAt is not { } writtenAt)
         {
-            // From a start at which the cluster used this family.
+            // Left over from an earlier run in which the cluster used this family.
             await (listing.IsEmpty ? Task.CompletedTask : RemoveAsync(cancellation));
             return;
         }

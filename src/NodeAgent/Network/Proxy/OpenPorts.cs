@@ -3,9 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Proxy;
 
-/// <summary>
-/// Keeps a listener for each thing that wants one. A port that is in use is named once, and tried again.
-/// </summary>
+/// <summary>Keeps a listener open for each key. A port that is in use is logged once, and retried.</summary>
 /// <param name="open">Throws <see cref="IOException"/> or <see cref="SocketException"/> if it cannot.</param>
 /// <param name="logger">Hears of that.</param>
 internal sealed class OpenPorts<TKey>(Func<TKey, Task<IAsyncDisposable>> open, ILogger logger) : IAsyncDisposable

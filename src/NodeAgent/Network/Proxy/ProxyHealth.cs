@@ -9,7 +9,7 @@ namespace Keelson.NodeAgent.Network.Proxy;
 /// </summary>
 internal sealed class ProxyHealth(TimeProvider time)
 {
-    /// <summary>For so long rules may lag before the proxy counts as broken.</summary>
+    /// <summary>How long the rules may lag before the proxy counts as unhealthy.</summary>
     private static readonly TimeSpan LagMax = TimeSpan.FromMinutes(1);
 
     private volatile State _state = new(null, null, []);

@@ -51,7 +51,9 @@ internal sealed class ProxyInputs
     /// <summary>Null if the API server does not have it.</summary>
     public Node? OwnNode => _nodes.Lister.Find("", _options.NodeName);
 
-    /// <summary>Rules from half a cache would take services away, or let pods talk that must not.</summary>
+    /// <summary>
+    /// Rules from a partly filled cache would remove services, or allow traffic that policies forbid.
+    /// </summary>
     public async Task WaitForSyncAsync(CancellationToken cancellation)
     {
         foreach (IInformer? one in (IInformer?[])[_nodes, _options.OwnPods, _options.Services, _slices, _policies])
@@ -123,7 +125,7 @@ internal sealed class ProxyInputs
 
     private static IEnumerable<IPNetwork> RangesOf(Node? node) => Addresses.ParseNetworks(node?.Spec.PodCIDRs);
 
-    /// <summary>Heartbeats and the states of containers change none of these.</summary>
+    /// <summary>The fields that matter here; heartbeats and container states change none of them.</summary>
     private static IEnumerable<object?> FieldsOf(Node node) =>
     [
         node.Metadata.DeletionTimestamp, .. node.Metadata.Labels ?? [], .. node.Spec.PodCIDRs ?? [],
@@ -164,7 +166,7 @@ internal sealed class ProxyInputs
 
         if (_pods is null)
         {
-            // The first one has just come.
+            // The first policy has just appeared.
             MarkPolicies();
             return null;
         }
@@ -191,7 +193,7 @@ internal sealed class ProxyInputs
         }
     }
 
-    /// <summary>Never more than there are objects, or were since the last plan.</summary>
+    /// <summary>Pending changes; bounded by the number of objects that have existed since the last plan.</summary>
     private sealed class Changes
     {
         public HashSet<ObjectKey> Services { get; } = [];

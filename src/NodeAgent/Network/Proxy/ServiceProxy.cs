@@ -9,7 +9,7 @@ namespace Keelson.NodeAgent.Network.Proxy;
 
 /// <summary>
 /// Writes a node's rules for services, host ports and policies, and opens the ports that belong to them. The rules stay
-/// when it ends, and for as long as the API server is away.
+/// when it stops, and while the API server is unreachable.
 /// </summary>
 internal sealed class ServiceProxy : IAsyncDisposable
 {
@@ -28,7 +28,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private readonly TableLock _lock = new();
     private readonly HashSet<IPAddress> _relayAddresses = [];
 
-    /// <summary>What all plans were made for; null if they have to be made.</summary>
+    /// <summary>The settings that the current plans were made for; null if they have yet to be made.</summary>
     private (string Zone, bool HasPodNetwork)? _planned;
 
     private long? _checkedAt;
@@ -74,7 +74,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
             long began = Time.GetTimestamp();
             if (await TrySyncAsync(cancellation))
             {
-                // Changes gather for as long as the last write took, so that writing takes half a core at most.
+                // Batch changes for as long as the last write took, so that writing uses at most half a core.
                 TimeSpan took = Time.GetElapsedTime(began);
                 await Task.Delay(took < PauseMax ? took : PauseMax, Time, cancellation);
                 await _inputs.WaitAsync(CheckPeriod, cancellation);

@@ -7,7 +7,7 @@ using Keelson.NodeAgent.Network.Netlink;
 namespace Keelson.NodeAgent.Network.Proxy;
 
 /// <summary>
-/// Lets flows of UDP choose again when their backend is gone, or when they came before there was one.
+/// Deletes the conntrack entries of UDP flows whose backend is gone, or that began before there was one.
 /// </summary>
 internal static class StaleFlows
 {

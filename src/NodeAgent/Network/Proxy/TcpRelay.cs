@@ -97,7 +97,7 @@ internal sealed class TcpRelay : IAsyncDisposable
             using var server = new Socket(_target.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             foreach (Socket socket in (Socket[])[client, server])
             {
-                // A pod that is removed says no goodbye.
+                // A removed pod does not close its connections.
                 socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
                 socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, SilenceSeconds);
                 socket.NoDelay = true;

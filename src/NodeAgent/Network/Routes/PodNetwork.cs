@@ -11,7 +11,7 @@ namespace Keelson.NodeAgent.Network.Routes;
 /// <summary>Keeps a node's network plugin installed, and its routes to other nodes as the plan says.</summary>
 internal sealed class PodNetwork : IObjectHandler<Node>
 {
-    /// <summary>Between looks at what others have changed on the machine.</summary>
+    /// <summary>How often to check for changes that others made on the machine.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -38,7 +38,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The first look of RunAsync says so.
+            // The first sync in RunAsync reports the error.
         }
     }
 
@@ -46,8 +46,8 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     public bool IsOurs => _isOurs;
 
     /// <summary>
-    /// Returns when the network is another plugin's, and is cancelled otherwise. What it has set up stays, so that pods
-    /// do not notice a restart.
+    /// Returns if another plugin owns the network; otherwise runs until cancelled. What it has set up stays, so that
+    /// pods do not notice a restart.
     /// </summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -60,7 +60,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
     }
 
-    /// <summary>Corrects the machine once, and logs problems that are new. False if it was the last time.</summary>
+    /// <summary>Reconciles the machine once, and logs new problems. False if no further sync is needed.</summary>
     public bool Sync(IReadOnlyList<Node> nodes)
     {
         lock (_lock)
@@ -115,7 +115,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
     void IObjectHandler<Node>.Deleted(Node last) => WakeIf(RoutedNode.Of(last) is not null);
 
-    /// <summary>A part of the nodes is not planned for: it would take the routes to the others away.</summary>
+    /// <summary>Waits for all nodes: a plan for only some would remove the routes to the others.</summary>
     private async Task WakeWhenSyncedAsync(CancellationToken cancellation)
     {
         await _options.Nodes.WaitForVersionAsync(0, cancellation);
@@ -180,7 +180,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
     }
 
-    /// <summary>For good: a plugin's file may be missing for a while when the plugin is upgraded.</summary>
+    /// <summary>Yields to another plugin permanently: its file may be missing for a while during an upgrade.</summary>
     private void Leave(string? other)
     {
         if (_hasWritten || _files.IsInstalled)

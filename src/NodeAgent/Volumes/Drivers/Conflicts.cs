@@ -7,7 +7,7 @@ internal static class Conflicts
 {
     private const int TriesMax = 10;
 
-    /// <summary>Reads and writes again if somebody has written in between.</summary>
+    /// <summary>Retries a read-modify-write after a conflict.</summary>
     public static async Task RepeatAsync(Func<Task> readAndWrite)
     {
         for (int tries = 1; ; tries++)

@@ -71,7 +71,7 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
     private bool IsStaged(HashSet<NodeCall> abilities) =>
         !source.IsInline && abilities.Contains(NodeCall.StageUnstageVolume);
 
-    /// <summary>The folder says that the volume may be staged.</summary>
+    /// <summary>The staging folder's existence records that the volume may be staged.</summary>
     private async Task StageAsync(DriverLink driver, HashSet<NodeCall> abilities, CancellationToken cancellation)
     {
         var request = new NodeStageVolumeRequest

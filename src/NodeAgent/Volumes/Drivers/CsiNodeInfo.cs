@@ -118,7 +118,9 @@ internal sealed class CsiNodeInfo(AgentContext agent)
         }
     }
 
-    /// <summary>That of an earlier node of this name is about to be collected, and is replaced.</summary>
+    /// <summary>
+    /// Replaces a CSINode left by an earlier node of this name, which is about to be garbage collected.
+    /// </summary>
     private async Task<CSINode> ReadAsync(CancellationToken cancellation)
     {
         string uid = agent.Node.Latest.Metadata.Uid;

@@ -6,7 +6,9 @@ using Keelson.NodeAgent.Files;
 
 namespace Keelson.NodeAgent.Volumes.Drivers;
 
-/// <summary>Gives a pod's CSI volume back by its record: unpublished, then unstaged if no other pod has it.</summary>
+/// <summary>
+/// Releases a pod's CSI volume from its record: unpublishes it, then unstages it if no other pod uses it.
+/// </summary>
 internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
 {
     /// <summary>The caller holds the volume's lock. A driver that was never asked for it is not needed.</summary>
@@ -47,14 +49,14 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
         }
         catch (DriverException exception) when (exception.Code == StatusCode.NotFound)
         {
-            // The caller takes off what is still mounted.
+            // The caller unmounts what is still mounted.
         }
     }
 
     private async Task UnstageAsync(CancellationToken cancellation)
     {
         agent.Drivers.Staged.TryRemove(record.Staging, out _);
-        // A file system whose server is gone answers no question about itself.
+        // Check the mount table first: a file system whose server is gone cannot be queried.
         if (MountPoints.IsListed(record.Staging) || Directory.Exists(record.Staging))
         {
             DriverLink driver = agent.Drivers.Get(record.Driver);

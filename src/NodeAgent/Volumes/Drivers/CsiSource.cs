@@ -37,7 +37,7 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
         : $"volume mode \"{Mode}\" not supported by driver {Spec.Driver} "
             + (Settings is null ? "(no CSIDriver object)" : $"(only supports [\"{string.Join("\" \"", modes)}\"])");
 
-    /// <summary>The node gives the files to the pod's group, not the driver.</summary>
+    /// <summary>Whether the node, rather than the driver, applies the pod's fsGroup.</summary>
     public bool NeedsGroup(IReadOnlySet<NodeCall> abilities) =>
         !Volume.IsBlock && !IsReadOnly && !abilities.Contains(NodeCall.VolumeMountGroup)
         && Settings?.FsGroupPolicy switch

@@ -6,9 +6,9 @@ using Keelson.Objects.StorageV1;
 namespace Keelson.NodeAgent.Volumes.Drivers;
 
 /// <summary>
-/// The node's half of attaching. It says in its status that a volume is in use, and mounts it only if a status with
-/// that word in it also has the volume as attached. The controller takes a volume from that list only in a status
-/// without the word, so that nothing is detached while it is being mounted (kubernetes,
+/// The node's side of attaching. It adds a volume to volumesInUse, and mounts it only once a single status lists it in
+/// both volumesInUse and volumesAttached. The controller removes a volume from volumesAttached only in a status that
+/// does not have it in use, so that nothing is detached while it is being mounted (kubernetes,
 /// pkg/volume/util/operationexecutor/operation_generator.go: GenerateVerifyControllerAttachedVolumeFunc).
 /// </summary>
 internal sealed class NodeAttachments(AgentContext agent)

@@ -144,7 +144,7 @@ internal sealed class PluginWatcher(AgentContext agent)
             await _info.AddAsync(link.Name, node, cancellation);
         });
         var status = new RegistrationStatus { PluginRegistered = fault is null, Error = fault ?? "" };
-        // A registrar ends when it hears of a failure, before it has answered.
+        // A registrar exits on being told of a failure, before it answers.
         string? unheard = await FaultOfAsync(() => socket.CallAsync(
             (channel, options) => new RegistrationClient(channel).NotifyRegistrationStatusAsync(status, options),
             cancellation));
