@@ -3,9 +3,7 @@ using Keelson.Client.Caches;
 
 namespace Keelson.Scheduler;
 
-/// <summary>
-/// What has changed since the scheduler looked last, once for each object: it receives the newest state only.
-/// </summary>
+/// <summary>The changes since the scheduler last looked, coalesced per object: it gets only the newest state.</summary>
 internal sealed class ClusterChanges
 {
     private readonly Lock _lock = new();

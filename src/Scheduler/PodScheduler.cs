@@ -8,8 +8,8 @@ using Keelson.Scheduler.Writes;
 namespace Keelson.Scheduler;
 
 /// <summary>
-/// Gives pods a node. One task keeps the picture of the cluster and decides about one pod after the other; the
-/// decisions are written beside it, many at a time.
+/// Assigns pods to nodes. One task keeps the cluster state and decides on one pod at a time; the decisions are written
+/// concurrently in the background.
 /// </summary>
 public sealed class PodScheduler
 {

@@ -11,12 +11,12 @@ using Keelson.Scheduler.Volumes;
 namespace Keelson.Scheduler;
 
 /// <summary>
-/// The scheduler without network and clock: it is told what changes in the cluster, and says pod by pod what to do. A
-/// pod counts on its node from the decision on, so that the next one is placed beside it. Used by one thread.
+/// The scheduler without network or clock: it is fed cluster changes and returns one decision per pod. A pod counts on
+/// its node as soon as it is decided, so that later decisions take it into account. Used by one thread.
 /// </summary>
 internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? storage = null)
 {
-    /// <summary>How long pods that were set aside wait at most for a look at what has changed.</summary>
+    /// <summary>The longest that unschedulable pods wait for changes to be checked.</summary>
     private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1);
 
     private readonly ClusterState _cluster = new();
@@ -25,7 +25,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     /// <summary>Bound here, but not yet seen as bound.</summary>
     private readonly HashSet<string> _assumed = new(StringComparer.Ordinal);
 
-    /// <summary>Places that are kept free for pods whose victims are still leaving; by the pod's uid.</summary>
+    /// <summary>Room reserved for nominated pods whose victims are still terminating; by the pod's uid.</summary>
     private readonly Dictionary<string, PodRow> _nominated = new(StringComparer.Ordinal);
 
     /// <summary>Nodes that may take more than before.</summary>
@@ -96,7 +96,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
         else if (_assumed.Contains(uid))
         {
-            // If it comes back into the queue, then as it is now.
+            // Keep the latest version, in case the pod returns to the queue.
             _queue.Find(uid)!.Pod = pod;
         }
         else
@@ -123,7 +123,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
     }
 
-    /// <summary>The writes for a pod's volumes have failed. Later attempts are not concerned.</summary>
+    /// <summary>The writes for a pod's volumes have failed. Ignored if the pod has a newer reservation.</summary>
     public void ReserveFailed(Reservation reservation, TimeSpan now)
     {
         string uid = reservation.Pod.Metadata.Uid;
@@ -171,7 +171,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             return ready;
         }
 
-        // The next look at what has changed may find one.
+        // The next check of pending changes may wake a pod.
         TimeSpan wake = _wokenAt + WakeInterval - now;
         return ready < wake ? ready : wake > TimeSpan.Zero ? wake : TimeSpan.Zero;
     }
@@ -196,7 +196,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
 
     private Decision Decide(QueuedPod queued, TimeSpan now)
     {
-        // Places that are kept for the pod itself, or for less important ones, are free for it.
+        // Room reserved for this pod, or for lower-priority pods, counts as free for it.
         List<PodRow> withdrawn =
         [
             .. _nominated.Values.Where(row => row.Uid == queued.Uid || row.Priority < queued.Profile.Needs.Priority),
@@ -298,7 +298,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         return new Decision.Preempt(queued.Pod, nodes.Names[plan.Node], plan.Victims, reason);
     }
 
-    /// <summary>An earlier run of the scheduler has made room for the pod.</summary>
+    /// <summary>Restores a nomination from an earlier run of the scheduler.</summary>
     private void KeepPlace(Pod pod, PodProfile profile)
     {
         string node = pod.Status.NominatedNodeName;
@@ -327,7 +327,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
     }
 
-    /// <summary>Other pods may have waited for the place.</summary>
+    /// <summary>Releases a nomination; other pods may have been waiting for that room.</summary>
     private void FreePlace(string uid)
     {
         if (_cluster.RemovePod(uid) is { } row)
@@ -338,7 +338,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
     }
 
-    /// <summary>Tries pods again that were set aside, where the changes since the last look may help them.</summary>
+    /// <summary>Requeues the unschedulable pods that the changes since the last check may help.</summary>
     private void Wake(TimeSpan now)
     {
         _wokenAt = now;
@@ -359,7 +359,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
 
     private bool MayFit(PodProfile pod)
     {
-        // A pod's own place is kept free, so that it does not look free here.
+        // The room reserved for a nominated pod would look occupied here, even to that pod.
         if (_nominated.Values.Any(row => row.Profile == pod && _relieved.Contains(row.Node)))
         {
             return true;

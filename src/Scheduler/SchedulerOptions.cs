@@ -12,7 +12,7 @@ public sealed record SchedulerOptions
     /// <summary>For the user system:kube-scheduler.</summary>
     public required ApiClient Client { get; init; }
 
-    /// <summary>May be shared with others in the process. Their owner ends them.</summary>
+    /// <summary>May be shared with others in the process. Their owner stops them.</summary>
     public required SharedInformers Informers { get; init; }
 
     /// <summary>Chooses among nodes that are equally good.</summary>
@@ -21,7 +21,7 @@ public sealed record SchedulerOptions
     /// <summary>The pods that name this scheduler are placed; others are left to other schedulers.</summary>
     public string Name { get; init; } = "default-scheduler";
 
-    /// <summary>Decisions that are written at a time.</summary>
+    /// <summary>How many decisions are written concurrently.</summary>
     public int WritesMax { get; init; } = 100;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

@@ -6,7 +6,7 @@ using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler;
 
-/// <summary>Follows claims, volumes and what drivers say, and tells the scheduler whom a change may help.</summary>
+/// <summary>Watches claims, volumes and CSI objects, and tells the scheduler which pods a change may help.</summary>
 internal static class StorageCaches
 {
     private const string Index = "scheduler";
@@ -42,7 +42,7 @@ internal static class StorageCaches
         {
             Claim = key => claims.Find(key.Namespace, key.Name),
             Volume = name => volumes.Find("", name),
-            // In this order, a volume that is reserved between the two looks is not missed.
+            // In this order, a volume that is reserved between the two lookups is not missed.
             Offers = claim => volumes.ByIndex(Index, VolumeMatching.ClassOf(claim) ?? "")
                 .Concat(volumes.ByIndex(Index, ObjectKey.Of(claim).ToString())),
             Class = name => classes.Find("", name),

@@ -2,7 +2,9 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.Scheduler.Cluster;
 
-/// <summary>The cluster as the scheduler knows it, with the pods that it has just placed. Used by one thread.</summary>
+/// <summary>
+/// The cluster as the scheduler knows it, including the pods that it has just placed. Used by one thread.
+/// </summary>
 internal sealed class ClusterState
 {
     private readonly Dictionary<string, PodRow> _pods = new(StringComparer.Ordinal);
@@ -51,7 +53,7 @@ internal sealed class ClusterState
         return row;
     }
 
-    /// <summary>The nodes divided by a label, up to date.</summary>
+    /// <summary>The up-to-date topology for a node label.</summary>
     public Topology Divide(string key)
     {
         if (!_topologies.TryGetValue(key, out Topology? topology))

@@ -3,25 +3,27 @@ using Keelson.Scheduler.Pods;
 namespace Keelson.Scheduler.Cluster;
 
 /// <summary>
-/// What nodes are to pods with certain needs, as far as it does not depend on other pods. Asked again only of nodes
-/// that have changed.
+/// Per-node filter and score results for pods with given needs, where they do not depend on other pods. Recomputed only
+/// for nodes that have changed.
 /// </summary>
 internal sealed class NodeAnswers(PodNeeds needs)
 {
-    /// <summary>An image that is not worth a thought (scheduler, plugins/imagelocality: minThreshold).</summary>
+    /// <summary>
+    /// The image size up to which a node scores zero (scheduler, plugins/imagelocality: minThreshold).
+    /// </summary>
     private const long ImageBytesMin = 23 << 20;
 
     private const long ImageBytesMax = 1000 << 20;
 
     private long _version;
 
-    /// <summary>Why the node is out of the question; by node.</summary>
+    /// <summary>Why the node is ruled out; by node.</summary>
     public NodeObstacle[] Obstacles { get; private set; } = [];
 
     /// <summary>The weight of the preferences that the node satisfies.</summary>
     public int[] Preferences { get; private set; } = [];
 
-    /// <summary>Taints that the pod would rather avoid.</summary>
+    /// <summary>The number of PreferNoSchedule taints that the pod does not tolerate.</summary>
     public int[] Drawbacks { get; private set; } = [];
 
     /// <summary>0 to 100: how much of the images the node has already.</summary>

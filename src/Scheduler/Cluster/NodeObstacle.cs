@@ -1,6 +1,6 @@
 namespace Keelson.Scheduler.Cluster;
 
-/// <summary>Why a node is out of the question for a pod, whatever runs there.</summary>
+/// <summary>Why a node is ruled out for a pod, regardless of the pods on it.</summary>
 [Flags]
 internal enum NodeObstacle : byte
 {

@@ -3,7 +3,7 @@ using Keelson.Scheduler.Pods;
 namespace Keelson.Scheduler.Cluster;
 
 /// <summary>
-/// The nodes in columns: one array for each property, indexed by the node's place. A pod is compared with thousands of
+/// The nodes in columns: one array for each property, indexed by the node's slot. A pod is compared with thousands of
 /// nodes, and this way each comparison reads a few numbers that lie side by side.
 /// </summary>
 internal sealed class NodeTable
@@ -14,16 +14,16 @@ internal sealed class NodeTable
     private readonly Stack<int> _free = [];
     private readonly Dictionary<string, (long Bytes, int Nodes)> _images = new(StringComparer.Ordinal);
 
-    /// <summary>Each resource with its place in the columns.</summary>
+    /// <summary>The column index of each resource.</summary>
     public Dictionary<string, int> Resources { get; } = Amounts.NewPlaces();
 
-    /// <summary>Places in use are below this; some of them may be empty.</summary>
+    /// <summary>Slots in use are below this; some of them may be empty.</summary>
     public int Length { get; private set; }
 
     /// <summary>Nodes that exist.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Null if the place is empty, or if pods name the node but it does not exist.</summary>
+    /// <summary>Null if the slot is empty, or if pods name the node but it does not exist.</summary>
     public Node?[] Objects { get; private set; } = new Node?[FirstLength];
 
     public string[] Names { get; private set; } = new string[FirstLength];
@@ -53,7 +53,7 @@ internal sealed class NodeTable
     /// <summary>The version at which images were last added or removed anywhere.</summary>
     public long ImagesChanged { get; private set; }
 
-    /// <summary>The place of a node. One that is not known gets an empty place, for the pods that name it.</summary>
+    /// <summary>The slot of a node. An unknown node gets an empty slot, for the pods that name it.</summary>
     public int PlaceOf(string name)
     {
         if (_places.TryGetValue(name, out int place))
@@ -72,7 +72,7 @@ internal sealed class NodeTable
     public Node? Find(string name) => _places.TryGetValue(name, out int place) ? Objects[place] : null;
 
     /// <summary>Adds or replaces a node.</summary>
-    /// <returns>Its place.</returns>
+    /// <returns>Its slot.</returns>
     public int Put(Node node)
     {
         int place = PlaceOf(node.Metadata.Name);
@@ -89,7 +89,7 @@ internal sealed class NodeTable
         return place;
     }
 
-    /// <summary>Removes a node. Its place remains while pods name it.</summary>
+    /// <summary>Removes a node. Its slot remains while pods name it.</summary>
     public void Remove(string name)
     {
         if (!_places.TryGetValue(name, out int place) || Objects[place] is not { } node)
@@ -130,7 +130,7 @@ internal sealed class NodeTable
     /// <summary>Size of an image, and the number of nodes that have it.</summary>
     public (long Bytes, int Nodes) FindImage(string name) => _images.GetValueOrDefault(name);
 
-    /// <summary>Whether the differences do not matter to pods, as those of a heartbeat.</summary>
+    /// <summary>Whether the differences are irrelevant to scheduling, as after a heartbeat.</summary>
     private static bool IsAlike(Node before, Node after) =>
         before.Spec.DeepEquals(after.Spec)
         && (before.Metadata.Labels ?? []).Count == (after.Metadata.Labels ?? []).Count

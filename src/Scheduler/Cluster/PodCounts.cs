@@ -3,13 +3,14 @@ using Keelson.Scheduler.Pods;
 namespace Keelson.Scheduler.Cluster;
 
 /// <summary>
-/// Counts of pods by node for every rule that speaks of other pods. They are kept up to date with each pod, so that a
+/// Counts of pods by node for every rule that refers to other pods. They are kept up to date with each pod, so that a
 /// rule costs a loop over the nodes, not over all pods.
 /// </summary>
 internal sealed class PodCounts
 {
     /// <summary>
-    /// More counts than this, and twice as many as kinds of pods, are mostly those of rules that are gone.
+    /// Group tallies are dropped when there are this many, and twice as many as pod profiles: most then belong to rules
+    /// that are gone.
     /// </summary>
     private const int TalliesMin = 1024;
 
@@ -19,7 +20,7 @@ internal sealed class PodCounts
     private readonly HashSet<PodRow> _pods = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<string, IReadOnlyDictionary<string, string>> _spaces = new(StringComparer.Ordinal);
 
-    /// <summary>What the pods on nodes say about other pods.</summary>
+    /// <summary>The affinity and anti-affinity terms of the pods on nodes.</summary>
     public IReadOnlyList<TermTally> Terms => _terms;
 
     /// <summary>The pods that belong to all of the groups.</summary>
@@ -95,7 +96,7 @@ internal sealed class PodCounts
         }
     }
 
-    /// <summary>They are counted again when a rule asks for them.</summary>
+    /// <summary>Drops the group tallies; they are rebuilt when a rule needs them.</summary>
     private void ForgetGroups()
     {
         _groups.Clear();

@@ -2,12 +2,12 @@ using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Cluster;
 
-/// <summary>Pods with the same needs, and what is known of them, so that it is found out once for all.</summary>
+/// <summary>State shared by pods with the same needs, so that it is computed only once.</summary>
 internal sealed class PodProfile(PodNeeds needs)
 {
     public PodNeeds Needs { get; } = needs;
 
-    /// <summary>What each node is to such a pod.</summary>
+    /// <summary>The per-node results for such a pod.</summary>
     public NodeAnswers Answers { get; } = new(needs);
 
     /// <summary>The counts that include such pods, while there are any in the cluster.</summary>

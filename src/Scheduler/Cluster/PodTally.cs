@@ -5,7 +5,7 @@ namespace Keelson.Scheduler.Cluster;
 /// <summary>How many pods of a sort run on each node.</summary>
 internal abstract class PodTally
 {
-    /// <summary>By the node's place; may be shorter than the table of nodes.</summary>
+    /// <summary>By the node's slot; may be shorter than the table of nodes.</summary>
     public int[] ByNode { get; private set; } = [];
 
     public int Total { get; private set; }

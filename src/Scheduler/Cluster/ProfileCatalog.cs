@@ -30,7 +30,7 @@ internal sealed class ProfileCatalog
         return profile;
     }
 
-    /// <summary>Pods of one template have the same key. Others may share it: then the last one counts.</summary>
+    /// <summary>Pods of one template have the same key. If other pods collide with it, the latest one wins.</summary>
     private static string KeyOf(Pod pod)
     {
         IEnumerable<string> labels = (pod.Metadata.Labels ?? []).Select(static label => $"{label.Key}={label.Value}")

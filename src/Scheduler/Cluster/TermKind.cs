@@ -1,14 +1,14 @@
 namespace Keelson.Scheduler.Cluster;
 
-/// <summary>What a term about other pods asks for.</summary>
+/// <summary>The kind of a pod affinity or anti-affinity term.</summary>
 internal enum TermKind
 {
-    /// <summary>They must be near.</summary>
+    /// <summary>Required affinity.</summary>
     Near,
 
-    /// <summary>They must not be near.</summary>
+    /// <summary>Required anti-affinity.</summary>
     Far,
 
-    /// <summary>It would be better if they were near, or were not.</summary>
+    /// <summary>Preferred affinity or anti-affinity.</summary>
     Preferred,
 }

@@ -2,9 +2,7 @@ using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Cluster;
 
-/// <summary>
-/// Counts the pods that have a term about other pods: what they want matters to the pods that come after them.
-/// </summary>
+/// <summary>Counts the pods that have an affinity term, since it also affects pods scheduled after them.</summary>
 internal sealed class TermTally(AffinityTerm term, TermKind kind) : PodTally
 {
     public AffinityTerm Term { get; } = term;

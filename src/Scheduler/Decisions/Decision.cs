@@ -6,10 +6,10 @@ namespace Keelson.Scheduler.Decisions;
 /// <summary>What is to be done about a pod.</summary>
 internal abstract record Decision(Pod Pod)
 {
-    /// <summary>It runs on the node.</summary>
+    /// <summary>Bind the pod to the node.</summary>
     public sealed record Bind(Pod Pod, string Node) : Decision(Pod);
 
-    /// <summary>Its claims are told the node, and it follows when they have their volumes.</summary>
+    /// <summary>Reserve volumes for its claims on the node; the pod is bound once its claims are bound.</summary>
     public sealed record Reserve(Reservation Reservation) : Decision(Reservation.Pod);
 
     /// <summary>Its claims did not get their volumes, and it is tried again.</summary>

@@ -12,7 +12,7 @@ internal static class FitReport
     public const string NoNodes = "no nodes available to schedule pods";
 
     /// <summary>
-    /// What upstream's plugin for devices says before each word about preemption. Programs match whole messages.
+    /// The text that upstream's device plugin puts before every preemption message. Programs match whole messages.
     /// </summary>
     public const string NoDevices = "no new claims to deallocate,";
 
@@ -41,7 +41,7 @@ internal static class FitReport
         return Write(nodes.Count, counts);
     }
 
-    /// <summary>For a pod that is refused before any node is looked at. The last words are upstream's, too.</summary>
+    /// <summary>For a pod that is rejected before any node is checked. The suffix is upstream's too.</summary>
     public static string Write(int nodes, string obstacle) =>
         nodes == 0 ? NoNodes : $"0/{nodes} nodes are available: {obstacle}. not found";
 

@@ -14,7 +14,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
     private long[] _sums = [];
     private long[] _scores = [];
 
-    /// <returns>The node's place; -1 if no node can run the pod.</returns>
+    /// <returns>The node's slot; -1 if no node can run the pod.</returns>
     public int Find(PodProfile pod, NodeFilter[] volumes, out NodeFilter[] filters)
     {
         filters = NodeFilters.For(pod, cluster, volumes);
@@ -74,7 +74,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
         return nodes[ChooseHighest(sums)];
     }
 
-    /// <summary>Any of the highest, each with the same chance.</summary>
+    /// <summary>Picks uniformly at random among the highest scores.</summary>
     private int ChooseHighest(ReadOnlySpan<long> sums)
     {
         long highest = long.MinValue;
@@ -85,7 +85,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
             highest = Math.Max(highest, sum);
         }
 
-        // One number for all, because a good one costs more than a look at a node.
+        // Draw one random number for all ties: a good one costs more than checking a node.
         int left = equals == 1 ? 0 : (int)(random.Next() % (ulong)equals);
         int index = sums.IndexOf(highest);
         for (; left > 0; left--)

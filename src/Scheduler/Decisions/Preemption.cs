@@ -12,12 +12,12 @@ namespace Keelson.Scheduler.Decisions;
 internal sealed class Preemption(
     ClusterState cluster, IReadOnlyList<PodDisruptionBudget> budgets, NodeFilter[] volumes)
 {
-    /// <summary>So many nodes are tried at least, and a tenth of all.</summary>
+    /// <summary>At least this many nodes are tried, and at least a tenth of all.</summary>
     private const int CandidatesMin = 100;
 
     private const int CandidatesDivisor = 10;
 
-    /// <summary>What the search ended with for each node that was not chosen.</summary>
+    /// <summary>Why each node that was not chosen was ruled out.</summary>
     private readonly Dictionary<string, int> _reasons = new(StringComparer.Ordinal);
 
     /// <param name="pod">To be placed.</param>
@@ -108,7 +108,7 @@ internal sealed class Preemption(
     private static (int, DateTimeOffset) Importance(PodRow pod) =>
         (-pod.Priority, pod.Pod.Status.StartTime ?? DateTimeOffset.MaxValue);
 
-    /// <summary>The pods that disruption budgets protect, beyond what each allows.</summary>
+    /// <summary>The pods whose eviction would violate a disruption budget.</summary>
     private HashSet<PodRow> FindBroken(List<PodRow> pods)
     {
         int[] allowed = [.. budgets.Select(static budget => budget.Status.DisruptionsAllowed)];

@@ -3,7 +3,7 @@ using Keelson.Scheduler.Cluster;
 namespace Keelson.Scheduler.Filters;
 
 /// <summary>
-/// Of upstream's VolumeRestrictions: pods that name a disk themselves share it on a node only if all just read.
+/// Part of upstream's VolumeRestrictions: pods on a node may share an inline disk only if all mount it read-only.
 /// </summary>
 internal sealed class DiskFilter(Pod pod, NodeTable nodes) : NodeFilter
 {

@@ -4,7 +4,9 @@ using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Filters;
 
-/// <summary>Of upstream's VolumeRestrictions: a claim with ReadWriteOncePod has one pod in the whole cluster.</summary>
+/// <summary>
+/// Part of upstream's VolumeRestrictions: only one pod in the cluster may use a ReadWriteOncePod claim.
+/// </summary>
 internal sealed class ExclusiveClaimFilter : NodeFilter
 {
     private readonly ClusterState _cluster;
@@ -27,7 +29,7 @@ internal sealed class ExclusiveClaimFilter : NodeFilter
         ];
     }
 
-    /// <summary>Asked anew each time, because preemption takes pods away to see what would help.</summary>
+    /// <summary>Not cached, because preemption tentatively removes pods to see what would help.</summary>
     public override bool Admits(int node) =>
         _rivals.Length == 0 || !Array.Exists(_rivals, uid => _cluster.FindPod(uid) is not null);
 

@@ -3,7 +3,7 @@ using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Filters;
 
-/// <summary>Upstream's InterPodAffinity, as far as it is required: which pods must, or must not, be near.</summary>
+/// <summary>The required terms of upstream's InterPodAffinity: which pods must, or must not, be nearby.</summary>
 internal sealed class NeighbourFilter : NodeFilter
 {
     /// <summary>Pods that match all terms, by domain of each term.</summary>
@@ -11,12 +11,10 @@ internal sealed class NeighbourFilter : NodeFilter
 
     private readonly (Topology Topology, int[] Counts)[] _far;
 
-    /// <summary>Pods that do not want to be near the new one.</summary>
+    /// <summary>Pods whose anti-affinity matches the new one.</summary>
     private readonly (Topology Topology, int[] Counts)[] _refused;
 
-    /// <summary>
-    /// The new pod is the first of its group: then it would wait for itself for ever.
-    /// </summary>
+    /// <summary>The new pod is the first of its group, and must not wait for itself forever.</summary>
     private readonly bool _isFirst;
 
     public NeighbourFilter(PodNeeds needs, ClusterState cluster)
@@ -50,7 +48,7 @@ internal sealed class NeighbourFilter : NodeFilter
 
     public override bool Admits(int node) => HasFriends(node) && !HasAny(_far, node) && !HasAny(_refused, node);
 
-    /// <summary>Removing pods brings no friends.</summary>
+    /// <summary>Removing pods cannot satisfy an affinity term.</summary>
     public override bool IsCurable(int node) => HasFriends(node);
 
     public override IEnumerable<string> Explain(int node) =>

@@ -6,7 +6,7 @@ internal abstract class NodeFilter
     public abstract bool Admits(int node);
 
     /// <summary>
-    /// Why the node does not satisfy the rule, in Kubernetes' words: people and programs look for them.
+    /// Why the node does not satisfy the rule, in Kubernetes' wording, which users and programs match on.
     /// </summary>
     public abstract IEnumerable<string> Explain(int node);
 

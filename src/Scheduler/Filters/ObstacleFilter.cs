@@ -16,7 +16,7 @@ internal sealed class ObstacleFilter(PodProfile pod, NodeTable nodes) : NodeFilt
     [
         pod.Needs.Nodes.Names?.Contains(nodes.Names[node]) == false ? "node(s) didn't satisfy plugin(s) [NodeAffinity]"
             : _obstacles[node].HasFlag(NodeObstacle.Cordoned) ? "node(s) were unschedulable"
-            // Whoever may read a pod need not be allowed to know the taints of nodes.
+            // Do not name the taint: a user who may read the pod may not be allowed to read nodes.
             : _obstacles[node].HasFlag(NodeObstacle.Taint) ? "node(s) had untolerated taint(s)"
             : "node(s) didn't match Pod's node affinity/selector",
     ];

@@ -3,7 +3,7 @@ using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Filters;
 
-/// <summary>Upstream's NodePorts: the node's own ports that the pod takes must be free.</summary>
+/// <summary>Upstream's NodePorts: the pod's host ports must be free.</summary>
 internal sealed class PortFilter(PodNeeds needs, NodeTable nodes) : NodeFilter
 {
     public override bool Admits(int node) => !nodes.Pods[node].Exists(Conflicts);

@@ -32,7 +32,7 @@ internal sealed class ResourceFilter : NodeFilter
         return _nodes.Pods[node].Count < _nodes.PodsMax[node];
     }
 
-    /// <summary>A node that is too small even when it is empty cannot be cured.</summary>
+    /// <summary>Preemption cannot help on a node that is too small even when empty.</summary>
     public override bool IsCurable(int node) =>
         Array.TrueForAll(_requests, request => request.Amount <= _nodes.Allocatable[request.Resource][node]);
 

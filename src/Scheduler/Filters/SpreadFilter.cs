@@ -46,7 +46,7 @@ internal sealed class SpreadFilter : NodeFilter
         /// <summary>Pods in the emptiest domain.</summary>
         public required int Least { get; init; }
 
-        /// <summary>1 if the new pod counts itself.</summary>
+        /// <summary>1 if the new pod matches the constraint's own selector.</summary>
         public required int Own { get; init; }
 
         public required int SkewMax { get; init; }

@@ -14,11 +14,11 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
 
     private readonly List<VolumeReach> _bound = claims.Volumes.ConvertAll(static volume => new VolumeReach(volume));
 
-    /// <summary>The smallest chooses first.</summary>
+    /// <summary>The smallest claim chooses first.</summary>
     private readonly UnboundClaim[] _unbound =
         [.. claims.Unbound.OrderBy(static one => VolumeMatching.RequestOf(one.Claim))];
 
-    /// <summary>The volume that each has got on the node that was asked last.</summary>
+    /// <summary>The volume chosen for each claim on the node that was checked last.</summary>
     private readonly PersistentVolume?[] _chosen = new PersistentVolume?[claims.Unbound.Count];
 
     public override bool Admits(int node) =>

@@ -5,7 +5,7 @@ using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Filters;
 
-/// <summary>Upstream's NodeVolumeLimits: a node takes as many volumes of a CSI driver as that says.</summary>
+/// <summary>Upstream's NodeVolumeLimits: a node takes at most as many volumes as each CSI driver allows.</summary>
 internal sealed class VolumeLimitFilter : NodeFilter
 {
     private readonly NodeTable _nodes;
@@ -27,7 +27,7 @@ internal sealed class VolumeLimitFilter : NodeFilter
     private static IEnumerable<(string Driver, string Handle)> VolumeOf(PersistentVolume? volume) =>
         volume?.Spec.Csi is { } source ? [(source.Driver, source.VolumeHandle)] : [];
 
-    /// <summary>A claim without a volume counts for one of its class's provisioner.</summary>
+    /// <summary>An unbound claim counts as one volume of its class's provisioner.</summary>
     private IEnumerable<(string Driver, string Handle)> VolumeOf(PersistentVolumeClaim claim) =>
         _storage.Volume(claim.Spec.VolumeName) is { } volume ? VolumeOf(volume)
         : _storage.Class(VolumeMatching.ClassOf(claim) ?? "") is { } its

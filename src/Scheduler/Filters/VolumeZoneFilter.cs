@@ -3,7 +3,7 @@ using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Filters;
 
-/// <summary>Upstream's VolumeZone: a volume whose labels name zones or regions is only there.</summary>
+/// <summary>Upstream's VolumeZone: a volume with zone or region labels can be used only there.</summary>
 internal sealed class VolumeZoneFilter(PodClaims claims, NodeTable nodes) : NodeFilter
 {
     private const string Separator = "__";

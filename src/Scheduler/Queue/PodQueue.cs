@@ -12,11 +12,11 @@ internal sealed class PodQueue
 
     private readonly Dictionary<string, QueuedPod> _pods = new(StringComparer.Ordinal);
 
-    // Pods that have moved on stay in their heap until they come up.
+    // Lazy deletion: a pod that has moved on stays in its old heap until it reaches the top.
     private readonly PriorityQueue<QueuedPod, (int, TimeSpan, long)> _active = new();
     private readonly PriorityQueue<QueuedPod, TimeSpan> _backoff = new();
 
-    /// <summary>Those with claims that were set aside, so that a change of storage need not look at all.</summary>
+    /// <summary>Unschedulable pods with claims, so that a storage change need not scan all pods.</summary>
     private readonly HashSet<QueuedPod> _claimants = [];
 
     private long _sequence;
@@ -91,7 +91,7 @@ internal sealed class PodQueue
         return null;
     }
 
-    /// <summary>The attempt failed for another reason, which time may heal.</summary>
+    /// <summary>The attempt failed for another, possibly transient, reason.</summary>
     public void Retry(QueuedPod queued, TimeSpan now)
     {
         queued.Rest(now);
@@ -141,7 +141,7 @@ internal sealed class PodQueue
         _claimants.RemoveWhere(static one => one.Place != QueuePlace.Unschedulable);
     }
 
-    /// <summary>How long until a pod may be ready that is not ready now; null if none rests.</summary>
+    /// <summary>How long until a pod that is not ready now may become ready; null if none is waiting.</summary>
     public TimeSpan? NextIn(TimeSpan now) =>
         _active.Count > 0 ? TimeSpan.Zero
         : _backoff.TryPeek(out _, out TimeSpan until) ? until > now ? until - now : TimeSpan.Zero

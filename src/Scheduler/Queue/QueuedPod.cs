@@ -20,7 +20,7 @@ internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
     /// <summary>How often no node was found.</summary>
     public int Attempts { get; private set; }
 
-    /// <summary>After a failed attempt it rests until then.</summary>
+    /// <summary>The end of its backoff after a failed attempt.</summary>
     public TimeSpan RestsUntil { get; private set; }
 
     /// <summary>When it was set aside because nothing in the cluster can run it.</summary>
@@ -28,7 +28,7 @@ internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
 
     public QueuePlace Place { get; set; }
 
-    /// <summary>Each failure in a row doubles the pause.</summary>
+    /// <summary>Each consecutive failure doubles the backoff.</summary>
     public void Rest(TimeSpan now)
     {
         Attempts++;

@@ -1,7 +1,7 @@
 namespace Keelson.Scheduler.Scores;
 
 /// <summary>Rates nodes by numbers that are known of each.</summary>
-/// <param name="column">By the node's place.</param>
+/// <param name="column">By the node's slot.</param>
 /// <param name="weight">See <see cref="NodeScore.Weight"/>.</param>
 internal sealed class ColumnScore(int[] column, int weight) : NodeScore
 {

@@ -5,8 +5,8 @@ using Keelson.Scheduler.Pods;
 namespace Keelson.Scheduler.Scores;
 
 /// <summary>
-/// Upstream's InterPodAffinity where it is a wish: the weights of the pod's terms for each pod nearby that matches, and
-/// of the terms of pods nearby that the pod matches.
+/// The preferred terms of upstream's InterPodAffinity: the weights of the pod's terms for each pod nearby that matches,
+/// and of the terms of pods nearby that the pod matches.
 /// </summary>
 internal sealed class NeighbourScore : NodeScore
 {

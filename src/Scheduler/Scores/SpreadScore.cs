@@ -5,8 +5,8 @@ using Keelson.Scheduler.Pods;
 namespace Keelson.Scheduler.Scores;
 
 /// <summary>
-/// Upstream's PodTopologySpread where it is a wish: fewer pods of the group in the node's domains are better. Domains
-/// of which there are many count more, because each holds fewer pods.
+/// The soft constraints of upstream's PodTopologySpread: fewer pods of the group in the node's domains are better.
+/// Domains of which there are many count more, because each holds fewer pods.
 /// </summary>
 internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeScore
 {
@@ -18,7 +18,7 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
     {
         SpreadRule[] rules = pod.Needs.PreferredSpread;
         Topology[] topologies = [.. rules.Select(rule => cluster.Divide(rule.TopologyKey))];
-        // Only rules of the pod's own ask for every label.
+        // Only explicit constraints require a node to have every topology label.
         var counted = new SpreadNodes(pod, pod.Needs.HasUsualSpread ? null : topologies);
         double[] sums = new double[nodes.Length];
         bool[] isIgnored = new bool[nodes.Length];
@@ -52,7 +52,9 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
         Invert(scores);
     }
 
-    /// <summary>The domains among the candidates; a node without the label is one of its own.</summary>
+    /// <summary>
+    /// The number of domains among the candidates; nodes without the label count as a further domain.
+    /// </summary>
     private static int CountDomains(Topology topology, ReadOnlySpan<int> nodes, bool[] isIgnored)
     {
         HashSet<int> domains = [];

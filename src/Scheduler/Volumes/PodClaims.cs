@@ -15,7 +15,7 @@ internal sealed class PodClaims
         [
             .. (pod.Spec.Volumes ?? []).Where(IsClaim).Select(volume => (volume, storage.Claim(KeyOf(pod, volume)))),
         ];
-        // Upstream's VolumeRestrictions looks first, and misses only claims that users have to make.
+        // Missing non-ephemeral claims come first: upstream's VolumeRestrictions runs first and reports those.
         Obstacle = all.OrderByDescending(static one => one is { Claim: null, Source.Ephemeral: null })
             .Select(one => FaultOf(pod, one.Source, one.Claim)).FirstOrDefault(static one => one is not null);
         All = [.. all.Select(static one => one.Claim).OfType<PersistentVolumeClaim>().DistinctBy(ObjectKey.Of)];
@@ -25,7 +25,7 @@ internal sealed class PodClaims
         }
     }
 
-    /// <summary>Why no node will do, whatever it is like; null if some may.</summary>
+    /// <summary>Why no node at all can run the pod; null if some may.</summary>
     public string? Obstacle { get; private set; }
 
     public IReadOnlyList<PersistentVolumeClaim> All { get; }

@@ -19,7 +19,7 @@ internal sealed class Reservation
         _claims = [.. choices.Select(static one => (one.Claim, one.Volume?.Metadata.Name))];
         Writes =
         [
-            // A volume may be taken by then, and what a provisioner has begun cannot be taken back.
+            // Existing volumes first: their writes may conflict, and provisioning cannot be undone.
             .. choices.OrderBy(static one => one.Volume is null)
                 .Select(one => WriteFor(one.Claim, one.Volume)).OfType<KubernetesObject>(),
         ];
@@ -29,7 +29,7 @@ internal sealed class Reservation
 
     public string Node { get; }
 
-    /// <summary>Volumes that name their claims, and claims that name the node, each with the version before.</summary>
+    /// <summary>The volumes and claims to write, each with the resource version that it was read at.</summary>
     public IReadOnlyList<KubernetesObject> Writes { get; }
 
     /// <summary>The objects whose changes may end the wait.</summary>
@@ -43,7 +43,9 @@ internal sealed class Reservation
         ? $"failed to get node \"{Node}\": node \"{Node}\" not found"
         : _claims.Select(one => FaultOf(one.Claim, one.Volume, storage, node)).OfType<string>().FirstOrDefault();
 
-    /// <summary>Unlike upstream, which looks once a second, this awaits the phase: nodes warn without it.</summary>
+    /// <summary>
+    /// Unlike upstream, which polls once a second, this waits for the Bound phase: nodes warn without it.
+    /// </summary>
     /// <param name="stored">Nothing but what the server has.</param>
     public bool IsComplete(StorageLookup stored) => Array.TrueForAll(
         _claims,
@@ -73,7 +75,7 @@ internal sealed class Reservation
                 : $"ClaimRef got reset for pv \"{volume}\"";
         }
 
-        // A provisioner takes the annotation away to say that it cannot do it on this node.
+        // A provisioner removes the annotation to signal that it cannot provision on this node.
         return SelectedNodeOf(claim) == node.Metadata.Name ? null : $"provisioning failed for PVC \"{name}\"";
     }
 

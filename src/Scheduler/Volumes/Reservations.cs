@@ -35,7 +35,7 @@ internal sealed class Reservations
         };
     }
 
-    /// <summary>What is stored, as it will be when all writes have arrived.</summary>
+    /// <summary>The stored state, with all pending writes applied.</summary>
     public StorageLookup Assumed { get; }
 
     public Reservation? Find(string uid) => _byPod.GetValueOrDefault(uid)?.Value.Value;
@@ -100,7 +100,7 @@ internal sealed class Reservations
         {
             Reservation next = _changed.First();
             _changed.Remove(next);
-            // The caches go on meanwhile, and what is complete must be checked as it is.
+            // The caches change concurrently, so check for faults after completeness, on state at least as new.
             bool isComplete = next.IsComplete(_stored);
             fault = next.FindFault(Assumed, nodeOf(next.Node));
             if (isComplete || fault is not null)
@@ -119,7 +119,10 @@ internal sealed class Reservations
     /// <summary>When the oldest has waited too long; null if none waits.</summary>
     public TimeSpan? Deadline => _all.First?.Value.Until;
 
-    /// <summary>A write names the version before it, so any later one either has it or has made it fail.</summary>
+    /// <summary>
+    /// A pending write applies only to the version it was based on: any later version either includes it or has made it
+    /// fail.
+    /// </summary>
     private T? Assume<T>(T? stored)
         where T : KubernetesObject =>
         stored is not null && _written.GetValueOrDefault(ObjectKey.Of(stored)) is T written

@@ -17,7 +17,7 @@ internal sealed record StorageLookup
 
     public Func<string, CSIDriver?> Driver { get; init; } = static _ => null;
 
-    /// <summary>What drivers have left, by class.</summary>
+    /// <summary>The remaining storage capacity that drivers report, by class.</summary>
     public Func<string, IEnumerable<CSIStorageCapacity>> Capacities { get; init; } = static _ => [];
 
     /// <summary>The drivers of a node.</summary>

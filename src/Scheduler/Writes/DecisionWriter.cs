@@ -21,7 +21,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
             options.Client, new EventSource { Component = options.Name }, options.Time, options.Logger);
     }
 
-    /// <summary>Waits for a place, then returns while the decision is written.</summary>
+    /// <summary>Waits for a free write slot, then returns while the decision is being written.</summary>
     /// <param name="decision">To be written.</param>
     /// <param name="failed">Called if it could not be.</param>
     /// <param name="cancellation">Gives the wait up, but not the write.</param>
@@ -33,7 +33,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The next term begins with what this one remembers.
+            // The next leader term reuses this term's state, so undo the decision.
             failed(decision);
             throw;
         }
@@ -149,7 +149,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
         }
         catch (ApiException exception) when (exception.IsNotFound || exception.IsConflict)
         {
-            // It has left by itself.
+            // The pod is already gone.
         }
     }
 
