@@ -16,8 +16,8 @@ internal sealed class HeapTrimmer : IDisposable
     private const long BusyBytes = 512 << 20;
 
     /// <summary>
-    /// One that computes for longer answers requests, and they would wait for up to 0.4 s: the C library lets nobody
-    /// allocate while it returns memory.
+    /// A process that uses more CPU time than this is serving requests, which would stall for up to 0.4 s: the C
+    /// library blocks all allocation while it returns memory.
     /// </summary>
     private static readonly TimeSpan BusyTime = TimeSpan.FromSeconds(0.75);
 

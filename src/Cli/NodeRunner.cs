@@ -44,13 +44,13 @@ internal static class NodeRunner
                 beside = begin is null ? null : await begin(node, logger);
             }
 
-            // Also a removed member says it: systemd takes an end before that for a failure, and starts it again.
+            // Even a removed member reports ready: systemd treats an earlier exit as a failure, and restarts it.
             logger.LogWarnings(Systemd.SayReady());
 
             Task first = await Task.WhenAny(signals.Received, node.Failed, node.Removed);
             if (first == node.Removed)
             {
-                // It can answer nothing any more, and each call of the other parts would wait for its timeout.
+                // Stop it first: it can no longer answer, and every call from the other parts would time out.
                 await node.StopAsync(StoreNode.RemovedReason);
             }
 

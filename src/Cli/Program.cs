@@ -23,7 +23,7 @@ internal static class Program
                 Environment.GetEnvironmentVariable, Console.OpenStandardInput(), Console.OpenStandardOutput());
         }
 
-        // Whoever cannot be told how far a command is, or what is wrong, must not end it.
+        // A failure to write progress or errors to stderr must not end the command.
         Console.SetError(
             new StreamWriter(LogTargets.Open(["stderr"], null, TimeProvider.System)) { AutoFlush = true });
         // etcd's flags follow the syntax of Go's flag package, so the store's own parser reads them.

@@ -10,7 +10,7 @@ namespace Keelson.Cli;
 [SuppressMessage("Design", "CA1001", Justification = "It is needed until the process ends.")]
 internal sealed partial class StopSignals
 {
-    // Kept for ever: without them a second signal would kill the process while it ends, after it has closed everything.
+    // Never disposed: otherwise a second signal would kill the process during exit, after it has closed everything.
     private static readonly List<PosixSignalRegistration> Registrations = [];
 
     /// <summary>The kernel's number of the last one; 0 for none.</summary>

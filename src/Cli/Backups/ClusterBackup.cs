@@ -50,7 +50,7 @@ internal static class ClusterBackup
         }
     }
 
-    /// <summary>An earlier backup is replaced, and nothing else.</summary>
+    /// <summary>Only an earlier backup may be overwritten, no other file.</summary>
     private static void RequireRoom(string file)
     {
         string? fault = Directory.Exists(file) ? "is a directory: name a file in it"
@@ -65,8 +65,8 @@ internal static class ClusterBackup
     }
 
     /// <summary>
-    /// A member that answers with a majority behind it has every write that was acknowledged before. Without one, what
-    /// a member knows is all that is left, and worth saving.
+    /// A member with a quorum has every acknowledged write. Without a quorum, what one member has is all that is left,
+    /// and still worth saving.
     /// </summary>
     private static async Task<(StoreContact Source, long Simulated)> ChooseAsync(StoreContact[] contacts)
     {
@@ -114,7 +114,7 @@ internal static class ClusterBackup
         }
         finally
         {
-            // Only its own files: the folder may have been somebody's.
+            // Delete only our own files: the folder may have existed before.
             Array.ForEach([store, archive, held.Name], File.Delete);
             if (!Directory.EnumerateFileSystemEntries(work).Any())
             {

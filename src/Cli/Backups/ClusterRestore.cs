@@ -10,12 +10,14 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Backups;
 
-/// <summary>Makes the data directory of a first master of a backup, completely or not at all.</summary>
+/// <summary>Creates a first master's data directory from a backup, completely or not at all.</summary>
 internal static class ClusterRestore
 {
     private static readonly string[] Parts = ["pki", "store"];
 
-    /// <summary>What <c>keelson leave --force</c>, an interrupted restore and a new file system leave.</summary>
+    /// <summary>
+    /// Entries that <c>keelson leave --force</c>, an interrupted restore or a new file system leave behind.
+    /// </summary>
     private static readonly string[] Harmless =
     [
         "node", "store.sock", "lost+found", MachineDirectory.LockFile, ClusterFlagsFile.Name,

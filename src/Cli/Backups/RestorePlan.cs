@@ -11,7 +11,7 @@ internal static class RestorePlan
     private const long BumpMin = 1_000_000_000;
     private const long BumpPerSecond = 100_000;
 
-    /// <summary>Keys that speak for the old masters: API servers (ours and Kubernetes'), and who was elected.</summary>
+    /// <summary>Keys that refer to the old masters: API servers (ours and Kubernetes'), and elected leaders.</summary>
     public static IReadOnlyList<KeyRange> OfOldMasters { get; } =
     [
         KeyRange.Prefix(StoreContact.ServersPrefix),
@@ -29,7 +29,7 @@ internal static class RestorePlan
         Math.Clamp(BumpMin + (BumpPerSecond * (long)age.TotalSeconds), BumpMin, RestoreOptions.RevisionBumpMax);
 
     /// <summary>
-    /// The words that start the restored cluster. It has a store of its own, whatever the old one had.
+    /// The command line that starts the restored cluster. It has a store of its own, whatever the old one had.
     /// </summary>
     /// <param name="manifest">The backup's.</param>
     /// <param name="directory">The new one.</param>

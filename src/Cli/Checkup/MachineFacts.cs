@@ -7,7 +7,7 @@ internal sealed record MachineFacts
 {
     public required string Directory { get; init; }
 
-    /// <summary>Null for a cluster that is alone.</summary>
+    /// <summary>Null for a single-machine cluster.</summary>
     public required MachineFile? Machine { get; init; }
 
     public required DateTimeOffset Now { get; init; }
@@ -19,7 +19,7 @@ internal sealed record MachineFacts
 
     public IReadOnlyList<ServerFacts> Servers { get; init; } = [];
 
-    /// <summary>In the <see cref="RuleFlags"/> of the masters that run.</summary>
+    /// <summary>Differences between the <see cref="RuleFlags"/> of the running masters.</summary>
     public IReadOnlyList<string> Differences { get; init; } = [];
 
     /// <summary>Null on a node.</summary>
@@ -64,7 +64,9 @@ internal sealed record ServerFacts(string Address)
 /// <param name="Members">Empty if nobody says who they are. Of a store elsewhere, its endpoints.</param>
 internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
 {
-    /// <summary>Then endpoints need not be members, and nothing can be said about a majority.</summary>
+    /// <summary>
+    /// The store is external: its endpoints need not be members, so nothing can be said about a quorum.
+    /// </summary>
     public bool IsElsewhere { get; init; }
 
     /// <summary>A name; empty if there is none, and null if no member that would know was reached.</summary>

@@ -117,7 +117,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
     }
 
     /// <summary>
-    /// What a node has learned takes the place of what it was told: that master may have left long ago.
+    /// Prefers the masters that the node has discovered to the configured one, which may have left long ago.
     /// </summary>
     private IReadOnlyList<string> MastersOf(MachineFile node)
     {
@@ -136,7 +136,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
         Task<ServerFacts> asking = _servers.AskAsync(own, UserOf(facts));
         var survey = new StoreSurvey(directory, facts.Machine, flags, patience);
         StoreFacts store = await survey.RunAsync();
-        // The key of a dead server ends within seconds, and its member stays.
+        // A dead server's key expires within seconds, but its store member remains.
         string HostOf(string server) => server[..server.LastIndexOf(':')];
         string[] living = facts.Machine is null ? [] : [.. survey.Servers];
         IEnumerable<string> others = living

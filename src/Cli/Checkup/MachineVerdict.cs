@@ -11,7 +11,7 @@ internal static class MachineVerdict
     /// <summary>The store keeps a reserve of 256 MiB, and refuses writes that would touch it.</summary>
     private const long DiskFreeMin = 512 << 20;
 
-    /// <summary>A month of a year: nodes renew when a tenth is left at the latest.</summary>
+    /// <summary>Warn in the last twelfth of a lifetime: nodes renew at the latest when a tenth is left.</summary>
     private const int LastPartOfLife = 12;
 
     /// <summary>The time in a lease is by another machine's clock.</summary>

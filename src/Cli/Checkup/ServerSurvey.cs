@@ -8,8 +8,8 @@ using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Checkup;
 
-/// <summary>Asks an API server how it is. It tries without credentials, which may be what is broken.</summary>
-/// <param name="directory">Has the authority by which servers are recognised.</param>
+/// <summary>Checks an API server's health. It tries without credentials, which may be what is broken.</summary>
+/// <param name="directory">Has the CA that verifies servers.</param>
 /// <param name="patience">For each server.</param>
 internal sealed class ServerSurvey(string directory, TimeSpan patience)
 {

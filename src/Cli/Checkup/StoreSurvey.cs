@@ -8,7 +8,7 @@ namespace Keelson.Cli.Checkup;
 
 /// <summary>Asks the store about itself, and each member whether it runs.</summary>
 /// <param name="directory">A master's.</param>
-/// <param name="machine">Null for a cluster that is alone.</param>
+/// <param name="machine">Null for a single-machine cluster.</param>
 /// <param name="flags">The cluster's.</param>
 /// <param name="patience">For each question.</param>
 internal sealed class StoreSurvey(
@@ -118,8 +118,8 @@ internal sealed class StoreSurvey(
     }
 
     /// <summary>
-    /// A member that is down or waits for a majority has no socket. Its directory says where the others are, and they
-    /// may know more: who has not been in a majority since a crash may know no names, or not all members.
+    /// A member that is down or waits for a quorum has no socket. Its directory lists the other members, which may know
+    /// more: a member without a quorum since a crash may lack names, or some members.
     /// </summary>
     private async Task<MemberListResponse?> AskAroundAsync()
     {
@@ -156,7 +156,7 @@ internal sealed class StoreSurvey(
             : null;
     }
 
-    /// <summary>Nobody is waited for twice.</summary>
+    /// <summary>Caches the answer, so that no member is waited for twice.</summary>
     private Task<(MemberListResponse? Answer, string? Silence)> AskAsync(string url)
     {
         string PathOf(string file) => Path.Combine(directory, "pki", file);

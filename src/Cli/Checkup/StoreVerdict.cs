@@ -40,7 +40,7 @@ internal static class StoreVerdict
         MemberFacts[] voters = [.. store.Members.Where(static one => !one.IsLearner)];
         int up = voters.Count(static one => one.Silence is null);
         int spare = up - ((voters.Length / 2) + 1);
-        // A member that has a leader has a majority behind it, whoever can be reached from here.
+        // A member that has a leader has a quorum, whichever members are reachable from here.
         bool hasMajority = spare >= 0 || store.Leader is { Length: > 0 };
         yield return hasMajority ? OfMajority(store, voters.Length, up) : Finding.Fault(
             Topic,

@@ -4,7 +4,7 @@ using Keelson.Client;
 
 namespace Keelson.Cli.Checkup;
 
-/// <summary>Asks something that may be broken in any way, and does not wait long.</summary>
+/// <summary>Queries a component that may be broken in any way, with a short timeout.</summary>
 internal static class TimedQuestion
 {
     /// <summary>Returns the answer, or in a few words why there is none.</summary>

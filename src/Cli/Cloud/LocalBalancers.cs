@@ -14,7 +14,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
 {
     private const string SourceRanges = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
-    /// <summary>So long, a node that did not answer is tried last.</summary>
+    /// <summary>For this long, a node that did not answer is tried last.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     private readonly SemaphoreSlim _turn = new(1);
@@ -25,7 +25,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     {
         string? fault = FaultOf(service);
         await SetAsync(service, fault is null ? service.Spec.Ports ?? [] : [], nodes, cancellation);
-        // With Proxy, nodes leave packets for this address alone.
+        // With ipMode Proxy, nodes do not intercept packets for this address.
         return fault is null ? [new() { Ip = $"{address}", IpMode = "Proxy" }] : throw new IOException(fault);
     }
 
@@ -96,7 +96,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
         }
         catch (IOException exception)
         {
-            // The gateway's own advice is about its flags.
+            // The gateway's own message gives advice about its flags, which do not apply here.
             string why = exception.InnerException?.Message ?? "it is the service's node port too";
             throw new IOException($"cannot listen on port {port} of {address}: {why}", exception);
         }

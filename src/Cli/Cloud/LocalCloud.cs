@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Cli.Cloud;
 
 /// <summary>
-/// A cloud of one's own: a file lists the machines, and this machine is their router and load balancer.
+/// A self-hosted cloud: a file lists the machines, and this machine is their router and load balancer.
 /// </summary>
 internal sealed class LocalCloud : ICloudProvider, ICloudRoutes, IAsyncDisposable
 {

@@ -65,9 +65,7 @@ internal static class ControllersCommand
         return command;
     }
 
-    /// <summary>
-    /// Others may have led before, and old caches may not show yet what they have written: each term has its own.
-    /// </summary>
+    /// <summary>Each leader term gets new caches: old ones may not yet show what other leaders have written.</summary>
     private static async Task WorkAsync(
         ClusterSession session, ApiClient client, Settings settings, Keys keys, CancellationToken term)
     {

@@ -117,7 +117,10 @@ internal sealed class GrpcProxyCommand
         return tls;
     }
 
-    /// <summary>A member takes the common name for the user, and every client would have that user's rights.</summary>
+    /// <summary>
+    /// Rejects a certificate with a common name: members treat it as the user, so every client would get that user's
+    /// rights.
+    /// </summary>
     private static void RequireNoUser(SslClientAuthenticationOptions tls, string? file)
     {
         if (tls.ClientCertificateContext?.TargetCertificate is { } own

@@ -73,7 +73,7 @@ internal static class ImportCommand
             result.AddError("say where to import: --data-dir DIRECTORY (a new one) or --to URL (a running server)");
         }
 
-        // The default comes from the environment, and the argument goes before it.
+        // The default comes from the environment, and an explicit argument overrides it.
         bool isNamed = result.GetResult(Endpoints) is { Implicit: false };
         bool hasFile = result.GetValue(Source) is not null;
         if (hasFile == isNamed && (hasFile || result.GetValue(Endpoints) is null))

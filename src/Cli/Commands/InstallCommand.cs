@@ -120,7 +120,7 @@ internal static class InstallCommand
         return ExitCode.Success;
     }
 
-    /// <summary>A machine that runs holds its directory, and gets a new unit all the same.</summary>
+    /// <summary>A running machine has its directory locked, but still gets a new unit.</summary>
     private static bool NeedsJoining(UnitPlan plan, string[] words) =>
         MachineFile.Find(plan.Directory!) is not { HasJoined: true }
         || words.Select(SharedFlags.NameOf).Contains("--token")

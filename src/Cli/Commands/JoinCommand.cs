@@ -9,7 +9,7 @@ namespace Keelson.Cli.Commands;
 
 /// <summary>
 /// <c>keelson join</c>: makes this machine a node or a master of a cluster, and runs it, as <c>keelson node</c> or
-/// <c>keelson up</c>. Over a directory that has joined it only runs.
+/// <c>keelson up</c>. If the directory has already joined, it just runs.
 /// </summary>
 internal static class JoinCommand
 {
@@ -72,7 +72,7 @@ internal static class JoinCommand
                 return code;
             }
 
-            // A master holds its directory itself.
+            // A master locks its directory itself.
             await using FileStream? held =
                 line[0] == "node" ? MachineDirectory.TryHold(flags.GetRequiredValue(DataDirectory)) : null;
             return await run(line);

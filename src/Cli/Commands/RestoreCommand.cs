@@ -7,7 +7,7 @@ using Keelson.Store;
 
 namespace Keelson.Cli.Commands;
 
-/// <summary><c>keelson restore</c>: makes a data directory of what <c>keelson backup</c> has saved.</summary>
+/// <summary><c>keelson restore</c>: creates a data directory from what <c>keelson backup</c> has saved.</summary>
 internal static class RestoreCommand
 {
     private const string OtherMachines = """

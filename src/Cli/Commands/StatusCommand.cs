@@ -6,7 +6,7 @@ using Keelson.Cli.Tools;
 
 namespace Keelson.Cli.Commands;
 
-/// <summary><c>keelson status</c>: what is well and what is not, as this machine sees it.</summary>
+/// <summary><c>keelson status</c>: the cluster's health, as this machine sees it.</summary>
 internal static class StatusCommand
 {
     public static Command Create()

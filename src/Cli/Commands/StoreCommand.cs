@@ -14,8 +14,8 @@ internal static class StoreCommand
     private const string Name = "store";
 
     /// <summary>
-    /// etcd's flags, if all other arguments are such; null if they are a command's. Under etcd's name the program is
-    /// etcd, so that manifests and scripts that start one need no change.
+    /// etcd's flags, if the remaining arguments are etcd flags; null if they belong to a command. Started under etcd's
+    /// name, the program acts as etcd, so that manifests and scripts that start one need no change.
     /// </summary>
     /// <param name="program">The path by which it was started.</param>
     /// <param name="arguments">Behind it.</param>

@@ -10,7 +10,7 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.Cli.Commands;
 
-/// <summary><c>keelson token</c>: the lines with which other machines join.</summary>
+/// <summary><c>keelson token</c>: the join commands for other machines.</summary>
 internal static class TokenCommand
 {
     private static readonly TimeSpan NodeLife = TimeSpan.FromHours(24);

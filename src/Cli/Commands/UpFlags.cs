@@ -116,7 +116,7 @@ internal static class UpFlags
         },
     };
 
-    /// <summary>Simulated nodes would carry nothing to an address.</summary>
+    /// <summary>No pool without a container runtime: simulated nodes cannot forward traffic.</summary>
     private static BalancerAddresses? DefaultPool(string runtime) =>
         runtime.Length > 0 ? BalancerAddresses.Parse(BalancerRangeFlag.ForOneMachine) : null;
 }

@@ -19,7 +19,7 @@ namespace Keelson.Cli.Commands;
 /// <summary>Starts the parts of <c>keelson up</c> in their order, and says why if one does not start.</summary>
 internal sealed class UpRun(UpSettings settings)
 {
-    /// <summary>A start that takes longer says what it may be waiting for.</summary>
+    /// <summary>A start that takes longer than this prints what it may be waiting for.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(10);
 
     private MachineFile? _machine;
@@ -54,7 +54,7 @@ internal sealed class UpRun(UpSettings settings)
         }
     }
 
-    /// <summary>The store's own lock is enough for a machine that is alone.</summary>
+    /// <summary>The store's own lock is enough for a single machine.</summary>
     private FileStream? Hold() => settings.ControlPlane.HoldsElections ? MachineDirectory.Hold(Directory) : null;
 
     private async Task<int> RunOverRemoteStoreAsync(string[] servers)
@@ -143,7 +143,7 @@ internal sealed class UpRun(UpSettings settings)
             ClientTls = certificates.ServeStore(),
         };
 
-    /// <summary>A member that began on loopback, or at another address, is found at this one from now on.</summary>
+    /// <summary>Advertises this address for a member that started out on loopback or at another address.</summary>
     private async Task AnnounceAddressAsync(StoreServerOptions store)
     {
         if (settings.ControlPlane.Address is not null)
@@ -195,11 +195,13 @@ internal sealed class UpRun(UpSettings settings)
         return whole;
     }
 
-    /// <summary>Other masters ask there for logs, perhaps through a firewall. A machine alone takes any port.</summary>
+    /// <summary>
+    /// Other masters fetch logs at this port, perhaps through a firewall. A single machine can use any port.
+    /// </summary>
     private int PortOfNode(IPAddress own) =>
         own.Equals(settings.ControlPlane.Address) && !IPAddress.IsLoopback(own) ? NodeServerFlags.UsualPort : 0;
 
-    /// <summary>Commands beside a master learn from its file where it listens, and with which flags.</summary>
+    /// <summary>Records the master's address and flags in its file, for other commands on this machine.</summary>
     private void Remember(Uri server)
     {
         ClusterFlagsFile.Write(Directory, SharedFlags.Read(Flags));
@@ -218,7 +220,7 @@ internal sealed class UpRun(UpSettings settings)
         }
     }
 
-    /// <summary>What uses the API server ends before it.</summary>
+    /// <summary>Stops the API server's clients before the server itself.</summary>
     private sealed class RunningServer(ApiServerNode server, LocalControlPlane controlPlane, RuleComparison? rules)
         : IAsyncDisposable
     {

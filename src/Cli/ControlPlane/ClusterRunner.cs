@@ -6,7 +6,7 @@ using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli.ControlPlane;
 
-/// <summary>Runs a command that works at an API server until a signal arrives.</summary>
+/// <summary>Runs a command that is a client of an API server until a signal arrives.</summary>
 internal static class ClusterRunner
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.ControlPlane;
 
-/// <summary>The connection of a program that works at an API server elsewhere.</summary>
+/// <summary>A program's connection to a remote API server.</summary>
 internal sealed class ClusterSession(ApiClient client, ClientOptions access) : IAsyncDisposable
 {
     public ApiClient Client { get; } = client;

@@ -15,7 +15,7 @@ internal sealed record ControlPlaneOptions
     /// <summary>By which other machines reach this master; null if there can be no others.</summary>
     public IPAddress? Address { get; init; }
 
-    /// <summary>Other masters may run too, and the controllers and the scheduler of one work for all.</summary>
+    /// <summary>Other masters may run too, so the controllers and the scheduler use leader election.</summary>
     public bool HoldsElections { get; init; }
 
     /// <summary>Simulated nodes belong to the first master.</summary>

@@ -24,7 +24,7 @@ internal static class EarlierNodes
         IReadOnlyList<Node> nodes = (await client.ListAsync<Node>()).Items;
         await RemoveAsync(
             client, [.. nodes.Where(node => !options.HasJoined && IndexOf(node) >= options.SimulatedNodes)]);
-        // An agent in a process of its own names its certificate, if it listens at all.
+        // A separately running agent that listens would have set the fingerprint annotation.
         if (options is { RuntimeEndpoint: "", HasControllers: true }
             && nodes.FirstOrDefault(node => node.Metadata.Name == options.Name)
                 is { Status.DaemonEndpoints.KubeletEndpoint.Port: > 0 } own
@@ -58,7 +58,7 @@ internal static class EarlierNodes
                 }
                 catch (ApiException exception) when (exception.IsNotFound)
                 {
-                    // A client of the API server was faster.
+                    // Another client of the API server got there first.
                 }
             });
     }

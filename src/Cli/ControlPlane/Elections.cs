@@ -4,8 +4,8 @@ using Keelson.Client.Elections;
 namespace Keelson.Cli.ControlPlane;
 
 /// <summary>
-/// Decides which process's controllers, and which one's scheduler, work. The leases are upstream's, so that of
-/// Kubernetes' program and ours only one works.
+/// Leader election for the controllers and for the scheduler. The leases are upstream's, so that Kubernetes' component
+/// and ours are never active together.
 /// </summary>
 internal static class Elections
 {
@@ -32,11 +32,11 @@ internal static class Elections
         RetryPeriod = TimeSpan.FromSeconds(0.5),
     };
 
-    /// <summary>A client whose writes count only while the elector leads.</summary>
+    /// <summary>A client whose writes are accepted only while the elector is the leader.</summary>
     public static ApiClient Of(this ApiClient client, LeaderElector elector) =>
         new(new LeaderConnection(client.Connection, elector));
 
-    /// <summary>Works in every term that it wins, until it is cancelled.</summary>
+    /// <summary>Runs the work in every term that it wins, until cancelled.</summary>
     public static async Task LeadAsync(
         this LeaderElector elector, Func<CancellationToken, Task> work, CancellationToken cancellation)
     {

@@ -26,7 +26,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
 {
     private readonly ApiServerNode _server;
 
-    // Their lines name the callers that the single commands have.
+    // They log under the same names as the standalone commands.
     private readonly ILogger _ofControllers;
     private readonly ILogger _ofScheduler;
     private readonly ILogger _ofNodes;
@@ -118,7 +118,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
 
     private async Task ControlAsync(ControlPlaneOptions options, LeaderElector? elector, CancellationToken term)
     {
-        // Others may have led before, and old caches may not show yet what they have written: each term has its own.
+        // Each leader term gets new caches: old ones may not yet show what other leaders have written.
         await using SharedInformers? ofTerm = elector is null ? null : OwnPrograms.CreateCaches(Admin, _ofControllers);
         await using LocalCloud? cloud = options.CloudConfig is { } file ? new LocalCloud(file, _ofControllers) : null;
         using RSA? tokenKey = options.Certificates?.LoadTokenKey();

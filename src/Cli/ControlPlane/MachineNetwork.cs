@@ -18,7 +18,9 @@ internal static class MachineNetwork
     /// </summary>
     public const string User = "system:keelson-network";
 
-    /// <summary>Behind the address of the Service kubernetes: the tenth of the range, as everywhere.</summary>
+    /// <summary>
+    /// The offset from the Service kubernetes: by convention, DNS has the tenth address of the range.
+    /// </summary>
     private const int NameServerOffset = 9;
 
     /// <param name="options">With the node's name, folders and caches.</param>
@@ -44,7 +46,9 @@ internal static class MachineNetwork
         });
     }
 
-    /// <summary>Who reads what the network needs, and what is left of the choices if nobody may.</summary>
+    /// <summary>
+    /// Chooses the client that reads the network's objects, and reduces the choices if none is permitted to.
+    /// </summary>
     /// <param name="choices">The flags.</param>
     /// <param name="session">The node's own credentials, which are enough if they are an administrator's.</param>
     /// <param name="asNetwork">The same, acting as <see cref="User"/>.</param>

@@ -33,7 +33,7 @@ internal sealed class MachineNode : IAsyncDisposable
         _prober = new NetworkProber(_runtime, TimeProvider.System);
     }
 
-    /// <summary>Pods end with the node. Otherwise they go on, and the next agent of the node finds them.</summary>
+    /// <summary>Pods stop with the node. Otherwise they keep running, and the node's next agent adopts them.</summary>
     public bool EndsPods { get; private set; }
 
     /// <exception cref="RuntimeException">The container runtime does not answer.</exception>
@@ -80,7 +80,9 @@ internal sealed class MachineNode : IAsyncDisposable
          where address.Address.AddressFamily == AddressFamily.InterNetwork
          select address.Address.ToString()).FirstOrDefault(IPAddress.Loopback.ToString());
 
-    /// <summary>Otherwise it is that of a gateway or a load balancer in front of it.</summary>
+    /// <summary>
+    /// Whether the address is this machine's own, rather than that of a gateway or load balancer in front of it.
+    /// </summary>
     public static bool HasAddress(IPAddress address) => NetworkInterface.GetAllNetworkInterfaces()
         .Any(card => card.GetIPProperties().UnicastAddresses.Any(own => own.Address.Equals(address)));
 

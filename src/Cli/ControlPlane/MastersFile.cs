@@ -6,8 +6,8 @@ using Keelson.StoreServer.Logging;
 namespace Keelson.Cli.ControlPlane;
 
 /// <summary>
-/// The masters that a node has learned of, ADDRESS:PORT on a line each. With them it starts although the master at
-/// which it joined is gone.
+/// The masters that a node has discovered, one ADDRESS:PORT per line. With them it can start even if the master that it
+/// joined through is gone.
 /// </summary>
 internal sealed class MastersFile(string path, ClientOptions access)
 {

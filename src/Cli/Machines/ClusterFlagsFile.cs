@@ -3,7 +3,7 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.Cli.Machines;
 
 /// <summary>
-/// The <see cref="SharedFlags"/> with which <c>keelson up</c> ran last, a line each. A cluster that is alone has no
+/// The <see cref="SharedFlags"/> with which <c>keelson up</c> ran last, one per line. A single-machine cluster has no
 /// <see cref="MachineFile"/>, and its backups need them too.
 /// </summary>
 internal static class ClusterFlagsFile

@@ -9,8 +9,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Cli.Machines;
 
 /// <summary>
-/// The ConfigMap cluster-info, which everybody may read. A machine that knows the hash of the cluster's authority finds
-/// the authority there (kubernetes, cmd/kubeadm/app/discovery/token).
+/// The ConfigMap cluster-info, which everybody may read. A machine that knows the hash of the cluster's CA finds the CA
+/// certificate there (kubernetes, cmd/kubeadm/app/discovery/token).
 /// </summary>
 /// <param name="Authority">Signs the certificates of the API servers; in PEM form.</param>
 /// <param name="NodeCallers">Signs the certificates that they show to nodes.</param>
@@ -35,7 +35,7 @@ internal sealed partial record ClusterInfo(string Authority, string NodeCallers,
         File.ReadAllText(Path.Combine(directory, NodeCallersFile)),
         SharedFlags.ForNodes(machine.Flags));
 
-    /// <summary>Null if none of its authorities has this hash. Only that one is proved by it.</summary>
+    /// <summary>Null if none of its CAs has this hash. The hash authenticates only the CA that matches.</summary>
     public static ClusterInfo? Find(ConfigMap map, string hash)
     {
         X509Certificate2Collection all = [];

@@ -5,7 +5,9 @@ internal static class InheritedFlags
 {
     public const string Without = "--without";
 
-    /// <summary>Forgets flags for good. The same line starts it again, when they are gone already.</summary>
+    /// <summary>
+    /// Drops flags permanently. Flags that are already gone are ignored, so the same command line works for a restart.
+    /// </summary>
     /// <param name="master">As it is.</param>
     /// <param name="names">Without their dashes.</param>
     /// <exception cref="IOException">One is not for a single master to give up.</exception>
@@ -27,8 +29,8 @@ internal static class InheritedFlags
     }
 
     /// <summary>
-    /// Comes before its member is added to the store: a second master that ended after that would take the majority
-    /// with it.
+    /// Runs before the master's member is added to the store: if a second master exited after that, the store would
+    /// lose its quorum.
     /// </summary>
     /// <param name="directory">The master's.</param>
     /// <param name="master">What that says.</param>

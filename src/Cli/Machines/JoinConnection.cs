@@ -10,7 +10,9 @@ using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Machines;
 
-/// <summary>The first contact of a machine with a master. The token is sent only once the master is proved.</summary>
+/// <summary>
+/// The first contact of a machine with a master. The token is sent only once the master is authenticated.
+/// </summary>
 /// <param name="Server">HOST:PORT of the master that answered.</param>
 /// <param name="Own">The address of this machine from which it is reached.</param>
 /// <param name="Info">What the master says of its cluster.</param>
@@ -68,7 +70,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
                 ?? throw new InvalidDataException($"it is a master of another cluster: its authority is not {hash}");
         }
 
-        // Anybody can repeat the authority. Only a server whose certificate it signed is believed in the rest.
+        // Anyone can replay the CA certificate. Trust the rest only from a server whose certificate it signed.
         ClusterInfo info = await ReadAsync((await ReadAsync(authority: null)).Authority);
         return new JoinConnection(server, own, info, ClientOf(server, HandlerOf(info.Authority, null), token));
     }

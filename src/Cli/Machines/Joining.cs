@@ -7,13 +7,13 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.Cli.Machines;
 
 /// <summary>
-/// Makes a data directory that of a cluster's machine. It changes nothing in the cluster: the node and the member come
-/// when the machine runs.
+/// Prepares a data directory for a machine that joins a cluster. It changes nothing in the cluster: the node and the
+/// member come when the machine runs.
 /// </summary>
 /// <param name="Servers">Masters as HOST:PORT.</param>
-/// <param name="Token">Proves this machine.</param>
-/// <param name="Hash">Proves the master.</param>
-/// <param name="Key">Opens the <see cref="MasterSecrets"/>; null for a node.</param>
+/// <param name="Token">Authenticates this machine.</param>
+/// <param name="Hash">Authenticates the master.</param>
+/// <param name="Key">Decrypts the <see cref="MasterSecrets"/>; null for a node.</param>
 internal sealed record Joining(IReadOnlyList<string> Servers, string Token, string Hash, byte[]? Key)
 {
     public const string BootstrapKubeconfig = "bootstrap.kubeconfig";
@@ -66,8 +66,8 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
     }
 
     /// <summary>
-    /// A node that has joined is told other masters, or a new token. It needs that only if its certificate has run out.
-    /// No master is asked here, so that the line with which it joined starts it at any time.
+    /// Gives a joined node other masters or a new token, which it needs only if its certificate has expired. No master
+    /// is contacted, so that its original join command can start it at any time.
     /// </summary>
     public static MachineFile Renew(string directory, MachineFile node, IReadOnlyList<string> servers, string? token)
     {

@@ -4,7 +4,7 @@ using Keelson.Etcd;
 
 namespace Keelson.Cli.Machines;
 
-/// <summary>The master that runs over a data directory, for the commands that are typed beside it.</summary>
+/// <summary>The master that runs on a data directory, for commands run on the same machine.</summary>
 /// <param name="Directory">Its data directory.</param>
 /// <param name="Machine">What that says.</param>
 /// <param name="Admin">A client of its API server.</param>

@@ -8,7 +8,7 @@ internal static class MachineDirectory
 {
     public const string LockFile = "machine.lock";
 
-    /// <summary>Null for a cluster that is alone.</summary>
+    /// <summary>Null for a single-machine cluster.</summary>
     /// <exception cref="IOException">The directory is not that of a machine.</exception>
     public static MachineFile? Read(string directory) => MachineFile.Find(directory)
         ?? (Path.Exists(Path.Combine(directory, "store")) || Path.Exists(Path.Combine(directory, "admin.kubeconfig"))
@@ -17,7 +17,7 @@ internal static class MachineDirectory
                 $"this user finds no cluster in {directory}: name the directory of `keelson up` or `keelson join` with "
                 + "--data-dir (`systemctl cat keelson` shows that of an installed one)"));
 
-    /// <summary>Keeps other processes out of the directory until it is disposed; null if one is in it.</summary>
+    /// <summary>Locks the directory until disposed; null if another process has the lock.</summary>
     public static FileStream? TryHold(string directory)
     {
         const int WouldBlock = 11;

@@ -10,7 +10,7 @@ internal sealed record MachineFile
     /// <summary>Otherwise it is only a node.</summary>
     public required bool IsMaster { get; init; }
 
-    /// <summary>By <c>keelson join</c>; otherwise it began its cluster, by <c>keelson up</c>.</summary>
+    /// <summary>Set up by <c>keelson join</c>; otherwise it founded its cluster with <c>keelson up</c>.</summary>
     public required bool HasJoined { get; init; }
 
     /// <summary>Of its node, and of its member of the store.</summary>
@@ -22,21 +22,22 @@ internal sealed record MachineFile
     /// <summary>API servers as HOST:PORT: a master's own, or those that a node was told.</summary>
     public required IReadOnlyList<string> Servers { get; init; }
 
-    /// <summary>The members that a master asks to add its own, as ADDRESS:PORT.</summary>
+    /// <summary>The store members that a joining master asks to add its own member, as ADDRESS:PORT.</summary>
     public required IReadOnlyList<string> Introducers { get; init; }
 
     /// <summary>Those that all machines have in common, as NAME=VALUE.</summary>
     public required IReadOnlyList<string> Flags { get; init; }
 
     /// <summary>
-    /// Of the <see cref="RuleFlags"/> at the master that made the token; null once this one has run, and on nodes.
+    /// Digests of the <see cref="RuleFlags"/> at the master that created the token; null once this master has run, and
+    /// on nodes.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, string>? Digests { get; init; }
 
     public static string PathIn(string directory) => Path.Combine(directory, "machine.json");
 
-    /// <summary>Null for a machine that is alone, and for an empty directory.</summary>
+    /// <summary>Null for a standalone machine, and for an empty directory.</summary>
     /// <exception cref="IOException">The file is damaged.</exception>
     public static MachineFile? Find(string directory)
     {

@@ -28,7 +28,7 @@ internal static class MasterFlags
         Description = "Goes on as the only master, once most others are lost for ever. For one start.",
     };
 
-    /// <summary>By it <c>keelson join</c> says that the cluster's flags are there.</summary>
+    /// <summary>With this flag, <c>keelson join</c> signals that the cluster's flags are included.</summary>
     private static readonly Option<bool> HasJoined = new(Joined) { Hidden = true };
 
     public static void AddTo(Command command) =>
@@ -45,12 +45,12 @@ internal static class MasterFlags
             ? null
             : FindAdvertised(flags) ?? ApiAddressFlags.ReadBound(flags);
 
-    /// <summary>Who listens at every address wants other machines to come, and their pods.</summary>
+    /// <summary>Listening on all addresses implies that other machines, and their pods, are meant to connect.</summary>
     public static IPAddress? FindAdvertised(ParseResult flags) => ApiAddressFlags.ReadAdvertised(flags)
         ?? (ApiAddressFlags.ReadBound(flags).GetAddressBytes().Any(static part => part != 0)
             ? null : IPAddress.Parse(MachineNode.FindAddress()));
 
-    /// <summary>Lets the store meet the members of other masters.</summary>
+    /// <summary>Configures the store to peer with the members of other masters.</summary>
     public static StoreServerOptions AsMember(
         this StoreServerOptions store, ParseResult flags, CertificateFiles certificates, MachineFile? machine)
     {

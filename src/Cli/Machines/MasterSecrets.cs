@@ -6,8 +6,8 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.Cli.Machines;
 
 /// <summary>
-/// What makes a machine a master: the authorities and the key of tokens. They travel through the cluster encrypted with
-/// a key that only the join line has, so the token alone makes nothing but a node.
+/// What makes a machine a master: the CAs and the token signing key. They travel through the cluster encrypted with a
+/// key that only the join line has, so the token alone makes nothing but a node.
 /// </summary>
 /// <param name="Files">The texts of the files in <c>pki</c>, by name.</param>
 /// <param name="Flags">See <see cref="MachineFile.Flags"/>.</param>

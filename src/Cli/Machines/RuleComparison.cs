@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Cli.Machines;
 
 /// <summary>
-/// Each master that runs keeps the digests of its <see cref="RuleFlags"/> in the store, and complains while those of
-/// others differ. It goes on serving: rules are changed on one master after the other.
+/// Each running master publishes the digests of its <see cref="RuleFlags"/> in the store, and warns while they differ
+/// from those of others. It keeps serving, since rules are changed one master at a time.
 /// </summary>
 internal sealed class RuleComparison : IAsyncDisposable
 {
@@ -92,7 +92,7 @@ internal sealed class RuleComparison : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // The key ends with its lease.
+            // The key expires with its lease.
         }
     }
 
@@ -136,7 +136,7 @@ internal sealed class RuleComparison : IAsyncDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The server keeps the rules that it has read, too.
+            // Keep the old digest, as the server keeps the rules that it last read.
         }
 
         return string.Join('\n', _digests.Select(static one => $"{one.Key}={one.Value}"));

@@ -6,20 +6,20 @@ namespace Keelson.Cli.Machines;
 
 /// <summary>
 /// The <see cref="SharedFlags"/> that decide who a client is, what it may do, and how that is recorded and stored. A
-/// client meets any master, so these are compared among them.
+/// client may reach any master, so these are compared among them.
 /// </summary>
 internal static class RuleFlags
 {
     private const int DigestBytes = 16;
 
-    /// <summary>What is in these files counts, and not where they are.</summary>
+    /// <summary>For these flags the file's contents are compared, not its path.</summary>
     private static readonly string[] OfContents =
     [
         "--token-auth-file", "--authentication-config", "--authorization-config", "--oidc-ca-file",
         "--requestheader-client-ca-file", "--service-account-key-file", "--audit-policy-file", EncryptionFlags.FileFlag,
     ];
 
-    /// <summary>Each master may have credentials of its own in these: only that there is one counts.</summary>
+    /// <summary>Each master may have its own credentials in these files, so only their presence is compared.</summary>
     private static readonly string[] OfKubeconfigs =
     [
         "--authentication-token-webhook-config-file", "--authorization-webhook-config-file",
@@ -48,8 +48,8 @@ internal static class RuleFlags
     public static IReadOnlyList<string> All { get; } = [.. OfFiles, .. OfValues];
 
     /// <summary>
-    /// For each of these flags among the words, a digest of what it says. They have a key that only masters know, so
-    /// that no token can be guessed from them.
+    /// A digest of the value of each of these flags on the command line. The digests use a key that only masters know,
+    /// so that no token can be guessed from them.
     /// </summary>
     /// <param name="directory">The master's.</param>
     /// <param name="words">A command line.</param>
@@ -65,7 +65,9 @@ internal static class RuleFlags
                 select (name, Convert.ToHexStringLower(digest, 0, DigestBytes))).ToDictionary();
     }
 
-    /// <summary>Whether the server follows changes of the flag's file. Others count as at its start.</summary>
+    /// <summary>
+    /// Whether the server reloads the flag's file when it changes. Other files are read only at startup.
+    /// </summary>
     public static bool IsReloaded(string name, IReadOnlyList<string> flags) =>
         name is "--authentication-config" or "--authorization-config" || (name == EncryptionFlags.FileFlag
             && "true".Equals(SharedFlags.Find(flags, EncryptionFlags.ReloadFlag), StringComparison.OrdinalIgnoreCase));

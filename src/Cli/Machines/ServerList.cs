@@ -11,7 +11,7 @@ internal static class ServerList
 
     private static string ParseOne(string text)
     {
-        // This scheme has no default port, so one that is left out shows.
+        // The scheme tcp has no default port, so an omitted port can be detected.
         string rest = text.StartsWith("https://", StringComparison.Ordinal) ? text["https://".Length..] : text;
         return Uri.TryCreate($"tcp://{rest}", UriKind.Absolute, out Uri? url)
             && url is { Host.Length: > 0, PathAndQuery: "/", UserInfo: "" }

@@ -4,7 +4,7 @@ using Keelson.Cli.Tools;
 
 namespace Keelson.Cli.Machines;
 
-/// <summary>The flags of the first master that count for the whole cluster. Who joins gets them.</summary>
+/// <summary>The first master's flags that apply to the whole cluster. Joining machines inherit them.</summary>
 internal static class SharedFlags
 {
     private const string AuditLog = "--audit-log-path";
@@ -50,7 +50,7 @@ internal static class SharedFlags
     public static IReadOnlyList<string> ForNodes(IEnumerable<string> flags) =>
         [.. flags.Where(static flag => OfNodes.Contains(NameOf(flag)))];
 
-    /// <summary>The user's words, and those of the defaults that the user did not give.</summary>
+    /// <summary>The user's arguments, plus the defaults that the user did not override.</summary>
     public static string[] Merge(IEnumerable<string> defaults, IReadOnlyList<string> given) =>
         [.. defaults.Where(flag => !given.Any(word => NameOf(word) == NameOf(flag))), .. given];
 

@@ -13,7 +13,7 @@ namespace Keelson.Cli.Machines;
 /// <summary>A connection to one member of the store, as a master's data directory says how to make it.</summary>
 internal sealed class StoreContact : IDisposable
 {
-    /// <summary>Each API server that lives has a key here: its address and port.</summary>
+    /// <summary>Each live API server has a key here: its address and port.</summary>
     public const string ServersPrefix = "/registry/apiservers/";
 
     private readonly EtcdCallOptions _once;

@@ -13,8 +13,8 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
     private const string DownloadSuffix = ".backup";
 
     /// <summary>
-    /// Time to start the new server and a mirror. A lease that ended there before would take a revision for it, and the
-    /// two would count differently from then on.
+    /// Leaves time to start the new server and a mirror. A lease that expired there earlier would use up a revision,
+    /// and the two servers' revisions would differ from then on.
     /// </summary>
     private const long LeaseSecondsMin = 600;
 

@@ -10,7 +10,7 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
     /// <summary>How long the last changes may take after the mirror was told to end.</summary>
     private static readonly TimeSpan EndingMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>How often to ask whether users have changed: no server tells by itself.</summary>
+    /// <summary>How often to poll for changes to users: servers send no notification.</summary>
     private static readonly TimeSpan UsersPause = TimeSpan.FromSeconds(2);
 
     private readonly HashSet<string> _added = [];
@@ -96,7 +96,7 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
     {
         await users.CopyAsync(async user =>
         {
-            // Once, however many attempts it takes.
+            // Report each user once, however many attempts it takes.
             if (_added.Add(user))
             {
                 await Console.Error.WriteLineAsync(
@@ -112,7 +112,7 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
         await Task.Delay(EndingMax, options.Time);
     }
 
-    /// <summary>A reason that lasts is written once.</summary>
+    /// <summary>Prints a persisting reason only once.</summary>
     private async Task SayAsync(string reason)
     {
         if (_said != reason)

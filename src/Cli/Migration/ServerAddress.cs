@@ -6,15 +6,15 @@ using Keelson.Rpc;
 
 namespace Keelson.Cli.Migration;
 
-/// <summary>Where a server is, and who to be there.</summary>
+/// <summary>A server's address, and the credentials for it.</summary>
 internal sealed record ServerAddress(IReadOnlyList<Uri> Endpoints, SslClientAuthenticationOptions Tls)
 {
-    /// <summary>Empty: nobody.</summary>
+    /// <summary>Empty for no user.</summary>
     public string User { get; init; } = "";
 
     public string Password { get; init; } = "";
 
-    /// <summary>Whom a server may take the caller for: without a user, it is the certificate's.</summary>
+    /// <summary>The user that the server may see the caller as: without an explicit one, the certificate's.</summary>
     public string Self { get; init; } = "";
 
     /// <exception cref="IOException">The text is not an address.</exception>
@@ -29,7 +29,7 @@ internal sealed record ServerAddress(IReadOnlyList<Uri> Endpoints, SslClientAuth
             : throw new IOException($"\"{text}\" is not an address: write host:port, http://host:port or https://…");
     }
 
-    /// <summary>Signs in. Tokens end, and a new connection gets a new one.</summary>
+    /// <summary>Authenticates. Tokens expire, so each new connection gets a new one.</summary>
     /// <exception cref="MirrorException">The server refused the user, or was not reached.</exception>
     public async Task<ServerConnection> ConnectAsync(CancellationToken cancellationToken)
     {
@@ -49,7 +49,7 @@ internal sealed record ServerAddress(IReadOnlyList<Uri> Endpoints, SslClientAuth
         channel.Dispose();
         throw new MirrorException($"{this}: {result.Status.Message}")
         {
-            // An overloaded or stopping server answers in many ways, but not in these.
+            // An overloaded or stopping server returns many codes, but never these.
             IsTransient = result.Status.Code
                 is not (StatusCode.InvalidArgument or StatusCode.PermissionDenied or StatusCode.Unimplemented),
         };

@@ -6,7 +6,7 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.Cli.Migration;
 
 /// <summary>
-/// How to reach a server and who to be there: etcdctl's flags and, without a prefix, its environment variables.
+/// A server's address and credentials: etcdctl's flags and, without a prefix, its environment variables.
 /// </summary>
 internal sealed class ServerFlags
 {

@@ -13,14 +13,14 @@ namespace Keelson.Cli.Migration;
 /// <param name="side">What it is for the mirror.</param>
 internal sealed class UserCalls(ServerConnection server, string side)
 {
-    /// <summary>Another number after each change.</summary>
+    /// <summary>The auth revision, which changes with every modification.</summary>
     public async Task<ulong> ReadRevisionAsync() =>
         (await CallAsync("AuthStatus", new AuthStatusRequest(), AuthStatusResponse.Parser)).AuthRevision;
 
     public async Task<IReadOnlyList<string>> ListRolesAsync() =>
         (await CallAsync("RoleList", new AuthRoleListRequest(), AuthRoleListResponse.Parser)).Roles;
 
-    /// <summary>One for each range: etcd may have one to read it and another to write it.</summary>
+    /// <summary>One permission per range: etcd may list read and write separately.</summary>
     public async Task<IReadOnlyList<Permission>> ReadPermissionsAsync(string role)
     {
         AuthRoleGetResponse read = await CallAsync(

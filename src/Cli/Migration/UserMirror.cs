@@ -6,7 +6,7 @@ using Keelson.Etcd.Mirroring;
 namespace Keelson.Cli.Migration;
 
 /// <summary>
-/// Gives a server the users and roles of another, and takes its others away. No server tells passwords: users keep
+/// Mirrors users and roles to a server, and deletes its others. Servers do not reveal passwords: existing users keep
 /// theirs, and new ones get one that nobody knows.
 /// </summary>
 /// <param name="source">Whose they are.</param>
@@ -33,7 +33,7 @@ internal sealed class UserMirror(UserCalls source, UserCalls target, string self
             return;
         }
 
-        // Rights that are taken away come first, as far as they can.
+        // Revoke before granting, as far as possible.
         IReadOnlyList<string> users = await source.ListUsersAsync();
         IReadOnlyList<string> present = await target.ListUsersAsync();
         foreach (string user in present.Except(users).Where(IsMirrored))
@@ -107,7 +107,7 @@ internal sealed class UserMirror(UserCalls source, UserCalls target, string self
         }
     }
 
-    /// <summary>Without root and itself, nobody could go on.</summary>
+    /// <summary>Leaves root and the mirror's own user alone, to avoid a lockout.</summary>
     private bool IsMirrored(string user) => user != Root && user != self;
 
     private static (ByteString Start, ByteString End) KeysOf(Permission permission) =>

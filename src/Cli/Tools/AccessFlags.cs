@@ -3,7 +3,7 @@ using Keelson.ApiServer.Access.Options;
 
 namespace Keelson.Cli.Tools;
 
-/// <summary>Who vouches for the users of an API server, and who decides for them: kube-apiserver's flags.</summary>
+/// <summary>Authentication and authorization for an API server, with kube-apiserver's flags.</summary>
 internal static class AccessFlags
 {
     private static readonly Option<string?> Authentication = new("--authentication-config")

@@ -45,7 +45,7 @@ internal static class AuditFlags
             [Policy, LogPath, Megabytes, Days, Backups, Compresses, Webhook, BatchWait], command.Options.Add);
         command.Validators.Add(static flags =>
         {
-            // kube-apiserver starts, and records nothing.
+            // Here kube-apiserver would start and record nothing.
             if (flags.GetValue(Policy) is null != (flags.GetValue(LogPath) ?? flags.GetValue(Webhook)) is null)
             {
                 flags.AddError($"an audit log needs {Policy.Name}, and {LogPath.Name} or {Webhook.Name}");

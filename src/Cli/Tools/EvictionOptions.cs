@@ -3,7 +3,7 @@ using Keelson.Controllers.NodeLifecycle;
 
 namespace Keelson.Cli.Tools;
 
-/// <summary>How fast nodes that are silent lose their pods, by the flags of kube-controller-manager.</summary>
+/// <summary>Rate limits for evicting pods from unreachable nodes, with kube-controller-manager's flags.</summary>
 internal sealed class EvictionOptions
 {
     private static readonly EvictionLimits Defaults = new();

@@ -3,7 +3,7 @@ using Keelson.ApiServer;
 
 namespace Keelson.Cli.Tools;
 
-/// <summary>How many requests the API server works on at a time, under kube-apiserver's names.</summary>
+/// <summary>The API server's limits on concurrent requests, under kube-apiserver's names.</summary>
 internal static class FlowFlags
 {
     private static readonly Option<int> Reads = Limit("--max-requests-inflight", 400, "that only read");

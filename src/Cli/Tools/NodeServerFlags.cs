@@ -6,7 +6,9 @@ using Keelson.NodeAgent;
 
 namespace Keelson.Cli.Tools;
 
-/// <summary>Where a node answers the API server, and whom. The names are those of the kubelet's flags.</summary>
+/// <summary>
+/// Where a node listens for the API server, and which callers it accepts. The names are those of the kubelet's flags.
+/// </summary>
 internal sealed class NodeServerFlags
 {
     /// <summary>The kubelet's (kubernetes, pkg/cluster/ports/ports.go).</summary>

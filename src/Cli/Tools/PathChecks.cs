@@ -58,7 +58,7 @@ internal static class PathChecks
     /// <summary>The commands say themselves what else is wrong with these.</summary>
     private static readonly string[] PathArguments = ["data-dir", "file", "source"];
 
-    /// <summary>Empty is how these say "none".</summary>
+    /// <summary>For these, an empty value means "none".</summary>
     private static readonly string[] MayBeEmpty =
     [
         "--container-runtime-endpoint", "--client-ca-file", "--tls-cert-file", "--tls-private-key-file",
@@ -71,7 +71,7 @@ internal static class PathChecks
         .Select(static path => $"{path.Name} takes a path, and got an empty one: is a variable not set?")
         .FirstOrDefault();
 
-    /// <summary>A path at which is not what its option needs; null if there is none.</summary>
+    /// <summary>A path that does not lead to what its option needs; null if there is none.</summary>
     public static string? FindUnusable(ParseResult flags) =>
         (from path in PathsOf(flags)
          let fault = path.Value.Length > 0 ? RuleOf(path.Name, flags)?.Invoke(path.Value) : null

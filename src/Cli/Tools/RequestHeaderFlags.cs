@@ -29,7 +29,7 @@ internal static class RequestHeaderFlags
 
     public static Option[] All => [Authorities, Names, Users, Uids, Groups, Extras];
 
-    /// <summary>Without names, kube-apiserver believes every certificate of the authority.</summary>
+    /// <summary>Without allowed names, kube-apiserver trusts every certificate from the CA.</summary>
     public static string? FindFault(CommandResult flags) =>
         flags.FindGiven(All) is not null && Array.Find<Option>(
             [Authorities, Names, Users],

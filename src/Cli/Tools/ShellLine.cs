@@ -5,7 +5,7 @@ internal static class ShellLine
 {
     public static string Of(params IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
-    /// <summary>Whether no shell, nor systemd, makes anything else of the word.</summary>
+    /// <summary>Whether the word needs no quoting for a shell or systemd.</summary>
     public static bool IsPlain(string word) =>
         word.Length > 0 && word.All(static one => char.IsAsciiLetterOrDigit(one) || "-_=/.,:+".Contains(one));
 

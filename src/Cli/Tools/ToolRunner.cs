@@ -23,7 +23,7 @@ internal static class ToolRunner
         }
     }
 
-    /// <summary>The same for a tool that removes what it has half done when it gets a signal.</summary>
+    /// <summary>The same for a tool that cleans up its partial work when it gets a signal.</summary>
     public static Task<int> RunAsync(Func<CancellationToken, Task<int>> tool) =>
         RunAsync(() => tool(new StopSignals().Token));
 
@@ -35,7 +35,7 @@ internal static class ToolRunner
         return LogDirectory.Open(directory);
     }
 
-    /// <summary>A wrong directory must not count as an empty store, which is sound.</summary>
+    /// <summary>A wrong directory must not pass as an empty, and therefore healthy, store.</summary>
     /// <exception cref="IOException">The directory does not exist, or no store is in it.</exception>
     public static void RequireStore(string directory)
     {

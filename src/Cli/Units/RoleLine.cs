@@ -8,7 +8,9 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Units;
 
-/// <summary>Checks a command line as its command would, and makes a unit's of it. Nothing is started.</summary>
+/// <summary>
+/// Checks a command line as its command would, and turns it into a unit's command line. Nothing is started.
+/// </summary>
 /// <param name="root">All commands.</param>
 internal sealed class RoleLine(Command root)
 {
@@ -19,7 +21,7 @@ internal sealed class RoleLine(Command root)
     public static IReadOnlyList<string> Roles { get; } =
         ["up", "join", "store", "apiserver", "controllers", "scheduler", "node", "proxy"];
 
-    /// <summary>A path at which is not what it needs, here and now; null if there is none.</summary>
+    /// <summary>A path that does not currently lead to what its option needs; null if there is none.</summary>
     public string? Unusable { get; private set; }
 
     /// <exception cref="FormatException">The line has a mistake.</exception>
@@ -37,7 +39,7 @@ internal sealed class RoleLine(Command root)
         {
             Program =
                 Path.GetFileName(program) == "dotnet" ? [program, Environment.GetCommandLineArgs()[0]] : [program],
-            // The program that `dotnet tool install` makes finds .NET by it.
+            // The launcher that `dotnet tool install` creates needs DOTNET_ROOT to find .NET.
             Variables = RuntimeFeature.IsDynamicCodeSupported
                 && Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } dotnet
                 ? [$"DOTNET_ROOT={dotnet}"]

@@ -78,7 +78,7 @@ internal static class UnitFile
         string? known = ContainerRuntimes.UsualSockets.Zip(Runtimes)
             .FirstOrDefault(one => plan.Runtime == one.First || plan.Runtime == $"/var{one.First}").Second;
         string[] wanted = known is null ? ["network-online.target"] : ["network-online.target", known];
-        // Order alone has no effect for units that are not there.
+        // After= alone has no effect for units that are not installed.
         string[] before = plan.Role switch
         {
             "apiserver" => ["keelson-store.service"],
@@ -88,7 +88,7 @@ internal static class UnitFile
         return [$"Wants={string.Join(' ', wanted)}", $"After={string.Join(' ', wanted.Concat(before))}"];
     }
 
-    /// <summary>No setting may give a node mounts of its own: the runtime has to see the volumes.</summary>
+    /// <summary>No setting may give a node its own mount namespace: the runtime has to see the volumes.</summary>
     private static string[] Isolation(UnitPlan plan) => plan.Role is "up" or "join" or "node"
         ?
         [

@@ -32,7 +32,7 @@ internal sealed class UnitFolder(string folder)
     public void Write(string role, string text)
     {
         PrivateFiles.Write(PathOf(role), text);
-        // systemd shows a unit to everybody anyway, and complains about a file that says otherwise.
+        // systemd shows a unit to all users anyway, and warns about a file that is not world-readable.
         File.SetUnixFileMode(
             PathOf(role),
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
