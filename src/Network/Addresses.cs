@@ -2,7 +2,9 @@ using System.Net.Sockets;
 
 namespace Keelson.Network;
 
-/// <summary>Reads addresses and networks as objects have them. What is none is left out: a plan never fails.</summary>
+/// <summary>
+/// Parses addresses and networks from API objects. Invalid ones are skipped, so that a plan never fails.
+/// </summary>
 internal static class Addresses
 {
     extension(IPAddress address)

@@ -5,10 +5,12 @@ namespace Keelson.Network;
 /// <summary>Where a pod is in the pod network.</summary>
 internal static class PodAddresses
 {
-    /// <summary>How the names of a node's links to its pods begin; rules know pods' packets by it.</summary>
+    /// <summary>The name prefix of a node's links to its pods; rules recognise pod traffic by it.</summary>
     public const string LinkPrefix = "keel";
 
-    /// <summary>It has an address of its own, or will get one. That of a pod that has ended may be another's.</summary>
+    /// <summary>
+    /// Whether the pod has or will get its own address. A terminated pod's address may have been reused.
+    /// </summary>
     public static bool IsInNetwork(Pod pod) =>
         !pod.Spec.HostNetwork && pod.Status.Phase is not ("Succeeded" or "Failed");
 

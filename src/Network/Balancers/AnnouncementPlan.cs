@@ -7,9 +7,9 @@ using Keelson.Objects.DiscoveryV1;
 namespace Keelson.Network.Balancers;
 
 /// <summary>
-/// For which addresses of load balancers a node answers on its links. All nodes read the same objects and rank
-/// themselves by the same hash, so each address has one without an election, and a node that comes or goes moves only
-/// its own share (rendezvous hashing, as in MetalLB's layer 2 mode).
+/// Decides which load balancer addresses a node announces on its links. All nodes read the same objects and rank
+/// themselves by the same hash, so each address gets one node without an election, and a node that comes or goes moves
+/// only its own share (rendezvous hashing, as in MetalLB's layer 2 mode).
 /// </summary>
 internal static class AnnouncementPlan
 {
@@ -21,7 +21,7 @@ internal static class AnnouncementPlan
 
     private const string ExcludedLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
 
-    /// <summary>Those that are from the pool, and that nodes carry to the service's pods.</summary>
+    /// <summary>The service's addresses that come from the pool and that nodes forward to its pods.</summary>
     public static IEnumerable<IPAddress> AddressesOf(Service service) =>
         service.Spec.Type == "LoadBalancer"
         && service.Status.Conditions?.Find(static one => one.Type == PoolCondition) is { } given
@@ -75,8 +75,8 @@ internal static class AnnouncementPlan
         Addresses.ParseAll(node.Status.Addresses?.Select(static one => one.Address));
 
     /// <summary>
-    /// A node is on a link if it has an address in one of its networks. If no node says so, as of a second card, all
-    /// are taken to be there.
+    /// A node is on a link if it has an address in one of its networks. If no node reports one, as with a second NIC,
+    /// all are assumed to be on it.
     /// </summary>
     private static string[] WillingAt(IPNetwork[] link, Node[] nodes)
     {

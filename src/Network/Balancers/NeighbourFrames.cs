@@ -3,15 +3,14 @@ using System.Buffers.Binary;
 namespace Keelson.Network.Balancers;
 
 /// <summary>
-/// Ethernet frames that ask and say who has an address: ARP (RFC 826) and neighbour discovery (RFC 4861, sections 4.3,
-/// 4.4 and 7).
+/// Ethernet frames for address resolution: ARP (RFC 826) and neighbour discovery (RFC 4861, sections 4.3, 4.4 and 7).
 /// </summary>
 internal static class NeighbourFrames
 {
-    /// <summary>Where a frame of IPv6 says what follows its header.</summary>
+    /// <summary>The offset of the Next Header field in an IPv6 frame.</summary>
     public const int NextHeaderAt = 20;
 
-    /// <summary>Where it has the type of its ICMP message.</summary>
+    /// <summary>The offset of its ICMP message type.</summary>
     public const int IcmpAt = 54;
 
     public const byte Icmp = 58;
@@ -19,7 +18,7 @@ internal static class NeighbourFrames
 
     private const byte Advertisement = 136;
 
-    /// <summary>What has passed a router has less.</summary>
+    /// <summary>A packet that has passed a router has a lower hop limit.</summary>
     private const byte HopLimit = 255;
 
     private const byte Solicited = 0x40;
@@ -32,11 +31,11 @@ internal static class NeighbourFrames
 
     public static ushort TypeOf(IPFamily family) => family == IPFamily.IPv4 ? (ushort)0x0806 : (ushort)0x86DD;
 
-    /// <summary>The multicast group to which neighbours send their questions for an address of IPv6.</summary>
+    /// <summary>The solicited-node multicast group of an IPv6 address.</summary>
     public static IPAddress GroupOf(IPAddress address) =>
         new([0xFF, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xFF, .. address.GetAddressBytes().AsSpan(13)]);
 
-    /// <summary>Tells all neighbours that the address is at this card now.</summary>
+    /// <summary>Tells all neighbours that the address is now at this MAC address.</summary>
     public static byte[] Announce(IPAddress address, ReadOnlySpan<byte> mac)
     {
         byte[] own = address.GetAddressBytes();
@@ -45,7 +44,9 @@ internal static class NeighbourFrames
             : Advertise(own, mac, [0x33, 0x33, 0, 0, 0, 1], [0xFF, 2, .. new byte[13], 1], Override);
     }
 
-    /// <summary>Null unless the frame asks this card, or all, for one of the addresses.</summary>
+    /// <summary>
+    /// Null unless the frame is a request for one of the addresses, sent to this MAC address or to all.
+    /// </summary>
     public static byte[]? Answer(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> mac, IReadOnlySet<IPAddress> addresses)
     {
         const int arpBytes = 42, solicitationBytes = 78;
@@ -56,7 +57,7 @@ internal static class NeighbourFrames
 
         if (frame[12..].StartsWith(ArpStart) && frame[20..22] is [0, 1])
         {
-            // Who names the address as its own is announcing it, not asking.
+            // A request whose sender has the target address is an announcement, and needs no reply.
             ReadOnlySpan<byte> sender = frame[22..32], wanted = frame[38..42];
             return addresses.Contains(new IPAddress(wanted)) && !sender.EndsWith(wanted)
                 ? [.. sender[..6], .. mac, .. ArpStart, 0, 2, .. mac, .. wanted, .. sender]
@@ -70,7 +71,7 @@ internal static class NeighbourFrames
             return null;
         }
 
-        // Who has no address yet is asking whether it may take this one, and hears only what all hear.
+        // A sender without an address is doing duplicate address detection, and hears only multicast.
         return frame[22..38].ContainsAnyExcept((byte)0)
             ? Advertise(frame[62..78], mac, frame[6..12], frame[22..38], Solicited | Override)
             : Announce(new IPAddress(frame[62..78]), mac);

@@ -5,7 +5,7 @@ internal sealed record DnsMessage
 {
     public const int HeaderBytes = 12;
 
-    /// <summary>What the length before a message over TCP can say.</summary>
+    /// <summary>The most that TCP's length prefix can express.</summary>
     public const int BytesMax = ushort.MaxValue;
 
     public ushort Id { get; init; }

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace Keelson.Network.Names;
 
-/// <summary>Reads a message from anybody. Bad bytes cause no exception, and work is bounded by their number.</summary>
+/// <summary>
+/// Parses an untrusted message. Malformed input causes no exception, and work is bounded by its length.
+/// </summary>
 internal ref struct DnsReader
 {
     private const int PointerBits = 0xc0;
@@ -131,7 +133,7 @@ internal ref struct DnsReader
             {
                 int target = ((size - PointerBits) << 8) | _bytes[at + 1];
                 _at = pointers++ == 0 ? at + 2 : _at;
-                // Each pointer leads before all that was read of the name, so there is no circle.
+                // Each pointer must lead to before all that was read of the name, which rules out loops.
                 start = target >= DnsMessage.HeaderBytes && target < start ? target : _bytes.Length;
                 at = start;
             }

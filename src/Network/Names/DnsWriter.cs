@@ -5,14 +5,14 @@ namespace Keelson.Network.Names;
 /// <summary>Writes a message, with compressed names, as far as there is room.</summary>
 internal ref struct DnsWriter
 {
-    /// <summary>What every client takes. A header, a question and the record of EDNS always fit.</summary>
+    /// <summary>The size that every client accepts. A header, a question and the EDNS record always fit.</summary>
     public const int RoomMin = 512;
 
     private const int EdnsBytes = 11;
     private const int PointerBits = 0xc000;
     private const int PointerTargetMax = 0x3fff;
 
-    /// <summary>Where names and their ends have been written.</summary>
+    /// <summary>The offsets of names and suffixes already written, for compression.</summary>
     private readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> _places =
         new Dictionary<string, int>(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
 

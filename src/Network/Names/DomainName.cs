@@ -35,7 +35,7 @@ internal static class DomainName
         return name.Length <= LengthMax && System.Text.Ascii.IsValid(name);
     }
 
-    /// <summary>The name of an address for reverse look-ups.</summary>
+    /// <summary>The name of an address for reverse lookups.</summary>
     public static string Reverse(IPAddress address) => address.Family == IPFamily.IPv4
         ? string.Join('.', Enumerable.Reverse(address.GetAddressBytes())) + IPv4Zone
         : string.Join('.', Convert.ToHexStringLower(address.GetAddressBytes()).Reverse()) + IPv6Zone;

@@ -24,7 +24,7 @@ internal sealed class NamePlan
     private readonly ResourceRecord[] _authority;
     private readonly Dictionary<string, ResourceRecord[]> _fixed;
 
-    /// <summary>Configurations of nginx and others name the cluster's DNS by this service.</summary>
+    /// <summary>Configurations of nginx and others refer to the cluster's DNS by this service's name.</summary>
     private readonly Service _kubeDns;
 
     /// <param name="source">The cluster's objects.</param>

@@ -3,7 +3,9 @@ namespace Keelson.Network.Names;
 /// <summary>A question to the machine's resolvers, with all that their answer depends on.</summary>
 internal readonly record struct OutsideQuestion(string Name, RecordType Type, bool WantsSignatures, bool IsUnchecked)
 {
-    /// <summary>Passes nearly every path without fragments, which are easier to forge than whole datagrams.</summary>
+    /// <summary>
+    /// Fits nearly every path without fragmentation; fragments are easier to forge than whole datagrams.
+    /// </summary>
     public const ushort DatagramBytesMax = 1232;
 
     public static OutsideQuestion Of(DnsMessage query, string name) => new(

@@ -1,8 +1,8 @@
 namespace Keelson.Network.Names;
 
 /// <summary>
-/// The answers of the machine's resolvers, for as long as they allow. When it is full, those go that were not asked
-/// for longest. Times count from any fixed moment. Not safe for parallel use.
+/// Caches the answers of the machine's resolvers for their TTLs, and evicts the least recently used when full. Times
+/// count from any fixed moment. Not safe for parallel use.
 /// </summary>
 internal sealed class ResolverCache(long bytesMax)
 {
@@ -62,7 +62,7 @@ internal sealed class ResolverCache(long bytesMax)
         return WithTtl(answer, ttl);
     }
 
-    /// <summary>That something does not exist may only be kept if an SOA record says for how long (RFC 2308).</summary>
+    /// <summary>A negative answer may be cached only if an SOA record says for how long (RFC 2308).</summary>
     private static uint TtlOf(DnsMessage answer, RecordType type)
     {
         if (answer.Code is not (ResponseCode.NoError or ResponseCode.NXDomain) || answer.Has(HeaderBits.Truncated))

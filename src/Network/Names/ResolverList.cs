@@ -3,7 +3,7 @@ namespace Keelson.Network.Names;
 /// <summary>Reads the machine's resolvers from the text of a resolv.conf.</summary>
 internal static class ResolverList
 {
-    /// <summary>The C library asks no more either.</summary>
+    /// <summary>The C library has the same limit.</summary>
     public const int CountMax = 3;
 
     private const int DnsPort = 53;

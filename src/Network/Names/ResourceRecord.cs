@@ -16,7 +16,7 @@ namespace Keelson.Network.Names;
 internal sealed record ResourceRecord(
     string Name, RecordType Type, uint Ttl, byte[] Head, string[] Targets, byte[] Tail)
 {
-    /// <summary>Short, because no client hears of a change, and asking again costs no hop.</summary>
+    /// <summary>Short, because clients are not notified of changes, and asking again needs no network hop.</summary>
     public const uint ClusterTtl = 5;
 
     private const int SoaNumbersBytes = 20;
@@ -41,7 +41,7 @@ internal sealed record ResourceRecord(
     public static ResourceRecord Text(string name, string text) =>
         new(name, RecordType.Txt, ClusterTtl, [(byte)text.Length, .. Encoding.ASCII.GetBytes(text)], [], []);
 
-    /// <summary>Only the last number matters: the others are for servers that copy a zone, which none can.</summary>
+    /// <summary>Only the last number matters: the others are for zone transfers, which are not supported.</summary>
     public static ResourceRecord StartOfAuthority(string zone, string server)
     {
         ReadOnlySpan<uint> numbers = [1, 7200, 1800, 86_400, ClusterTtl];

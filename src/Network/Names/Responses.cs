@@ -28,7 +28,7 @@ internal static class Responses
         _ => null,
     };
 
-    /// <summary>The longest response that the sender of a query takes over UDP.</summary>
+    /// <summary>The longest UDP response that the sender of a query accepts.</summary>
     public static int RoomOf(DnsMessage query) =>
         Math.Clamp((int)(query.Edns?.DatagramBytesMax ?? 0), DnsWriter.RoomMin, DatagramBytesMax);
 

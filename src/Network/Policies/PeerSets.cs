@@ -22,7 +22,7 @@ internal sealed class PeerSets
     {
         _family = node.Family;
         _namespaces = inputs.Namespaces;
-        // A new pod may have the address of one that the API server still knows.
+        // A new pod may have reused the address of one that the API server still lists.
         Pods =
         [
             .. (from pod in node.NameServer is { } server ? inputs.Pods.Append(NameServerAt(server)) : inputs.Pods
@@ -68,7 +68,8 @@ internal sealed class PeerSets
         Pods.SelectMany(one => PortsOf(one.Pod, protocol, port).Select(number => $"{one.Address} . {number}")));
 
     /// <summary>
-    /// Policies allow DNS by the labels and ports that its pods have elsewhere, so the node's server has them.
+    /// A stand-in pod for the node's DNS server, with the usual labels and ports of DNS pods, by which policies allow
+    /// DNS.
     /// </summary>
     private static Pod NameServerAt(IPAddress address) => new()
     {

@@ -79,8 +79,8 @@ internal sealed class PolicyPlan
     {
         string map = $"{direction.Name}-pods";
         string address = $"{_ip} {direction.Own}";
-        // A pod runs before the API server knows its address. While one that is to be isolated has none, no unknown
-        // address of the node's range passes.
+        // A pod runs before the API server knows its address. While a pod that must be isolated has none, drop all
+        // unknown addresses in the node's range.
         bool isAwaited = own.Any(pod => pod.Status.PodIP.Length == 0 && Isolating(pod, direction).Any());
         string hold = isAwaited ? $"{address} @{ServiceChains.NodePods} {address} != @{KnownPods} drop" : "";
         yield return new NamedSet(map, $"{_node.Family.AddressType} : verdict");
@@ -100,7 +100,7 @@ internal sealed class PolicyPlan
          from port in rule.Ports.Count == 0 ? [""] : rule.Ports.SelectMany(one => Match(one, pod, direction))
          select $"{peer}{port}return").Distinct().Order(StringComparer.Ordinal);
 
-    /// <summary>Conditions of which one has to hold, each with a space behind it.</summary>
+    /// <summary>Alternative conditions, each with a trailing space.</summary>
     private IEnumerable<string> Match(NetworkPolicyPeer peer, Pod pod, Direction direction)
     {
         string address = $"{_ip} {direction.Other}";
@@ -126,7 +126,7 @@ internal sealed class PolicyPlan
         IEnumerable<string> ports = port.Port switch
         {
             null => [""],
-            // A name means the port of the pod that is called.
+            // A named port refers to the destination pod.
             { Text: { } name } when direction == Direction.Ingress =>
                 PeerSets.PortsOf(pod, protocol, name).Select(static number => $"th dport {number} "),
             { Text: { } name } => [$"{_ip} daddr . th dport @{_peers.Named(protocol, name)} "],

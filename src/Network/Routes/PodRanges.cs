@@ -8,7 +8,9 @@ namespace Keelson.Network.Routes;
 /// </summary>
 internal static class PodRanges
 {
-    /// <summary>Calls networks equal that overlap: a sorted set of disjoint ones finds an overlap quickly.</summary>
+    /// <summary>
+    /// Treats overlapping networks as equal, so that a sorted set of disjoint ones finds an overlap quickly.
+    /// </summary>
     public static Comparer<IPNetwork> ByPlace { get; } = Comparer<IPNetwork>.Create(static (one, other) =>
         Overlap(one, other) ? 0 : PlaceOf(one.BaseAddress).CompareTo(PlaceOf(other.BaseAddress)));
 

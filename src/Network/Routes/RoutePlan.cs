@@ -27,7 +27,9 @@ internal sealed class RoutePlan
     /// <summary>From where this node's pods get addresses; empty if its ranges cannot be used.</summary>
     public IReadOnlyList<IPNetwork> OwnRanges { get; private set; } = [];
 
-    /// <summary>It leaves room for a tunnel even while there is none: pods keep theirs when a node joins.</summary>
+    /// <summary>
+    /// Leaves room for a tunnel even while there is none: running pods keep their MTU when a node joins.
+    /// </summary>
     public int PodMtu => MtuOf(_own.Addresses.Select(static one => one.Family).DefaultIfEmpty().Min());
 
     public IReadOnlyList<PlannedRoute> Routes => _routes;
@@ -48,7 +50,7 @@ internal sealed class RoutePlan
         string nodeName, IEnumerable<Node> nodes, IReadOnlyList<MachineAddress> machine, PodNetworkMode mode,
         bool isOurs = true)
     {
-        // Of two nodes that claim the same addresses, all others believe the older one.
+        // If two nodes claim the same addresses, all nodes prefer the older one.
         RoutedNode[] all =
         [
             .. nodes.OrderBy(static node => node.Metadata.CreationTimestamp)
@@ -159,7 +161,7 @@ internal sealed class RoutePlan
     {
         int mtu = (LinkOf(family)?.Mtu ?? EthernetMtu)
             - (_mode == PodNetworkMode.Routes ? 0 : Tunnel.OverheadOf(family));
-        // Below this the kernel takes IPv6 off a link.
+        // Below this MTU the kernel disables IPv6 on a link.
         return _own.Ranges.Any(static one => one.BaseAddress.Family == IPFamily.IPv6) ? Math.Max(mtu, IPv6MtuMin) : mtu;
     }
 

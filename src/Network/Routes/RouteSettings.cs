@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Keelson.Network.Routes;
 
-/// <summary>What all nodes of a cluster must have alike. The defaults of vxlan are flannel's.</summary>
+/// <summary>The settings that must be the same on all nodes. The vxlan defaults are flannel's.</summary>
 internal sealed record RouteSettings(PodNetworkMode Mode, int Vni = 1, int Port = 8472)
 {
     /// <summary>Takes flannel's backend, unless a mode was chosen (flannel, Documentation/backends.md).</summary>

@@ -6,7 +6,7 @@ internal sealed record Chain(string Name, string Rules) : TableItem
 {
     public const string Keyword = "chain";
 
-    /// <summary>Where the kernel enters the chain; empty for one that other chains lead to.</summary>
+    /// <summary>The netfilter hook of a base chain; empty for a regular chain.</summary>
     public string Hook { get; init; } = "";
 
     /// <summary>Whether its name stands for these rules only, so that writing it again changes nothing.</summary>

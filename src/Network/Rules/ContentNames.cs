@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Keelson.Network.Rules;
 
-/// <summary>Names that follow from a text, the same in every process.</summary>
+/// <summary>Names derived from a hash of a text, the same in every process.</summary>
 internal static class ContentNames
 {
-    /// <summary>Enough that no tenant finds a text with the name of another's.</summary>
+    /// <summary>Long enough that no tenant can find a collision with another's name.</summary>
     private const int HashBytes = 12;
 
     public static string Of(string prefix, string text) =>

@@ -17,7 +17,7 @@ internal sealed record NamedSet(string Name, string Type) : TableItem
 
     public static NamedSet OfNetworks(string name, IPFamily family, IEnumerable<IPNetwork> networks)
     {
-        // The kernel refuses ranges that overlap. In this order, one that has another inside comes right before it.
+        // The kernel rejects overlapping ranges. In this order, a network comes right before those inside it.
         List<IPNetwork> outer = [];
         foreach (IPNetwork network in networks.Where(one => one.BaseAddress.Family == family)
             .OrderBy(static one => Convert.ToHexString(one.BaseAddress.GetAddressBytes()), StringComparer.Ordinal)

@@ -9,13 +9,15 @@ internal sealed class NftScript(IPFamily family)
 
     private readonly StringBuilder _text = new();
 
-    /// <summary>Adds it first, so that it need not be there.</summary>
+    /// <summary>Adds the table first, so that deleting it succeeds even if it did not exist.</summary>
     public NftScript DeleteTable() => Command("add table").Command("delete table");
 
     /// <summary>Makes the table if it is not there.</summary>
     public NftScript EmptyChains() => Command("add table").Command("flush table");
 
-    /// <summary>Writes the shared chains, and declares what they may name. Nothing if there are none.</summary>
+    /// <summary>
+    /// Writes the shared chains, and declares what they may refer to. Does nothing if there are none.
+    /// </summary>
     public NftScript Prepare(IReadOnlyList<TableItem> items)
     {
         Chain[] shared = [.. items.OfType<Chain>().Where(static one => one.IsShared)];
@@ -38,7 +40,7 @@ internal sealed class NftScript(IPFamily family)
         return Write(shared);
     }
 
-    /// <summary>What is there under the same names is overwritten, but for elements.</summary>
+    /// <summary>Overwrites existing items of the same names, except elements.</summary>
     public NftScript Add(IReadOnlyList<TableItem> items)
     {
         foreach (NamedSet set in items.OfType<NamedSet>())
@@ -53,7 +55,7 @@ internal sealed class NftScript(IPFamily family)
     }
 
     /// <summary>
-    /// Deletes elements, and empties chains that the kernel enters. The rest goes later: <see cref="TableListing"/>.
+    /// Deletes elements, and flushes base chains. The rest is removed later: <see cref="TableListing"/>.
     /// </summary>
     public NftScript Disable(IReadOnlyList<TableItem> items)
     {

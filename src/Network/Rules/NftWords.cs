@@ -1,6 +1,6 @@
 namespace Keelson.Network.Rules;
 
-/// <summary>What nft calls the things of a family.</summary>
+/// <summary>nft's keywords for an address family.</summary>
 internal static class NftWords
 {
     extension(IPFamily family)
@@ -11,7 +11,7 @@ internal static class NftWords
         public string AddressType => family == IPFamily.IPv4 ? "ipv4_addr" : "ipv6_addr";
     }
 
-    /// <summary>"tcp" for "TCP". Objects leave TCP out; what is no protocol must never reach a rule.</summary>
+    /// <summary>"tcp" for "TCP", which is also the default. An invalid protocol must never reach a rule.</summary>
     public static string? ProtocolOf(string? name) => name switch
     {
         null or "" or "TCP" => "tcp",

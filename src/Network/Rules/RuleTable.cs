@@ -3,8 +3,8 @@ using Keelson.Base;
 namespace Keelson.Network.Rules;
 
 /// <summary>
-/// What a node's table shall have, and how that differs from what was last written. An item stays as long as one of
-/// those who added it wants it.
+/// The desired contents of a node's table, and their difference from what was last written. An item stays as long as
+/// any of those that added it still wants it.
 /// </summary>
 internal sealed class RuleTable(IPFamily family)
 {

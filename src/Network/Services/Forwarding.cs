@@ -6,18 +6,18 @@ namespace Keelson.Network.Services;
 /// <param name="Owner">The service or the pod: "default/web".</param>
 internal sealed record Forwarding(Destination Destination, DestinationKind Kind, string Owner)
 {
-    /// <summary>One of them is chosen by chance.</summary>
+    /// <summary>One of them is chosen at random.</summary>
     public required IReadOnlyList<ServiceBackend> Backends { get; init; }
 
     /// <summary>
-    /// Those for clients that are neither this node nor its pods, whose address they see. Null if such clients get
-    /// <see cref="Backends"/> too, under the node's address.
+    /// The backends for clients other than this node and its pods; they see the client's address. Null if such clients
+    /// also get <see cref="Backends"/>, masqueraded as the node.
     /// </summary>
     public IReadOnlyList<ServiceBackend>? ForOutside { get; init; }
 
     /// <summary>
-    /// Other nodes could serve. A client without a backend here is then ignored and not refused, so that it tries again
-    /// and its load balancer may choose another node.
+    /// Other nodes could serve. A client without a backend here is then dropped rather than rejected, so that it tries
+    /// again and its load balancer may choose another node.
     /// </summary>
     public bool IsServedElsewhere { get; init; }
 

@@ -102,7 +102,10 @@ internal static class ForwardingRules
         };
     }
 
-    /// <summary>A known client gets its backend, a new one any. No rule holds if the sets are full.</summary>
+    /// <summary>
+    /// Session affinity: a known client gets its backend, a new one a random backend. No rule matches if the sets are
+    /// full.
+    /// </summary>
     private static IEnumerable<string> Stick(
         string protocol, IReadOnlyList<ServiceBackend> backends, NamedSet[] clients, IPFamily family)
     {

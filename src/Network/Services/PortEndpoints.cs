@@ -61,7 +61,7 @@ internal sealed class PortEndpoints
     {
         public bool IsReady => Endpoint.Conditions.Ready ?? true;
 
-        /// <summary>It is being deleted and still answers: better than nothing.</summary>
+        /// <summary>Terminating but still serving: used as a last resort.</summary>
         public bool IsEnding => (Endpoint.Conditions.Serving ?? true) && (Endpoint.Conditions.Terminating ?? false);
     }
 }

@@ -54,7 +54,7 @@ internal static class ServiceChains
             {ip} saddr != @{NodePods} jump outside
             goto services
             """) { Hook = "type nat hook prerouting priority -100" },
-        // What comes from loopback cannot be routed; relays take it.
+        // Traffic from loopback cannot be routed; relays handle it.
         new("output", $"""
             {ip} saddr {loopback} return
             {ip} daddr . meta l4proto . th dport vmap @{Firewalls}
@@ -69,7 +69,7 @@ internal static class ServiceChains
             {ip} daddr @{ClusterIPs} goto {Refuse}
             fib daddr type local meta l4proto . th dport vmap @ports
             """),
-        // The kernel sends few ICMP errors a second, and any number of resets.
+        // The kernel rate-limits ICMP errors, but not TCP resets.
         new(Refuse, """
             meta l4proto tcp reject with tcp reset
             reject
@@ -77,7 +77,7 @@ internal static class ServiceChains
     ];
 
     /// <summary>
-    /// A reply has to pass the node that changed the destination; if it would not, the source changes too.
+    /// A reply must return through the node that did the DNAT; where it would not, the source is masqueraded too.
     /// </summary>
     private static Chain[] OfSources(string ip) =>
     [

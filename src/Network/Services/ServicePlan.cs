@@ -108,7 +108,7 @@ internal sealed class ServicePlan
             IsServedElsewhere = endpoints.HasAny,
             AffinitySeconds = AffinitySeconds,
         };
-        // A name server in pods takes the node's address over, but not before it answers.
+        // An in-cluster DNS service takes over the node's DNS address, but only once it has backends.
         if (inner.Backends.Count > 0 || !_address.Equals(_node.NameServer))
         {
             _forwardings.Add(inner);
@@ -137,13 +137,13 @@ internal sealed class ServicePlan
         where address.Family == _node.Family && !IPAddress.IsLoopback(address) && !address.Equals(_node.NameServer)
         select common with { Destination = common.Destination with { Address = address } });
 
-    /// <summary>A balancer in the mode Proxy wants to see the cluster's own clients too.</summary>
+    /// <summary>A load balancer with ipMode Proxy must also get the traffic of in-cluster clients.</summary>
     private IEnumerable<string> FindBalancers() =>
         from ingress in _service.Status.LoadBalancer.Ingress ?? []
         where Spec.Type == "LoadBalancer" && ingress.IpMode != "Proxy"
         select ingress.Ip;
 
-    /// <summary>With ranges of the other family alone, nobody of this one is let in.</summary>
+    /// <summary>If all source ranges are of the other family, no client of this family is allowed.</summary>
     private IPNetwork[]? FindSources() => Spec.LoadBalancerSourceRanges is { Count: > 0 } ranges
         ? [.. Addresses.ParseNetworks(ranges).Where(one => one.BaseAddress.Family == _node.Family)]
         : null;

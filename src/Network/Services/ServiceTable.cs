@@ -3,14 +3,14 @@ using Keelson.Network.Rules;
 namespace Keelson.Network.Services;
 
 /// <summary>
-/// The plans of all services and pods of one family, and their rules. A new plan costs what it has, however many others
-/// there are.
+/// The plans of all services and pods of one family, and their rules. The cost of a new plan depends on its own size,
+/// not on the number of others.
 /// </summary>
 internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
 {
     private readonly Dictionary<string, ProxyPlan> _plans = new(StringComparer.Ordinal);
 
-    /// <summary>Who wants each destination; the first one has it.</summary>
+    /// <summary>The claimants of each destination; the first one wins.</summary>
     private readonly Dictionary<Destination, Forwarding[]> _claims = [];
 
     private readonly HashSet<Destination> _changedUdp = [];
@@ -45,8 +45,8 @@ internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
     }
 
     /// <summary>
-    /// The UDP destinations that changed since the last call, with the backends that they have now. The kernel sends a
-    /// flow where its first packet went for as long as packets come, so other flows have to be deleted.
+    /// The UDP destinations that changed since the last call, with the backends that they have now. An active flow
+    /// sticks to the backend of its first packet, so flows to other backends have to be deleted.
     /// </summary>
     public Dictionary<Destination, HashSet<IPEndPoint>> TakeChangedUdp()
     {
