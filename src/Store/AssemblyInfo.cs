@@ -1,4 +1,4 @@
 using System.Runtime.CompilerServices;
 
-// System calls take blittable arguments only, so that they are compiled with the rest and not when they are first made.
+// P/Invoke arguments must be blittable, so that the calls are compiled ahead of time and not at their first use.
 [assembly: DisableRuntimeMarshalling]

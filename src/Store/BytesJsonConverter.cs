@@ -15,15 +15,15 @@ public sealed class BytesJsonConverter : JsonConverter<Bytes>
     public override Bytes ReadAsPropertyName(
         ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString()!;
 
-    /// <exception cref="JsonException">They are no text.</exception>
+    /// <exception cref="JsonException">The bytes are not valid UTF-8.</exception>
     public override void Write(Utf8JsonWriter writer, Bytes value, JsonSerializerOptions options) =>
         writer.WriteStringValue(Text(value));
 
-    /// <exception cref="JsonException">They are no text.</exception>
+    /// <exception cref="JsonException">The bytes are not valid UTF-8.</exception>
     public override void WriteAsPropertyName(Utf8JsonWriter writer, Bytes value, JsonSerializerOptions options) =>
         writer.WritePropertyName(Text(value));
 
-    /// <summary>Other bytes would become question marks, and nobody would notice.</summary>
+    /// <summary>Rejects invalid UTF-8, which would otherwise be replaced silently.</summary>
     private static ReadOnlySpan<byte> Text(Bytes value) => Utf8.IsValid(value.Span)
         ? value.Span
         : throw new JsonException("expected text in UTF-8, found other bytes: their Memory becomes Base64");

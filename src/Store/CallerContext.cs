@@ -1,7 +1,7 @@
 namespace Keelson.Store;
 
 /// <summary>
-/// Detaches what is built on the store from its caller's synchronization context, so that a program may block its only
+/// Detaches code built on the store from its caller's synchronization context, so that a program may block its only
 /// user-interface thread until a call completes. Unlike <see cref="Host.Threads.CallerThread"/> it stays on the
 /// caller's task scheduler, because that may be a test's, with virtual time.
 /// </summary>

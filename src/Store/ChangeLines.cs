@@ -26,7 +26,7 @@ internal static class ChangeLines
     {
         private readonly WaitingLine.Place _place = line.Join();
 
-        /// <summary>Waits until all who came before are done.</summary>
+        /// <summary>Waits until all earlier callers are done.</summary>
         public ValueTask WaitAsync(CancellationToken cancellationToken) =>
             new(_place.Turn.WaitAsync(cancellationToken));
 

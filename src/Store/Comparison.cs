@@ -3,12 +3,12 @@ namespace Keelson.Store;
 /// <summary>How a condition compares; the values are etcd's Compare.CompareResult.</summary>
 public enum Comparison
 {
-    /// <summary>The key has what is given.</summary>
+    /// <summary>The key's field equals the given value.</summary>
     Equal = 0,
-    /// <summary>The key has more.</summary>
+    /// <summary>The key's field is greater than the given value.</summary>
     Greater = 1,
-    /// <summary>The key has less.</summary>
+    /// <summary>The key's field is less than the given value.</summary>
     Less = 2,
-    /// <summary>The key has something else.</summary>
+    /// <summary>The key's field differs from the given value.</summary>
     NotEqual = 3,
 }

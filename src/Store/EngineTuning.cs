@@ -30,7 +30,7 @@ internal sealed record EngineTuning
     /// <summary>The size in bytes up to which log segments grow with use.</summary>
     public int GrownLogSegmentBytes { get; init; } = LogOptions.SegmentBytesMax;
 
-    /// <summary>A stopped store inside a program keeps a log up to this size in bytes.</summary>
+    /// <summary>An embedded store keeps a log of up to this many bytes when it stops.</summary>
     public long KeptLogBytes { get; init; } = 1 << 20;
 
     /// <summary>
@@ -40,7 +40,7 @@ internal sealed record EngineTuning
     public int LogSegmentsDue { get; init; } = 4;
 
     /// <summary>
-    /// Others do not wait for a request with so many keys: its deletions are written later, and what it returns is read
+    /// A request with this many keys does not block others: its deletions are written later, and its results are read
     /// later.
     /// </summary>
     public int LargeRequestKeys { get; init; } = 10_000;
@@ -75,7 +75,7 @@ internal sealed record EngineTuning
     public long DiskReserveBytesMin { get; init; } = 256L << 20;
 
     /// <summary>
-    /// The maximum size of a response to a write. A larger response is given up, but the write takes place. A gRPC
+    /// The maximum size of a response to a write. A larger response is dropped, but the write takes place. A gRPC
     /// message has at most 2 GiB.
     /// </summary>
     public int AnswerBytesMax { get; init; } = Array.MaxLength;
@@ -91,7 +91,7 @@ internal sealed record EngineTuning
     public long PortionBytes { get; init; } = 8L << 20;
 
     /// <summary>
-    /// A piece of a state for another member takes nothing more at this size. A larger frame is a piece of its own.
+    /// The size at which a piece of a state transfer is complete. A larger frame is a piece of its own.
     /// </summary>
     public int StatePieceBytes { get; init; } = 1 << 20;
 
@@ -107,8 +107,8 @@ internal sealed record EngineTuning
     public bool RestsWhenIdle { get; init; }
 
     /// <summary>
-    /// For a store inside a program. It is often small, and with larger log segments the one for later would be the
-    /// greatest of its files. Its callers have no timeout.
+    /// Tuning for an embedded store. It is often small, and with larger log segments the preallocated one would be its
+    /// largest file. Its callers have no timeout.
     /// </summary>
     public EngineTuning InsideProgram() => this with
     {

@@ -6,20 +6,25 @@ namespace Keelson.Store;
 /// </summary>
 internal readonly record struct FileFormat(int Oldest, int Newest)
 {
-    /// <summary>2 only while the store has users, 3 only while its log is apart: older programs refuse them.</summary>
+    /// <summary>
+    /// Version 2 is written only while the store has users, 3 only while its log has its own directory: older programs
+    /// refuse them.
+    /// </summary>
     public static FileFormat Identity => new(1, 3);
 
     public static FileFormat Root => new(1, 1);
 
-    /// <summary>Of the records around the batches.</summary>
+    /// <summary>The format of the records that wrap the batches.</summary>
     public static FileFormat Log => new(1, 1);
 
-    /// <summary>3 only with a conditional request, 4 only with conditions about leases.</summary>
+    /// <summary>Version 3 is written only with a conditional request, 4 only with conditions on leases.</summary>
     public static FileFormat Batch => new(2, 4);
 
     public static FileFormat History => new(1, 1);
 
-    /// <summary>Whether this program reads the version. Ask only after the checksum over it was found right.</summary>
+    /// <summary>
+    /// Whether this program can read the version. Call it only after verifying the checksum that covers the version.
+    /// </summary>
     /// <exception cref="StoreVersionException">A newer program wrote it.</exception>
     public bool Reads(int version, string file) => version <= Newest
         ? version >= Oldest

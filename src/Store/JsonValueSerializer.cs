@@ -5,10 +5,10 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Keelson.Store;
 
-/// <summary>JSON by what is known at compile time.</summary>
+/// <summary>Serializes JSON with compile-time type information.</summary>
 internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueSerializer<T>
 {
-    /// <exception cref="ArgumentException">A text in the value has half of a character.</exception>
+    /// <exception cref="ArgumentException">A string in the value has an unpaired surrogate.</exception>
     public Bytes Serialize(T value)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(value, typeInfo);
@@ -24,8 +24,8 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueS
     public T Deserialize(Bytes bytes) => JsonSerializer.Deserialize(bytes.Span, typeInfo)!;
 
     /// <summary>
-    /// The serializer writes an escaped U+FFFD for half of a character. Only the relaxed encoder leaves a real one as
-    /// it is, and so tells them apart.
+    /// The serializer writes an unpaired surrogate as an escaped U+FFFD. Only the relaxed encoder leaves a real U+FFFD
+    /// unescaped, and so tells the two apart.
     /// </summary>
     private bool HasHalfCharacter(T value)
     {
@@ -37,7 +37,7 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueS
 
     private static bool HasEscapedReplacement(ReadOnlySpan<byte> json)
     {
-        // Two bytes on, since the second may be a backslash that is escaped itself.
+        // Skip two bytes, since the second may be an escaped backslash.
         for (int escape; (escape = json.IndexOf((byte)'\\')) >= 0; json = json[(escape + 2)..])
         {
             if (json[escape..].StartsWith(@"\uFFFD"u8))

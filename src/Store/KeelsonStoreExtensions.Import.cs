@@ -1,6 +1,6 @@
 namespace Keelson.Store;
 
-// Filling a store.
+// Bulk import.
 public static partial class KeelsonStoreExtensions
 {
     /// <summary>
@@ -9,8 +9,7 @@ public static partial class KeelsonStoreExtensions
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="entries">
-    /// Keys and values. They are read as the import goes on, and may be more than memory holds. Of a key that comes
-    /// again the later value stays.
+    /// Keys and values. They are enumerated lazily and need not fit in memory. If a key repeats, the later value wins.
     /// </param>
     /// <param name="progress">Receives the number of entries written so far.</param>
     /// <param name="cancellationToken">Ends the import; what was written stays.</param>

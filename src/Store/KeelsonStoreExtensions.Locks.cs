@@ -9,7 +9,7 @@ public static partial class KeelsonStoreExtensions
     /// <param name="store">The store.</param>
     /// <param name="timeToLive">
     /// How long the lease outlives a program that ends without disposing it; rounded up to the store's minimum. It is
-    /// renewed three times as often, and each time is a durable write.
+    /// renewed three times per time to live, and each renewal is a durable write.
     /// </param>
     /// <param name="timeProvider">The clock; null for the system's.</param>
     /// <param name="cancellationToken">Cancels the wait for the grant.</param>
@@ -28,8 +28,8 @@ public static partial class KeelsonStoreExtensions
     }
 
     /// <summary>
-    /// Waits for a lock and takes it. Those who wait get it in the order in which they came. It is released when it is
-    /// disposed, or some time after its holder has died.
+    /// Waits for a lock and takes it. Waiters get it in order of arrival. It is released when it is disposed, or some
+    /// time after its holder has died.
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="name">The name of the lock. Its keys lie below it: <c>name/…</c>.</param>
@@ -45,7 +45,7 @@ public static partial class KeelsonStoreExtensions
         options ??= new StoreLockOptions();
         while (true)
         {
-            // It is null if the lease ended during the wait, and the place in the queue with it.
+            // Null means that the lease ended during the wait, which also gave up the place in the queue.
             if (await JoinAsync(store, name, options, isPatient: true, cancellationToken) is { } held)
             {
                 return held;
@@ -72,8 +72,8 @@ public static partial class KeelsonStoreExtensions
     }
 
     /// <summary>
-    /// Who has a lock, or leads: a key with <see cref="StoreLockOptions.Holder"/> as its value and the fencing token as
-    /// its create revision. Null if nobody does.
+    /// The holder of a lock, or the leader: a key with <see cref="StoreLockOptions.Holder"/> as its value and the
+    /// fencing token as its create revision. Null if there is none.
     /// </summary>
     public static KeyValue? GetLockHolder(this IKeelsonStore store, Bytes name) =>
         LockQueue.Candidates(store.Range(LockQueue.Below(name)).KeyValues, name)
@@ -85,7 +85,9 @@ public static partial class KeelsonStoreExtensions
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="name">The name of the election: that of a lock, which the leader holds.</param>
-    /// <param name="work">Gets the lock, and a token that ends the work when it is lost or nobody wants it.</param>
+    /// <param name="work">
+    /// Receives the lock, and a token that is cancelled when the lock is lost or the caller cancels.
+    /// </param>
     /// <param name="options">Null for the defaults.</param>
     /// <param name="cancellationToken">Ends the wait or the work.</param>
     /// <returns>A task that completes when the work has ended by itself; then somebody else may lead.</returns>
@@ -117,7 +119,7 @@ public static partial class KeelsonStoreExtensions
         }
     }
 
-    /// <summary>Goes on when a replicated store cannot answer for a while: somebody has to lead afterwards.</summary>
+    /// <summary>Retries while a replicated store is unavailable, so that there is a leader when it is back.</summary>
     private static async ValueTask<StoreLock> WaitToLeadAsync(
         IKeelsonStore store, Bytes name, StoreLockOptions options, CancellationToken cancellationToken)
     {
@@ -131,13 +133,13 @@ public static partial class KeelsonStoreExtensions
                 when (exception.Error is StoreError.TimedOut or StoreError.TooManyRequests or StoreError.NoSpace
                     or StoreError.Stopped && exception.InnerException is null)
             {
-                // A store stops without a cause when it takes over the state of another member.
+                // A store stops without a cause when it installs a snapshot from another member.
                 await Task.Delay(RetryPauses.AfterFailure, options.TimeProvider, cancellationToken);
             }
         }
     }
 
-    /// <returns>Null if the lock is not free and the caller is not patient, or if the lease was lost.</returns>
+    /// <returns>Null if the lock is taken and the caller does not want to wait, or if the lease was lost.</returns>
     private static async ValueTask<StoreLock?> JoinAsync(
         IKeelsonStore store, Bytes name, StoreLockOptions options, bool isPatient, CancellationToken cancellationToken)
     {

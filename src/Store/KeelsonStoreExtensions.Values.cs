@@ -5,7 +5,7 @@ using Keelson.Base.Identity;
 
 namespace Keelson.Store;
 
-// Values that depend on what is there already, and values with a type.
+// Read-modify-write helpers and typed collections.
 public static partial class KeelsonStoreExtensions
 {
     private const string ContextNeeded = "Pass a JsonTypeInfo of a source-generated context instead.";
@@ -16,7 +16,7 @@ public static partial class KeelsonStoreExtensions
     /// <param name="store">The store.</param>
     /// <param name="key">At least one byte.</param>
     /// <param name="factory">
-    /// Makes the value. Callers at the same time may each run theirs; one result is stored.
+    /// Creates the value. Concurrent callers may each run their factory; one result is stored.
     /// </param>
     /// <param name="options">Null for a put without a lease.</param>
     /// <param name="cancellationToken">Cancels the factory and the wait; the key may still be created.</param>
@@ -41,7 +41,7 @@ public static partial class KeelsonStoreExtensions
     }
 
     /// <summary>
-    /// Changes a key in dependence on its value. If somebody else changes it in between, the new value is passed to
+    /// Changes a key based on its current value. If somebody else changes it in between, the new value is passed to
     /// <paramref name="change"/> again, so that no change is lost.
     /// </summary>
     /// <param name="store">The store.</param>
@@ -86,8 +86,8 @@ public static partial class KeelsonStoreExtensions
         new(store, prefix, new JsonValueSerializer<T>(typeInfo));
 
     /// <summary>
-    /// The keys below a prefix, with values of one type that are stored as JSON. It finds out at run time what the type
-    /// has, which a trimmed or natively compiled program cannot do.
+    /// The keys below a prefix, with values of one type that are stored as JSON. It inspects the type by reflection,
+    /// which a trimmed or natively compiled program cannot do.
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="prefix">What all keys of the collection begin with, for example <c>ships/</c>.</param>
@@ -121,7 +121,7 @@ public static partial class KeelsonStoreExtensions
         return new StoreCollection<T>(store, prefix, serializer);
     }
 
-    /// <summary>Somebody else changes the key at the same time.</summary>
+    /// <summary>Used under contention: queues behind this program's other callers for the key.</summary>
     private static async ValueTask<KeyValue?> ChangeInTurnAsync(
         IKeelsonStore store, Bytes key, Func<KeyValue?, Bytes?> change, CancellationToken cancellationToken)
     {
@@ -137,7 +137,7 @@ public static partial class KeelsonStoreExtensions
         return found;
     }
 
-    /// <returns>Whether it is changed, and the key as it is now.</returns>
+    /// <returns>Whether the change succeeded, and the key as it is now.</returns>
     private static async ValueTask<(bool Succeeded, KeyValue? Now)> TryChangeAsync(
         IKeelsonStore store,
         Bytes key,
@@ -150,7 +150,7 @@ public static partial class KeelsonStoreExtensions
             ({ } next, _) => await TryPutAsync(store, key, next, before, cancellationToken),
         };
 
-    /// <returns>Whether it is put, and the key as it is now.</returns>
+    /// <returns>Whether the put succeeded, and the key as it is now.</returns>
     private static async ValueTask<(bool Succeeded, KeyValue? Now)> TryPutAsync(
         IKeelsonStore store, Bytes key, Bytes value, KeyValue? before, CancellationToken cancellationToken)
     {

@@ -3,9 +3,7 @@ using Keelson.Base.Identity;
 
 namespace Keelson.Store;
 
-/// <summary>
-/// What programs build on the operations of a store. It works with every <see cref="IKeelsonStore"/>.
-/// </summary>
+/// <summary>Helpers built on the operations of a store. They work with every <see cref="IKeelsonStore"/>.</summary>
 public static partial class KeelsonStoreExtensions
 {
     /// <summary>
@@ -83,7 +81,7 @@ public static partial class KeelsonStoreExtensions
         return new RangePage(revision, result.KeyValues, next);
     }
 
-    /// <summary><see cref="IKeelsonStore.WatchAsync"/> for callers that name the token as everywhere else.</summary>
+    /// <summary><see cref="IKeelsonStore.WatchAsync"/> with the token's conventional parameter name.</summary>
     /// <param name="store">The store.</param>
     /// <param name="keys">The keys to watch.</param>
     /// <param name="from">The first revision to return; null for changes from now on.</param>

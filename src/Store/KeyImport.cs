@@ -1,9 +1,9 @@
 namespace Keelson.Store;
 
-/// <summary>Puts many keys in transactions that run side by side: those that wait together share a sync.</summary>
+/// <summary>Puts many keys in concurrent transactions, so that they share syncs.</summary>
 internal sealed class KeyImport(IKeelsonStore store, IProgress<long>? progress)
 {
-    /// <summary>Below what stores accept unless told otherwise.</summary>
+    /// <summary>Below a store's default limit.</summary>
     private const int OperationsMax = 100;
 
     private const int BytesMax = 1 << 20;
@@ -32,8 +32,8 @@ internal sealed class KeyImport(IKeelsonStore store, IProgress<long>? progress)
             {
                 if (MayRepeat(key))
                 {
-                    // A key that comes again must wait for its earlier value: a transaction takes each key once, and
-                    // those that run side by side have no order.
+                    // A repeated key must wait until its earlier value is written: a transaction may put each key only
+                    // once, and concurrent transactions are not ordered.
                     await FinishAsync(cancellationToken);
                     _remembered.Clear();
                     _remembered.Add(key);
@@ -54,15 +54,15 @@ internal sealed class KeyImport(IKeelsonStore store, IProgress<long>? progress)
         }
         finally
         {
-            // After a failure the caller may close the store, so nothing must be on its way.
+            // After a failure the caller may close the store, so no write may still be in flight.
             await Task.WhenAll(_running.Select(static each => each.Write)).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     /// <summary>
-    /// Whether this may be the key of a value that is on its way. Keys are remembered from the first one on that is out
-    /// of order: until then none can come again.
+    /// Whether a write of this key may be in flight. Keys are remembered only from the first one that is out of order:
+    /// until then none can repeat.
     /// </summary>
     private bool MayRepeat(Bytes key)
     {
@@ -112,7 +112,9 @@ internal sealed class KeyImport(IKeelsonStore store, IProgress<long>? progress)
         progress?.Report(_written);
     }
 
-    /// <summary>The store's options may allow less at once: then this and the next transactions are smaller.</summary>
+    /// <summary>
+    /// If the transaction exceeds the store's limits, splits it and makes the following ones smaller too.
+    /// </summary>
     private async Task CompleteAsync(Task write, List<Operation> puts, CancellationToken cancellationToken)
     {
         try

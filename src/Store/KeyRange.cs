@@ -20,7 +20,7 @@ public readonly record struct KeyRange
     /// <summary>The first key after the range; empty for a single key, and one zero byte for "to the end".</summary>
     public Bytes End { get; }
 
-    /// <summary>It is one key only because nobody said what it is, and it ends as prefixes do.</summary>
+    /// <summary>Whether it is a single key only by implicit conversion, and ends like a prefix.</summary>
     internal bool MayMeanPrefix { get; }
 
     /// <summary>Every key.</summary>
@@ -54,10 +54,10 @@ public readonly record struct KeyRange
         return new KeyRange(prefix, end);
     }
 
-    /// <summary>One key, also if it ends with a slash: see <see cref="Prefix"/>.</summary>
+    /// <summary>One key, even if it ends with a slash: see <see cref="Prefix"/>.</summary>
     public static implicit operator KeyRange(Bytes key) => new(key, default, isConverted: true);
 
-    /// <summary>One key, also if it ends with a slash: see <see cref="Prefix"/>.</summary>
+    /// <summary>One key, even if it ends with a slash: see <see cref="Prefix"/>.</summary>
     public static implicit operator KeyRange(string key) => new(key, default, isConverted: true);
 
     /// <summary>One key, for languages without conversions.</summary>

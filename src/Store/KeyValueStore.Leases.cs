@@ -24,7 +24,7 @@ public sealed partial class KeyValueStore
         TimeSpan timeToLive, LeaseId id = default, CancellationToken cancellationToken = default) =>
         GrantLeaseForAsync(new StoreCaller(cancellationToken), timeToLive, id);
 
-    /// <summary>The same on the calling thread, for code that waits anyway.</summary>
+    /// <summary>The synchronous version, which runs on the calling thread.</summary>
     /// <param name="timeToLive">The time to live, which is rounded up to seconds and to the store's minimum.</param>
     /// <param name="id">The id of the lease; 0 to have one chosen.</param>
     /// <exception cref="StoreException">LeaseExists, LeaseTtlTooLarge.</exception>
@@ -74,7 +74,7 @@ public sealed partial class KeyValueStore
 
     private async ValueTask<LeaseGrant> GrantLeaseForAsync(StoreCaller caller, TimeSpan timeToLive, LeaseId id)
     {
-        // Timeout.InfiniteTimeSpan is negative: its keys would be gone after the store's minimum.
+        // Timeout.InfiniteTimeSpan is negative: it would be raised to the minimum TTL, and the keys would soon be gone.
         ArgumentOutOfRangeException.ThrowIfLessThan(timeToLive, TimeSpan.Zero);
         await caller.LeaveAsync();
         Refuse(Engine.PrepareGrant((long)Math.Ceiling(timeToLive.TotalSeconds), id, out LeaseRequest grant));

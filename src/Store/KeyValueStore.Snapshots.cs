@@ -18,7 +18,7 @@ public sealed partial class KeyValueStore
     /// <param name="cancellationToken">Cancels the backup between two pieces.</param>
     /// <returns>The revision of the backup.</returns>
     /// <exception cref="StoreException">
-    /// Compacted: the destination took nothing for ten minutes, after which compaction no longer waits. Stopped.
+    /// Compacted: the destination accepted no data for ten minutes, after which compaction no longer waits. Stopped.
     /// </exception>
     /// <exception cref="StoreDiskException">The disk cannot be read.</exception>
     public async ValueTask<Revision> SnapshotAsync(Stream destination, CancellationToken cancellationToken = default)

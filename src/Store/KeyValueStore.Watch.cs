@@ -31,7 +31,7 @@ public sealed partial class KeyValueStore
         WatchChangesOptions? options = null,
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        // etcd's watch takes the empty key for the first possible one, and nothing would ever be heard.
+        // etcd's watch treats the empty key as the smallest possible key, so it would never report anything.
         Refuse(keys == default ? StoreError.EmptyKey : StoreError.None);
         WarnOfPrefix(keys);
         using WatchSubscription subscription = Engine.Watches.Open();
@@ -53,7 +53,7 @@ public sealed partial class KeyValueStore
 
             while (subscription.TryTake(out WatchItem? item))
             {
-                // A consumer that is slower than the writers never has to wait.
+                // Checked here too, because a consumer that is slower than the writers never waits.
                 cancellation.ThrowIfCancellationRequested();
                 if (item is WatchItem.Compacted)
                 {

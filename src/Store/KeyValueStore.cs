@@ -81,11 +81,11 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         _logger?.Opened(Place, Revision.Value);
     }
 
-    /// <summary>The store of a cluster's member, which others open and close.</summary>
+    /// <summary>The store of a cluster member, whose engine is opened and closed elsewhere.</summary>
     /// <param name="directory">Tells the stores of one program apart.</param>
-    /// <param name="options">The logger and the limit of a request.</param>
-    /// <param name="current">The member's engine, which is replaced when it receives the state of another.</param>
-    /// <param name="timeoutMilliseconds">Without a majority no write takes place.</param>
+    /// <param name="options">The logger and the request size limit.</param>
+    /// <param name="current">The member's engine, which is replaced when the member installs a snapshot.</param>
+    /// <param name="timeoutMilliseconds">The timeout of a write, which cannot complete without a quorum.</param>
     internal KeyValueStore(
         string directory, StoreOptions options, Func<StoreEngine> current, long timeoutMilliseconds)
     {
@@ -133,7 +133,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     public static KeyValueStore OpenInMemory(StoreOptions? options = null) =>
         Open(new MemoryDisk(), InMemory(options ?? new StoreOptions()));
 
-    /// <summary>Memory is taken when it is needed: a test may open hundreds of stores.</summary>
+    /// <summary>Memory is allocated on demand, since a test may open hundreds of stores.</summary>
     private static StoreOptions InMemory(StoreOptions options) => options with
     {
         Tuning = options.Tuning with { FirstLogSegmentBytes = LogOptions.SegmentBytesMin },
@@ -169,8 +169,8 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         PutForAsync(new StoreCaller(cancellationToken), key, value, options);
 
     /// <summary>
-    /// The same for code that waits anyway. The calling thread does all the work, so one put after the other is faster
-    /// than with <see cref="PutAsync"/>.
+    /// The synchronous version. The calling thread does all the work, so sequential puts are faster than with
+    /// <see cref="PutAsync"/>.
     /// </summary>
     /// <param name="key">At least one byte.</param>
     /// <param name="value">Any bytes, or none.</param>
@@ -257,7 +257,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     public ValueTask<DeleteResult> DeleteAsync(KeyRange keys, CancellationToken cancellationToken = default) =>
         DeleteForAsync(new StoreCaller(cancellationToken), keys);
 
-    /// <summary>The same on the calling thread, for code that waits anyway.</summary>
+    /// <summary>The synchronous version, which runs on the calling thread.</summary>
     /// <param name="keys">The keys to delete.</param>
     /// <exception cref="StoreException">EmptyKey.</exception>
     public DeleteResult Delete(KeyRange keys) => CallerThread.Wait(DeleteForAsync(StoreCaller.Waiting, keys));
@@ -288,7 +288,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         Transaction transaction, CancellationToken cancellationToken = default) =>
         TransactForAsync(new StoreCaller(cancellationToken), transaction);
 
-    /// <summary>The same on the calling thread, for code that waits anyway.</summary>
+    /// <summary>The synchronous version, which runs on the calling thread.</summary>
     /// <param name="transaction">The conditions and operations.</param>
     /// <exception cref="StoreException">As for <see cref="TransactAsync"/>.</exception>
     public TransactionResult Transact(Transaction transaction) =>
@@ -451,7 +451,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
 
         try
         {
-            // Once, however long the call has to wait for its turn: that may take many reads.
+            // Done only once, however long the call waits for its turn, because it may take many reads.
             ReadOnlyMemory<byte> message = kind == RequestKind.Txn
                 ? engine.Readers.CompareEarly(request.WrittenMemory)
                 : request.WrittenMemory;
@@ -503,7 +503,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private ValueTask<RequestOutcome> BeginAsync(
         StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response, StoreCaller caller)
     {
-        // Users are a server's: whoever can open the directory may do everything.
+        // Authentication applies only to servers: whoever can open the directory may do everything.
         (RequestKind proposed, ReadOnlyMemory<byte> bytes) = engine.State.IsProtected
             ? (RequestKind.Conditional, ConditionalRequest.Of(kind, message.Span))
             : (kind, message);
@@ -515,7 +515,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private static OperationCanceledException NotBegun(StoreCaller caller) =>
         new("canceled before it began: nothing happened", caller.Cancellation);
 
-    /// <summary>A method of its own, so that only those who must wait allocate what is needed for it.</summary>
+    /// <summary>A separate method, so that only callers that must wait allocate the closure.</summary>
     private ValueTask<RequestOutcome> LineUpAsync(
         StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response,
         StoreCaller caller) =>
@@ -530,7 +530,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         }
         catch (Exception thrown)
         {
-            // This may be any thread, and on one of the store's own it would end the process.
+            // This may run on one of the store's own threads, where an exception would end the process.
             _logger?.Failed(thrown, Place);
         }
     }
@@ -553,10 +553,10 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         _ => new StoreException(error),
     };
 
-    /// <summary>The engine does not say why to those who wait while it stops.</summary>
+    /// <summary>The engine does not give the cause to callers that are waiting when it stops.</summary>
     private static bool IsStopped(Exception exception) => exception is StoreException { Error: StoreError.Stopped };
 
-    /// <summary>Without a cause only while the state of another member takes the place of this one's.</summary>
+    /// <summary>The exception has no cause only while a snapshot from another member is being installed.</summary>
     private StoreException Stopped() => new(
         StoreError.Stopped,
         _current().Failure ?? (_isDisposed ? new ObjectDisposedException("", "it was closed") : null));

@@ -46,7 +46,7 @@ public abstract class Operation
 
     private protected abstract void WriteRequest(ProtoBuffer target);
 
-    /// <summary>Puts come by the hundred thousand, so each is one small object.</summary>
+    /// <summary>There may be hundreds of thousands of puts, so each is one small object.</summary>
     private sealed class PutOperation(Bytes key, Bytes value, PutOptions? options) : Operation(OperationKind.Put)
     {
         private protected override void WriteRequest(ProtoBuffer target) =>

@@ -5,7 +5,7 @@ namespace Keelson.Store;
 /// </summary>
 public sealed record OperationResult
 {
-    /// <summary>The result of a put that returns nothing: as most are alike, they share one.</summary>
+    /// <summary>The shared result of all puts that return nothing, which is most of them.</summary>
     internal static readonly OperationResult Nothing = new();
 
     /// <summary>The keys that a get has read, or the previous version of a put if it was requested.</summary>

@@ -1,13 +1,13 @@
 namespace Keelson.Store;
 
-/// <summary>Where a long range is cut into pages.</summary>
+/// <summary>Splits a long range into pages.</summary>
 internal static class PageCut
 {
     public const int FirstSize = 16;
 
     /// <summary>
-    /// Large values may follow small ones, and a page has them all in memory. With more keys in a page, one costs a
-    /// tenth less at most.
+    /// Limits a page's memory, since large values may follow small ones. Larger pages would save at most a tenth per
+    /// key.
     /// </summary>
     private const int SizeMax = 64;
 
@@ -40,7 +40,7 @@ internal static class PageCut
         };
     }
 
-    /// <summary>The part of a range behind one of its keys.</summary>
+    /// <summary>The part of a range after one of its keys.</summary>
     public static KeyRange Behind(KeyRange keys, Bytes key)
     {
         // The next key in order is the same one with a zero byte at its end.

@@ -4,10 +4,7 @@ using Keelson.Base.Identity;
 
 namespace Keelson.Store;
 
-/// <summary>
-/// The text that leads from one page to the next: a version, the revision of the list and the last key, in base64 for
-/// URLs.
-/// </summary>
+/// <summary>A continuation token: a version, the revision of the list and the last key, in base64url.</summary>
 internal static class PageToken
 {
     private const byte Version = 1;
@@ -22,7 +19,7 @@ internal static class PageToken
         return Base64Url.EncodeToString(token);
     }
 
-    /// <returns>False if the text is no token, or leads out of the query's keys.</returns>
+    /// <returns>False if the text is not a token, or points outside the query's keys.</returns>
     public static bool TryContinue(RangeQuery query, string text, out RangeQuery rest)
     {
         rest = query;

@@ -7,5 +7,5 @@ namespace Keelson.Store;
 /// The revision that all pages of the list show. To follow changes, watch from the next one.
 /// </param>
 /// <param name="KeyValues">The keys in ascending order.</param>
-/// <param name="ContinuationToken">Text that leads to the next page; null after the last.</param>
+/// <param name="ContinuationToken">The token for the next page; null on the last page.</param>
 public sealed record RangePage(Revision Revision, IReadOnlyList<KeyValue> KeyValues, string? ContinuationToken);

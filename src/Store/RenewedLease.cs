@@ -22,8 +22,8 @@ public sealed class RenewedLease : IAsyncDisposable
     private readonly CancellationTokenSource _stopped = new();
 
     /// <summary>
-    /// Wakes the renewals on the thread that completes it. A cancelled delay needs one of the thread pool, and a
-    /// program may wait on all of these for the end of its leases.
+    /// Wakes the renewal loop on the thread that completes it. A cancelled delay would need a pool thread, and a
+    /// program may block all of those waiting for its leases to end.
     /// </summary>
     private readonly TaskCompletionSource _ending = new();
     private readonly Task _renewals;
@@ -32,7 +32,7 @@ public sealed class RenewedLease : IAsyncDisposable
 
     /// <param name="store">The store that granted the lease.</param>
     /// <param name="grant">The lease.</param>
-    /// <param name="granted">A time before the store granted it, by the clock's timestamps.</param>
+    /// <param name="granted">A timestamp of the clock from before the store granted the lease.</param>
     /// <param name="time">The clock.</param>
     internal RenewedLease(IKeelsonStore store, LeaseGrant grant, long granted, TimeProvider time)
     {
@@ -68,7 +68,8 @@ public sealed class RenewedLease : IAsyncDisposable
 
         _stopped.Cancel();
         _ending.TrySetResult();
-        // The renewals end only when all who were told of a loss have returned, and one of them may wait for this.
+        // The renewal loop ends only after all callbacks of Lost have returned, and one of them may be waiting for this
+        // call.
         if (!_lost.IsCancellationRequested)
         {
             await _renewals;
@@ -94,7 +95,7 @@ public sealed class RenewedLease : IAsyncDisposable
     /// <summary>The time until the next renewal.</summary>
     private TimeSpan Pause => _hasFailed ? RetryPause : TimeToLive / RenewalsPerLife;
 
-    /// <summary>A time that ends with the lease at the latest.</summary>
+    /// <summary>The given time, capped at what is left of the lease.</summary>
     private TimeSpan LeftOf(TimeSpan time) =>
         TimeSpan.FromTicks(Math.Clamp(Left.Ticks, 0, Math.Min(time.Ticks, WaitMax.Ticks)));
 
@@ -116,7 +117,6 @@ public sealed class RenewedLease : IAsyncDisposable
         }
     }
 
-    /// <returns>False if the lease has ended. An error is no end: there may be time for another attempt.</returns>
     private async Task SleepAsync(TimeSpan time)
     {
         using var over = new CancellationTokenSource();
@@ -125,9 +125,10 @@ public sealed class RenewedLease : IAsyncDisposable
         _stopped.Token.ThrowIfCancellationRequested();
     }
 
+    /// <returns>False if the lease has ended. True after an error: there may be time for another attempt.</returns>
     private async Task<bool> TryRenewAsync()
     {
-        // The new life is counted from before the call, so that it never ends later here than in the store.
+        // The new TTL is counted from before the call, so that it never ends later here than in the store.
         long began = _time.GetTimestamp();
         using var deadline = new CancellationTokenSource(LeftOf(Left), _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _stopped.Token);

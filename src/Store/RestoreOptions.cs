@@ -22,10 +22,10 @@ public sealed record RestoreOptions
     /// </summary>
     public long RevisionBump { get; init; }
 
-    /// <summary>Receives the number of restored bytes and of all bytes of the backup from time to time.</summary>
+    /// <summary>Periodically receives the number of restored bytes and the total size of the backup.</summary>
     public IProgress<(long Done, long Total)>? Progress { get; init; }
 
-    /// <summary>How long each lease lives at least, while its owner renews it elsewhere.</summary>
+    /// <summary>The minimum time to live of each restored lease, while its owner still renews it elsewhere.</summary>
     internal long LeaseSecondsMin { get; init; }
 
     internal EngineTuning Tuning { get; init; } = EngineTuning.Default;

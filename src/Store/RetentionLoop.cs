@@ -8,13 +8,13 @@ namespace Keelson.Store;
 /// <param name="store">The store.</param>
 /// <param name="retention">How long revisions stay readable at least.</param>
 /// <param name="time">The clock.</param>
-/// <param name="logger">Hears of revisions that stay until the next look, and why; null for nobody.</param>
+/// <param name="logger">Logs a failed compaction, whose revisions stay until the next check; optional.</param>
 internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, TimeProvider time, StoreLogger? logger)
 {
-    /// <summary>The time that revisions stay readable is kept to an eighth, or to a day.</summary>
+    /// <summary>Retention is accurate to an eighth of its length, or to a day if that is less.</summary>
     private const int LooksPerPeriod = 8;
 
-    /// <summary>Begins on a thread of the pool, which keeps nothing of the caller's context.</summary>
+    /// <summary>Starts on a pool thread, so that nothing of the caller's context is captured.</summary>
     /// <returns>Cancelled by whoever closes the store.</returns>
     public static CancellationTokenSource Start(IKeelsonStore store, TimeSpan retention, StoreLogger? logger)
     {
@@ -27,12 +27,12 @@ internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, Tim
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        // Each run of the program may be shorter than that.
+        // Compact at the start too: every run of the program may be shorter than the retention.
         await CompactAsync(() => (store as KeyValueStore)?.FindRevision(retention) ?? default, stopping);
         var pause = TimeSpan.FromTicks(
             Math.Clamp(retention.Ticks / LooksPerPeriod, TimeSpan.TicksPerMillisecond, TimeSpan.TicksPerDay));
         long looks = ((retention.Ticks - 1) / pause.Ticks) + 1;
-        // What was the newest revision at each look: the first one is old enough when the queue is full.
+        // The newest revision at each check. The first one is old enough when the queue is full.
         var seen = new Queue<Revision>([store.Revision]);
         while (true)
         {

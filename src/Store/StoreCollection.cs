@@ -26,24 +26,22 @@ public sealed class StoreCollection<T>
         _serializer = serializer;
     }
 
-    /// <summary>All keys of the collection as the store has them, for a watch or a deletion.</summary>
+    /// <summary>The range of the collection's full keys, for a watch or a deletion.</summary>
     public KeyRange Keys => KeyRange.Prefix(_prefix);
 
-    /// <summary>A key as the store has it, for conditions and operations of a transaction.</summary>
+    /// <summary>The full key with the prefix, for conditions and operations of a transaction.</summary>
     /// <param name="key">At least one byte.</param>
     /// <exception cref="StoreException">EmptyKey.</exception>
     public Bytes KeyOf(Bytes key) =>
         key.IsEmpty ? throw new StoreException(StoreError.EmptyKey) : (byte[])[.. _prefix.Span, .. key.Span];
 
-    /// <summary>The way back from <see cref="KeyOf"/>, for what was read or watched through the store.</summary>
-    /// <exception cref="ArgumentException">The key is none of this collection.</exception>
+    /// <summary>The inverse of <see cref="KeyOf"/>, for keys that were read or watched through the store.</summary>
+    /// <exception cref="ArgumentException">The key is not in this collection.</exception>
     public Bytes NameOf(KeyValue found) => found.Key.Span.StartsWith(_prefix.Span)
         ? new Bytes(found.Key.Memory[_prefix.Length..])
         : throw new ArgumentException($"expected a key below {_prefix}, found {found.Key}", nameof(found));
 
-    /// <summary>
-    /// A value as the store has it, for operations of a transaction; <see cref="Read"/> is the way back.
-    /// </summary>
+    /// <summary>The serialized value, for operations of a transaction; <see cref="Read"/> is the inverse.</summary>
     public Bytes ValueOf(T value) => _serializer.Serialize(value);
 
     /// <summary>Reads a value; null, or the default of a value type, if the key does not exist.</summary>
@@ -59,7 +57,7 @@ public sealed class StoreCollection<T>
     }
 
     /// <summary>The value of a key of this collection that was read or watched through the store.</summary>
-    /// <exception cref="JsonException">It is no JSON of this type; the message names the key.</exception>
+    /// <exception cref="JsonException">The value is not JSON of this type; the message names the key.</exception>
     public T Read(KeyValue found)
     {
         try
@@ -87,7 +85,7 @@ public sealed class StoreCollection<T>
     /// </summary>
     /// <param name="key">At least one byte.</param>
     /// <param name="factory">
-    /// Makes the value. Callers at the same time may each run theirs; one result is stored.
+    /// Creates the value. Concurrent callers may each run their factory; one result is stored.
     /// </param>
     /// <param name="options">Null for a put without a lease.</param>
     /// <param name="cancellationToken">Cancels the factory and the wait; the key may still be created.</param>

@@ -77,7 +77,7 @@ public enum StoreError
     Canceled,
 
     /// <summary>
-    /// The settings under which the request was decided on have changed: nothing happened. Only in a server.
+    /// The settings that the request was checked against have changed, and it had no effect. Only in a server.
     /// </summary>
     ConditionFailed,
 }

@@ -2,7 +2,7 @@ using Keelson.Base.Identity;
 
 namespace Keelson.Store;
 
-/// <summary>A held lock. Disposing it lets the next one in.</summary>
+/// <summary>A held lock. Disposing it releases it to the next waiter.</summary>
 public sealed class StoreLock : IAsyncDisposable
 {
     private readonly RenewedLease _lease;
@@ -27,7 +27,8 @@ public sealed class StoreLock : IAsyncDisposable
     public CancellationToken Lost => _lease.Lost;
 
     /// <summary>
-    /// For <see cref="Transaction.When"/>: holds as long as the lock does. A write under it can never come too late.
+    /// A condition for <see cref="Transaction.When"/> that is true while the lock is held. A write guarded by it cannot
+    /// take effect after the lock was lost.
     /// </summary>
     public Condition StillHeld => Condition.Create(Key, Comparison.Equal, FencingToken);
 

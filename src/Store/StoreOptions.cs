@@ -98,11 +98,10 @@ public sealed record StoreOptions
 
     /// <summary>
     /// Called once with the cause when the store stops: a failed write or sync, damage, or a bug. The default ends the
-    /// process, so that whoever started it starts it again; not so for a store in memory or of
-    /// <c>AddKeelsonStore</c>. With a handler that returns the program goes on, and every later call ends with a
-    /// <see cref="StoreException"/>, because a store that continued after a failed sync would lose data. The handler
-    /// must not block until the store is closed, because that waits for the thread that makes this call. What it
-    /// throws is logged.
+    /// process, so that its supervisor restarts it, except for a store in memory or one from <c>AddKeelsonStore</c>. If
+    /// the handler returns, the program continues, and every later call ends with a <see cref="StoreException"/>,
+    /// because a store that continued after a failed sync would lose data. The handler must not block until the store
+    /// is closed, because that waits for the thread that makes this call. Exceptions from it are logged.
     /// </summary>
     public Action<Exception> Failed
     {
@@ -113,13 +112,15 @@ public sealed record StoreOptions
     /// <summary>These options for an owner that reports a failure itself, unless there is a handler.</summary>
     internal StoreOptions SurvivingFailure() => _failed is null ? this with { Failed = static _ => { } } : this;
 
-    /// <summary>Options are copied and read without loading the logging library, which a program may lack.</summary>
+    /// <summary>
+    /// Untyped, so that options can be copied and read without loading the logging library, which a program may lack.
+    /// </summary>
     internal object? UntypedLoggerFactory { get; private init; }
 
     /// <summary>
     /// These options for a process with limited memory. Below 2 GiB the caches are smaller, checkpoints are more
     /// frequent (changes since the last one are in memory) and fewer requests may wait. With any limit, the response to
-    /// a write (prev_kvs, the ranges of a transaction) is given up above an eighth of the memory. This suits a process
+    /// a write (prev_kvs, the ranges of a transaction) is dropped above an eighth of the memory. This suits a process
     /// with little else in memory; <c>GC.GetGCMemoryInfo().TotalAvailableMemoryBytes</c> returns the limit of a
     /// container.
     /// </summary>

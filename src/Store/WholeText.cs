@@ -11,7 +11,7 @@ internal static class WholeText
     private static readonly UTF8Encoding Strict =
         new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <exception cref="ArgumentException">The text has half of a character.</exception>
+    /// <exception cref="ArgumentException">The text has an unpaired surrogate.</exception>
     public static byte[] Encode(string text)
     {
         try

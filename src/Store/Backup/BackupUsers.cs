@@ -1,7 +1,7 @@
 namespace Keelson.Store.Backup;
 
-/// <summary>Who may do what, as a backup has it.</summary>
-/// <param name="AreEnabled">Whether only users may do anything.</param>
+/// <summary>The users and roles in a backup.</summary>
+/// <param name="AreEnabled">Whether authentication is enabled.</param>
 /// <param name="Revision">etcd's auth revision; null if the file has none.</param>
 /// <param name="Users">Names in ascending order, each with an authpb.User.</param>
 /// <param name="Roles">The same with authpb.Role.</param>

@@ -73,7 +73,7 @@ internal sealed class BoltWriter : IDisposable
     {
         if (_trailer is null)
         {
-            // The metas are correct only if the source returned the same entries in both readings.
+            // The metas are correct only if the source returned the same entries in both passes.
             Invariant.Require(_assembly.Layout == _layout);
             _trailer = _hash.GetHashAndReset();
         }

@@ -7,7 +7,7 @@ internal interface IBoltCursor
     ReadOnlySpan<byte> Key { get; }
 
     /// <summary>
-    /// The length of the current value. Both readings need it, so it should be known without the value.
+    /// The length of the current value. Both passes need it, so it should be known without the value.
     /// </summary>
     int ValueLength { get; }
 

@@ -63,7 +63,7 @@ internal sealed class SnapshotReader
     public SnapshotVersions OpenVersions() => new(_bolt.OpenBucket(EtcdBuckets.Key), _name);
 
     /// <summary>Reads the whole file and compares its checksum.</summary>
-    /// <param name="betweenReads">May throw to end it: a large file takes minutes.</param>
+    /// <param name="betweenReads">May throw to cancel: a large file takes minutes.</param>
     /// <exception cref="StoreDamageException">The checksum is missing or differs.</exception>
     public void VerifyTrailer(Action? betweenReads = null)
     {

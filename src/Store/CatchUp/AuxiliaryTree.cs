@@ -1,6 +1,6 @@
 namespace Keelson.Store.CatchUp;
 
-/// <summary>The trees of a state beside that of the keys; the values are on the wire.</summary>
+/// <summary>The trees of a state other than the tree of keys; the values are on the wire.</summary>
 internal enum AuxiliaryTree : byte
 {
     Leases = 1,

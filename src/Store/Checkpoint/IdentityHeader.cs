@@ -6,7 +6,7 @@ namespace Keelson.Store.Checkpoint;
 
 /// <summary>
 /// The start of a server's file "identity", which is the same in every version (docs/formats/identity.md). A newer
-/// program raises the version to keep out those that would misread its directory, so each start looks at it.
+/// program raises the version to keep out older ones that would misread its directory, so each start checks it.
 /// </summary>
 internal static class IdentityHeader
 {
@@ -19,7 +19,7 @@ internal static class IdentityHeader
     /// <summary>Enough for whatever newer programs may add; the checksum is over all of it.</summary>
     private const int FileBytesMax = 1 << 20;
 
-    /// <summary>For who needs nothing else of it. Damage matters only to a server.</summary>
+    /// <summary>For callers that need only the version check. Damage to the file matters only to a server.</summary>
     /// <exception cref="StoreVersionException">A newer program wrote it.</exception>
     public static void RefuseNewer(IDisk disk) => _ = IsKnown(Read(disk));
 
@@ -36,7 +36,7 @@ internal static class IdentityHeader
         return bytes[..file.Read(0, bytes)];
     }
 
-    /// <summary>False for bytes that are no identity, or a damaged one.</summary>
+    /// <summary>False if the bytes are not an identity file, or are damaged.</summary>
     /// <exception cref="StoreVersionException">A newer program wrote it.</exception>
     public static bool IsKnown(ReadOnlySpan<byte> bytes) =>
         bytes.Length >= VersionOffset + sizeof(int)

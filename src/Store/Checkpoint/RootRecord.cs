@@ -78,7 +78,7 @@ internal sealed record RootRecord
         };
     }
 
-    /// <summary>Reads what is the same in all versions; false when the slot holds no whole header.</summary>
+    /// <summary>Reads the header, which is the same in all versions; false if it is incomplete or damaged.</summary>
     public static bool TryReadHeader(ReadOnlySpan<byte> slot, out int version, out long sequence)
     {
         version = 0;

@@ -3,8 +3,8 @@ using Keelson.Base.Identity;
 namespace Keelson.Store.History;
 
 /// <summary>
-/// Where the changes of a cached block begin. Without it a reader of one change walks through those before it, and each
-/// is in memory that it has to wait for. For the same reason all is in one array.
+/// The offsets of the changes in a cached block. Without them, reading one change means walking past all earlier ones,
+/// with a CPU cache miss for each. For the same reason everything is in one array.
 /// </summary>
 internal readonly struct BlockIndex
 {
@@ -43,7 +43,7 @@ internal readonly struct BlockIndex
     }
 
     /// <summary>
-    /// The offset of the change in the block; 0 if it is not there, since a walk from the start tells what is wrong.
+    /// The offset of the change in the block; 0 if it is missing, so that a walk from the start reports the fault.
     /// </summary>
     public int Find(ChangeRevision revision)
     {

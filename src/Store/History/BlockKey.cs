@@ -7,9 +7,7 @@ namespace Keelson.Store.History;
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct BlockKey(ulong Segment, int Offset)
 {
-    /// <summary>
-    /// For dictionaries: their default one is made by reflection, and then waits for the runtime's compiler.
-    /// </summary>
+    /// <summary>For dictionaries: the default comparer is created by reflection and has to be JIT-compiled.</summary>
     public static IEqualityComparer<BlockKey> Comparer { get; } = new ByValue();
 
     private sealed class ByValue : IEqualityComparer<BlockKey>

@@ -13,7 +13,7 @@ namespace Keelson.Store.History;
 /// </remarks>
 internal sealed class HistoryAhead(EpochGate epochs, int chunkBytes)
 {
-    // Readers use a whole array, which never changes.
+    // Copy-on-write: the array that a reader has loaded never changes.
     private HistoryChunk[] _chunks = [];
     private int _taken;
 
@@ -50,7 +50,7 @@ internal sealed class HistoryAhead(EpochGate epochs, int chunkBytes)
         return !rest.IsEmpty;
     }
 
-    /// <summary>Removes the oldest frame, which the history has by now. Owner only.</summary>
+    /// <summary>Removes the oldest frame, once it is in the history. Owner only.</summary>
     public void Drop()
     {
         HistoryChunk first = _chunks[0];

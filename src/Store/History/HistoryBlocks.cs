@@ -17,11 +17,11 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     private const long RetiredBytesMax = 4 << 20;
 
     /// <summary>
-    /// When one block in so many of a segment was read by itself, in whatever order, the others will probably follow.
+    /// Once one in this many blocks of a segment was read singly, in any order, the others will probably be read too.
     /// </summary>
     private const int BlocksPerSingleRead = 16;
 
-    /// <summary>Blocks that are read together then, if they are small.</summary>
+    /// <summary>The number of blocks that are then read together, if they are small.</summary>
     private const int BlocksOfRun = 12;
 
     private readonly HistoryFiles _files = new(disk, options.OpenFilesMax);
@@ -152,7 +152,7 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
             stop = EndOf(index, last, end);
         }
 
-        // Always the same memory: new pages would cost the first scan of a program more than the reading.
+        // Pooled, because page faults on fresh memory would cost a program's first scan more than the read itself.
         byte[] run = BytePool.Rent(stop - start);
         if (TryFetch(segment, start, run.AsSpan(0, stop - start)))
         {
@@ -167,7 +167,7 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         HistorySegment segment, SparseIndexView index, (int First, int Last) entries, int end, byte[] run)
     {
         int start = StartOf(index, entries.First);
-        // The allocator gives this memory out again, for the blocks.
+        // Pre-faults memory that the allocator then reuses for the blocks.
         NativeBlock.AllocateMapped(EndOf(index, entries.Last, end) - start).Free();
         for (int at = entries.First; at <= entries.Last; at++)
         {
@@ -209,7 +209,7 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     }
 
     /// <summary>
-    /// False if some of it cannot be read. The block that is wanted may be another one, and is then read by itself.
+    /// False if part of it cannot be read. The wanted block may be unaffected, and is then read by itself.
     /// </summary>
     private bool TryFetch(HistorySegment segment, int offset, Span<byte> destination)
     {

@@ -26,9 +26,7 @@ internal static class HistoryFrameLayout
     public const int ClusterTimeOffset = 16;
     public const int ChainHashOffset = 24;
 
-    /// <summary>
-    /// More than any request that a server accepts, and less than the offsets in a segment can count.
-    /// </summary>
+    /// <summary>Above any request that a server accepts, and small enough for a segment's offsets.</summary>
     public const int PayloadBytesMax = 1 << 28;
 
     /// <summary>Writes all of the header but the checksum.</summary>

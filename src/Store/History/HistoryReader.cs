@@ -20,7 +20,7 @@ internal ref struct HistoryReader
     public HistoryReader(HistoryStore history)
     {
         _history = history;
-        // In this order: what has left the first is in the second.
+        // Load in this order: a frame that has left Ahead is then in the view.
         _ahead = history.Ahead.Chunks;
         _view = history.View;
         _segment = -1;

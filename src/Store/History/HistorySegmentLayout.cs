@@ -59,7 +59,7 @@ internal static class HistorySegmentLayout
 
     /// <summary>
     /// The version of this segment's header; 0 if it is damaged or of version 1. From version 2 on the checksum covers
-    /// the version, too: the bytes from there to the checksum, then those behind it.
+    /// the version, too: the bytes from the version to the checksum, then those after it.
     /// </summary>
     public static int VersionOf(ReadOnlySpan<byte> header, ulong segment)
     {

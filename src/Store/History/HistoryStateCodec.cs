@@ -86,7 +86,7 @@ internal static class HistoryStateCodec
     }
 
     /// <summary>
-    /// Reads the segments alone: the index of the open one is much larger. False when the bytes are none of these.
+    /// Reads only the segment table and skips the open segment's much larger index. False if the bytes are invalid.
     /// </summary>
     public static bool TryDecodeSegments(ReadOnlySpan<byte> message, out List<SegmentState> segments)
     {

@@ -178,7 +178,7 @@ internal sealed class HistoryStore : IDisposable
             return;
         }
 
-        // A segment may end within a revision, and its end is known by the revision only.
+        // A segment may end within a revision, and only the main revision of its last frame is known.
         _last = _segment is null ? default : _last;
         frame.KeyValue.CopyTo(Append(frame.Revision, frame.Flags, frame.KeyValue.Length));
     }

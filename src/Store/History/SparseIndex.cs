@@ -15,7 +15,9 @@ internal sealed class SparseIndex(int strideBytes)
     private int _count;
     private int _lastOffset;
 
-    /// <summary>Goes on from the entries of a root, which are not changed: the next one needs a larger array.</summary>
+    /// <summary>
+    /// Continues from a root's entries without changing them: the next entry allocates a larger array.
+    /// </summary>
     public static SparseIndex Of(byte[] entries, int strideBytes)
     {
         var view = new SparseIndexView(entries);

@@ -9,8 +9,8 @@ namespace Keelson.Store.Host;
 public sealed class SystemRandom : IRandom
 {
     /// <summary>
-    /// A new Guid's bits are those of the system's generator. RandomNumberGenerator returns the same, but loads OpenSSL
-    /// for it, which takes a short program ten milliseconds.
+    /// A new Guid's bits come from the system's generator. RandomNumberGenerator is equivalent but loads OpenSSL, which
+    /// costs a short-lived program ten milliseconds.
     /// </summary>
     public ulong Next()
     {

@@ -15,8 +15,8 @@ internal static class CleanShutdownMarker
     public const string FileName = "log-end";
 
     /// <summary>
-    /// Writes the file and makes it durable. Nothing may be written to the log afterwards. A file of an earlier stop
-    /// still holds: nothing was written since.
+    /// Writes the file and makes it durable. Nothing may be written to the log afterwards. A file from an earlier stop
+    /// is still valid, since nothing was written after it.
     /// </summary>
     public static void Write(IDisk disk, LogAppender log)
     {
@@ -64,7 +64,7 @@ internal static class CleanShutdownMarker
         }
     }
 
-    // Without LINQ, which a short program would have to load for this.
+    // Avoids LINQ, which a short-lived program would have to load just for this.
     private static bool IsIn(IDisk disk)
     {
         foreach (string name in disk.List())

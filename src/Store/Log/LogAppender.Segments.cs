@@ -13,7 +13,7 @@ internal sealed partial class LogAppender
     /// <summary>The number of unneeded segments that are always kept for recycling.</summary>
     private const int SpareSegmentsMin = 2;
 
-    /// <summary>The least that a segment counts for a recovery: see <see cref="FullSegmentsNeeded"/>.</summary>
+    /// <summary>The minimum recovery cost of a segment: see <see cref="FullSegmentsNeeded"/>.</summary>
     private const double SmallSegmentCost = 0.25;
 
     private readonly List<LogSegment> _segments = [];
@@ -39,9 +39,9 @@ internal sealed partial class LogAppender
     public int SegmentsNeeded { get; private set; } = 1;
 
     /// <summary>
-    /// What these cost a recovery, in segments of the maximum size. A small one counts as a quarter, because opening it
-    /// costs something too. One that was written when segments were larger counts as one: the last ones stay until
-    /// something is written, which must not wait for that.
+    /// The cost of recovering these segments, in segments of the maximum size. A small one counts as a quarter, because
+    /// opening it has a cost too. One from when the maximum was larger counts as only one: the last segments stay until
+    /// the next write, so that write must not wait for them to be freed.
     /// </summary>
     public double FullSegmentsNeeded { get; private set; }
 
@@ -89,7 +89,7 @@ internal sealed partial class LogAppender
     /// </summary>
     public void KeepSpare(int count) => _spareMax = Math.Max(count, SpareSegmentsMin);
 
-    /// <summary>Bytes of all segment files, those for later included.</summary>
+    /// <summary>The size of all segment files, including prepared and spare ones.</summary>
     public long FileBytes
     {
         get
@@ -132,7 +132,7 @@ internal sealed partial class LogAppender
         _segments.RemoveRange(0, _segments.Count - 1);
         foreach (string name in disk.List())
         {
-            // Also those for which there is work that nobody does any more.
+            // This includes files whose pending segment work will never run.
             if (LogSegmentName.TryParse(name, out long number) && number != last.Number)
             {
                 disk.Delete(name);
@@ -168,8 +168,8 @@ internal sealed partial class LogAppender
     }
 
     /// <summary>
-    /// The disk has no room for a prewritten segment: recycles one that was freed meanwhile, if there is any, or
-    /// prepares the smallest that will do, from the disk's reserve if there is nothing else to write to.
+    /// Called when the disk has no room for a prewritten segment. Recycles one that was freed meanwhile, or else
+    /// prepares the smallest sufficient one, using the disk reserve if there is no other segment to write to.
     /// </summary>
     public LogSegmentWork RecycleInstead(LogSegmentWork prewrite)
     {
@@ -224,8 +224,9 @@ internal sealed partial class LogAppender
     }
 
     /// <summary>
-    /// Takes over the files of a log that ended in order. Those after the chain must be gone before a later segment is
-    /// written to, or recovery would take them for the end of the log; the last one becomes that segment.
+    /// Takes over the files of a log that was shut down cleanly. Those after the chain must be gone before a later
+    /// segment is written to, or recovery would take them for the end of the log; the last one is reused as that
+    /// segment.
     /// </summary>
     internal void AdoptUnused(List<LogSegment> before, List<LogSegment> after, long numberLast)
     {
@@ -257,8 +258,8 @@ internal sealed partial class LogAppender
     }
 
     /// <summary>
-    /// Twice the current size if the log filled the segment before. A segment that a start began says nothing about the
-    /// log's growth, and a program that is started often keeps a small log.
+    /// Twice the current size if the log filled the previous segment. A segment begun by a restart says nothing about
+    /// the log's growth, so a program that is started often keeps a small log.
     /// </summary>
     private int NextSegmentBytes
     {

@@ -9,7 +9,7 @@ namespace Keelson.Store.Log;
 /// </summary>
 internal sealed class LogReader : IDisposable
 {
-    /// <summary>A start reads only the first block of most segments; whoever reads on gets more at once.</summary>
+    /// <summary>A start reads only the first block of most segments. Further reads use a larger window.</summary>
     private const int FirstWindowBytes = LogOptions.BlockBytes;
 
     private const int WindowBytes = 1 << 18;
@@ -79,7 +79,7 @@ internal sealed class LogReader : IDisposable
         return _buffer.Span.Slice(within, Math.Min(count, _windowLength - within));
     }
 
-    /// <summary>May be called again: whoever cannot open the next segment disposes of this one twice.</summary>
+    /// <summary>Idempotent: a caller that fails to open the next segment disposes of this reader twice.</summary>
     public void Dispose()
     {
         _file.Dispose();
@@ -93,8 +93,8 @@ internal sealed class LogReader : IDisposable
     }
 
     /// <summary>
-    /// A newer program's record must not pass for the end of the log. What a recycled file still holds names another
-    /// segment, and a value that looks like a record cannot name this segment's incarnation.
+    /// A newer program's record must not be taken for the end of the log. There are no false matches: old records in a
+    /// recycled file name another segment, and a value that looks like a record cannot know this segment's incarnation.
     /// </summary>
     private void RefuseNewer(in LogRecordHeader header)
     {

@@ -65,8 +65,8 @@ internal readonly record struct LogRecordHeader
     }
 
     /// <summary>
-    /// Reads a header; false unless it is whole, undamaged and of a known version. Of a newer one, version, segment and
-    /// incarnation are set.
+    /// Reads a header; false unless it is whole, undamaged and of a known version. For a newer version, only version,
+    /// segment and incarnation are set.
     /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out LogRecordHeader header)
     {

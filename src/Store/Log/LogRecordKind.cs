@@ -2,7 +2,7 @@ namespace Keelson.Store.Log;
 
 internal enum LogRecordKind : byte
 {
-    /// <summary>The first record of a segment, and of no other place.</summary>
+    /// <summary>The first record of every segment; it appears nowhere else.</summary>
     SegmentStart = 1,
 
     /// <summary>An entry: a batch of requests, or a configuration change.</summary>

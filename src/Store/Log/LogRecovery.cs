@@ -22,8 +22,8 @@ namespace Keelson.Store.Log;
 internal sealed class LogRecovery
 {
     /// <summary>
-    /// A longer log is continued at once. Only a later segment proves that the old ones may go, and with many of them
-    /// the first write would wait for that.
+    /// A longer log gets its next segment right at the start. Old segments can be freed only once a later one exists,
+    /// and with many of them the first write would wait for that.
     /// </summary>
     private const int UntouchedSegmentsMax = 2;
 
@@ -67,8 +67,8 @@ internal sealed class LogRecovery
     public LogAppender? Appender { get; }
 
     /// <summary>
-    /// Whether the previous process has said that nothing was in flight when it stopped. All that it wrote before is
-    /// durable then, roots included.
+    /// Whether the previous process recorded that nothing was in flight when it stopped. Everything it wrote is then
+    /// durable, including the roots.
     /// </summary>
     public bool IsAfterCleanStop => _scan.NextHeader is { } next && _scan.Tail.IsContinuedBy(next);
 
@@ -212,7 +212,8 @@ internal sealed class LogRecovery
         }
         else
         {
-            // Also makes a rename durable that the previous process did not sync. A new segment has done that, too.
+            // Also makes a rename durable that the previous process did not sync. Creating a segment has already done
+            // so.
             _disk.Sync();
         }
 

@@ -23,7 +23,7 @@ namespace Keelson.Store.Log;
 internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
 {
     private readonly List<long> _numbers = [];
-    // With room from the start: an empty collection of structs waits for the runtime's compiler.
+    // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
     private readonly List<LogExtent> _writes = new(4);
     private SequenceNumber _watermark;
     private string _endFile = LogSegmentName.Of(1);

@@ -18,7 +18,7 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
     public string Name => LogSegmentName.Of(Number);
 
     /// <summary>
-    /// Whether this process has nothing to write to before it. Then it may use the disk's reserve, or not even a
+    /// Whether this process has no other segment to write to. It may then use the disk reserve; otherwise not even a
     /// deletion could free space.
     /// </summary>
     public bool IsFirst { get; init; }

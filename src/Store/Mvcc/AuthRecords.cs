@@ -5,22 +5,22 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// Users and roles as settings (docs/formats/batch.md). One that is larger than a setting may be lies in pieces, and
-/// its own setting only says how many there are. Programs from before there were pieces take that for a user or role
-/// without any rights.
+/// Stores users and roles as settings (docs/formats/batch.md). One that exceeds the size limit of a setting is split
+/// into pieces, and its own setting holds only their count. Older programs that do not know pieces read that as a user
+/// or role without permissions.
 /// </summary>
 internal static class AuthRecords
 {
-    /// <summary>That of authpb.User and authpb.Role.</summary>
+    /// <summary>The same in authpb.User and authpb.Role.</summary>
     private const int NameField = 1;
 
-    /// <summary>Beside etcd's fields.</summary>
+    /// <summary>A field number that etcd does not use.</summary>
     private const int PiecesField = 100;
 
-    /// <summary>Before the name of the setting whose piece it is, and the piece's number.</summary>
+    /// <summary>The prefix of a piece's name. The name of its setting and the piece's number follow.</summary>
     public static ReadOnlySpan<byte> Pieces => "auth/piece/"u8;
 
-    /// <summary>Whether the name leaves room for what must be in one setting.</summary>
+    /// <summary>Whether the name is short enough for the part that cannot be split to fit in one setting.</summary>
     public static bool CanWrite(ReadOnlySpan<byte> setting, byte[]? record) =>
         !IsInPieces(record) || SayPieces(setting, int.MaxValue).Length <= TreeEntry.PayloadBytesMax;
 
@@ -28,9 +28,9 @@ internal static class AuthRecords
 
     /// <summary>Adds a user or role to a Settings request.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="setting">The name, with what stands before it.</param>
+    /// <param name="setting">The setting's name, including its prefix.</param>
     /// <param name="record">Null to remove it.</param>
-    /// <param name="pieces">The names of all pieces that there are.</param>
+    /// <param name="pieces">The names of all existing pieces.</param>
     public static void Write(
         ProtoBuffer request, ReadOnlySpan<byte> setting, byte[]? record, IEnumerable<byte[]> pieces)
     {
@@ -71,7 +71,7 @@ internal static class AuthRecords
                 continue;
             }
 
-            // Their numbers are in the order of the names. An older program may have written the user or role since.
+            // Pieces sort by their numbers. An older program may have overwritten the user or role since.
             byte[][] own = [.. pieces.Where(piece => IsPieceOf(name, piece.Name)).Select(static piece => piece.Value)];
             bool isJoined = own.Length > 0 && value.AsSpan().SequenceEqual(SayPieces(name, own.Length));
             yield return (name, isJoined ? [.. own.SelectMany(static piece => piece)] : value);
@@ -88,7 +88,7 @@ internal static class AuthRecords
     private static bool IsPieceOf(ReadOnlySpan<byte> setting, ReadOnlySpan<byte> piece) =>
         piece.Length == Pieces.Length + setting.Length + sizeof(int) && piece[Pieces.Length..].StartsWith(setting);
 
-    /// <summary>A user or role of this name, whose pieces have the rest.</summary>
+    /// <summary>The placeholder for a user or role that is stored in pieces: its name and their count.</summary>
     private static byte[] SayPieces(ReadOnlySpan<byte> setting, int count)
     {
         int prefix = setting.StartsWith(AuthSettings.Users) ? AuthSettings.Users.Length : AuthSettings.Roles.Length;

@@ -6,7 +6,8 @@ internal static class BatchLayout
     public const byte Version = 2;
 
     /// <summary>
-    /// A batch with a conditional request. Programs that do not know these refuse it; they would pass the request over.
+    /// The version of a batch with a conditional request, so that older programs refuse the batch instead of skipping
+    /// the request.
     /// </summary>
     public const byte ConditionalVersion = 3;
 

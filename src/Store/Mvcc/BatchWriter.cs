@@ -69,7 +69,7 @@ internal sealed class BatchWriter(int bytesMax = BatchLayout.BatchBytesMax)
     public static void Stamp(Span<byte> batch, long clusterTimeMilliseconds) =>
         BinaryPrimitives.WriteInt64LittleEndian(batch[BatchLayout.ClusterTimeOffset..], clusterTimeMilliseconds);
 
-    /// <summary>The first version that has such requests.</summary>
+    /// <summary>The oldest batch version that supports this request.</summary>
     private static byte VersionOf(RequestKind kind, ReadOnlySpan<byte> request) =>
         kind != RequestKind.Conditional ? BatchLayout.Version
         : LeaseConditions.AreIn(request) ? BatchLayout.LeaseConditionalVersion

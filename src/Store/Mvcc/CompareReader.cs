@@ -46,7 +46,7 @@ internal sealed class CompareReader(PageStore pages, HistoryStore history)
         return _versions.MoveNext(interval, out _);
     }
 
-    /// <summary>Whether the key that did not satisfy the compare before does not do so now either.</summary>
+    /// <summary>Whether the key that failed the compare earlier still fails it.</summary>
     private bool IsException(ReadView view, scoped in Compare compare) =>
         compare.Interval.Contains(compare.Exception)
         && _versions.TryGetNewest(view, compare.Exception, out VersionEntry entry)
@@ -69,7 +69,9 @@ internal sealed class CompareReader(PageStore pages, HistoryStore history)
         return true;
     }
 
-    /// <summary>The same when all keys that have not changed since a revision are known to satisfy it.</summary>
+    /// <summary>
+    /// Like <c>Holds</c>, when all keys that have not changed since a revision are known to satisfy the compare.
+    /// </summary>
     private bool HoldsForChanged(ReadView view, scoped in Compare compare)
     {
         long known = pages.Revisions.At(new Revision(compare.HoldsAt));

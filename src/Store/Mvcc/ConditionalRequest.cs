@@ -3,7 +3,7 @@ using Keelson.Base.Codec;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// A request that is applied only if certain settings still have the values under which it was decided on
+/// A request that is applied only if certain settings still have the values that it was checked against
 /// (docs/formats/batch.md).
 /// </summary>
 internal ref struct ConditionalRequest
@@ -60,7 +60,7 @@ internal ref struct ConditionalRequest
         return encoded;
     }
 
-    /// <summary>What a request does, with or without conditions.</summary>
+    /// <summary>The kind of a request; for a conditional one, the kind of the request inside.</summary>
     public static RequestKind KindOf(RequestKind kind, ReadOnlySpan<byte> request) =>
         kind == RequestKind.Conditional && TryParse(request, out ConditionalRequest conditional)
             ? conditional.Kind

@@ -89,7 +89,7 @@ internal sealed class DeleteRangeApplier(
         return deleted;
     }
 
-    /// <summary>Records the deletion of the key that the walk has reached everywhere but in the tree of keys.</summary>
+    /// <summary>Records the deletion of the walk's current key everywhere except in the tree of keys.</summary>
     private void Delete(VersionEntry entry, ChangeRevision change, ProtoBuffer? previous)
     {
         WritePrevious(entry, previous);
@@ -113,7 +113,7 @@ internal sealed class DeleteRangeApplier(
         return key;
     }
 
-    /// <summary>Once the response has been given up, the values are not even read.</summary>
+    /// <summary>Once the response has been dropped, the values are not even read.</summary>
     private void WritePrevious(VersionEntry entry, ProtoBuffer? previous)
     {
         if (previous is { IsOverflown: false })

@@ -21,7 +21,7 @@ internal sealed class EarlyCompares(PageStore pages, HistoryStore history)
     private ReadView _view;
     private bool _trustsResults;
 
-    /// <summary>Fewer keys are compared when the transaction is applied.</summary>
+    /// <summary>A compare over fewer keys than this is left until the transaction is applied.</summary>
     public required int KeysMin { get; init; }
 
     /// <summary>Whether a validated transaction compares intervals, also within a nested one.</summary>
@@ -38,12 +38,12 @@ internal sealed class EarlyCompares(PageStore pages, HistoryStore history)
         return AreIn(txn.Success) || AreIn(txn.Failure);
     }
 
-    /// <summary>Copies a validated transaction, and adds what its compares give in a published state.</summary>
+    /// <summary>Copies a validated transaction and adds the results of its compares in a published state.</summary>
     /// <param name="view">The state.</param>
     /// <param name="txn">The transaction.</param>
     /// <param name="isCopy">
-    /// Whether this method wrote it. Then only keys that have changed since are compared. Otherwise a client may have
-    /// written results of its own, and they are replaced.
+    /// Whether the transaction is an earlier output of this method. Then only keys that have changed since are
+    /// compared. Otherwise any results in it may come from a client, and are replaced.
     /// </param>
     /// <param name="target">Receives the copy.</param>
     public void Copy(ReadView view, TxnRequest txn, bool isCopy, ProtoBuffer target)
@@ -69,7 +69,7 @@ internal sealed class EarlyCompares(PageStore pages, HistoryStore history)
 
     private void Copy(TxnRequest txn, ProtoBuffer target)
     {
-        // What follows a compare that does not hold is not looked at, unless that has changed.
+        // Compares after a failed one are skipped. They are evaluated later only if that result changes.
         bool holds = true;
         foreach (ReadOnlySpan<byte> message in txn.Compares)
         {

@@ -6,12 +6,12 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// A lease that has ended with many keys. Where others are between them, the tree gets their tombstones later: between
-/// batches, or when somebody changes such a key. Until then readers ask <see cref="EndedLeases"/>.
+/// An ended lease with many keys. Where they are interleaved with other keys, the tree gets their tombstones later:
+/// between batches, or when such a key is changed. Until then readers consult <see cref="EndedLeases"/>.
 /// </summary>
 /// <remarks>
-/// Keys are meant by their places: 0 is the lease's first one in key order. So the deletion of each is known before it
-/// is written.
+/// A key is identified by its place, its index among the lease's keys in key order. The revision of each deletion is
+/// therefore known before it is written.
 /// </remarks>
 internal sealed class EndedLease : ILiveSelection
 {
@@ -21,7 +21,9 @@ internal sealed class EndedLease : ILiveSelection
     private readonly long _othersBefore;
     private readonly bool[] _isWritten;
 
-    /// <summary>Takes the keys that are attached now, and a change for the deletion of each.</summary>
+    /// <summary>
+    /// Captures the keys that are attached now, and reserves a change revision for the deletion of each.
+    /// </summary>
     public EndedLease(WorkingState state, PageStore pages, LeaseId id)
     {
         _state = state;
@@ -37,7 +39,7 @@ internal sealed class EndedLease : ILiveSelection
 
     public LeaseId Id { get; }
 
-    /// <summary>The tree of attachments from before the end.</summary>
+    /// <summary>The tree of attachments from before the lease ended.</summary>
     public TreeRoot Attachments { get; }
 
     public int Count { get; }
@@ -77,7 +79,9 @@ internal sealed class EndedLease : ILiveSelection
         }
     }
 
-    /// <summary>The tree has dropped these keys, and gets them back with their tombstones.</summary>
+    /// <summary>
+    /// Leaves these keys to the caller: the tree has dropped them, and gets them back with their tombstones.
+    /// </summary>
     public void Leave(int place, int count) => _isWritten.AsSpan(place, count).Fill(true);
 
     /// <inheritdoc cref="Leave(int, int)"/>

@@ -4,11 +4,11 @@ namespace Keelson.Store.Mvcc;
 
 /// <summary>
 /// The leases whose keys are deleted although the tree does not have all tombstones yet (<see cref="EndedLease"/>).
-/// Immutable: a part of each state with such keys.
+/// Immutable, and part of each state that has such keys.
 /// </summary>
 internal sealed class EndedLeases((LeaseId Id, long Revision)[] leases)
 {
-    /// <summary>Whether a key, whose newest version this is, was deleted with its lease.</summary>
+    /// <summary>Whether the key with this newest version was deleted with its lease.</summary>
     public bool Have(VersionEntry newest)
     {
         foreach ((LeaseId id, long revision) in leases)

@@ -16,6 +16,8 @@ internal interface IRequestOutcomes
     /// <param name="index">The request's place in the batch.</param>
     /// <param name="error">Why it was refused, or None.</param>
     /// <param name="revision">The revision after it.</param>
-    /// <param name="late">What is to be read for its response before the client gets that; null for nothing.</param>
+    /// <param name="late">
+    /// The reads that must complete before the client gets the response; null if there are none.
+    /// </param>
     void Decided(int index, StoreError error, Revision revision, LateResponse? late);
 }

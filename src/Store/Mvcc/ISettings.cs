@@ -9,7 +9,7 @@ internal interface ISettings
     /// <summary>The first one whose name is at or after <paramref name="from"/>; null at the end.</summary>
     KeyValuePair<byte[], byte[]>? Next(ReadOnlySpan<byte> from);
 
-    /// <summary>Those whose names begin with <paramref name="prefix"/>, read as the caller goes on.</summary>
+    /// <summary>The settings whose names begin with <paramref name="prefix"/>, read lazily.</summary>
     IEnumerable<KeyValuePair<byte[], byte[]>> List(byte[] prefix)
     {
         for (KeyValuePair<byte[], byte[]>? next = Next(prefix);

@@ -3,7 +3,7 @@ using Keelson.Store.Tree;
 
 namespace Keelson.Store.Mvcc;
 
-/// <summary>A deletion of which a part is written.</summary>
+/// <summary>A large deletion that is partly written.</summary>
 /// <param name="keys">The tree before it: that of keys, or that of attachments to leases.</param>
 /// <param name="start">Where it begins in this tree.</param>
 /// <param name="end">The first position after its interval; empty for the end of the tree.</param>
@@ -20,10 +20,10 @@ internal sealed class LargeDeletion(TreeRoot keys, byte[] start, byte[] end, Cha
     /// </summary>
     public EndedLease? Lease { get; init; }
 
-    /// <summary>Leases that had ended before. The tree still had keys of them.</summary>
+    /// <summary>Leases that ended before this deletion and still had keys in the tree.</summary>
     public EndedLease[] EndedBefore { get; init; } = [];
 
-    /// <summary>The change of the next key that existed.</summary>
+    /// <summary>The change revision for the deletion of the next live key.</summary>
     public ChangeRevision Next { get; set; } = first;
 
     /// <summary>The key of the next version.</summary>

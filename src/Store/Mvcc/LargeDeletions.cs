@@ -6,8 +6,8 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// Deletes so many keys that all other requests would have to wait for them. The keys are gone at once, because the
-/// tree drops whole subtrees. Their tombstones and old versions are written afterwards, in small steps between batches.
+/// Handles deletions so large that they would block all other requests. The keys are gone at once, because the tree
+/// drops whole subtrees. Their tombstones and old versions are written afterwards, in small steps between batches.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -28,10 +28,12 @@ namespace Keelson.Store.Mvcc;
 /// </remarks>
 internal sealed class LargeDeletions(PageStore pages, WorkingState state)
 {
-    /// <summary>Further deletions are not postponed: each keeps the pages of its moment.</summary>
+    /// <summary>The limit of postponed deletions, since each pins the pages of its state.</summary>
     private const int OpenMax = 256;
 
-    /// <summary>A transaction may delete many keys in so many parts; smaller ones are not postponed.</summary>
+    /// <summary>
+    /// A transaction may split a large deletion into this many parts; smaller parts are not postponed.
+    /// </summary>
     private const int PartsMax = 128;
 
     private readonly TreeCursor _cursor = new(pages);
@@ -61,7 +63,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
         }
     }
 
-    /// <summary>What was prepared belongs to the request that ends.</summary>
+    /// <summary>Resets the count of prepared keys, which is per request.</summary>
     public void EndRequest() => _prepared = 0;
 
     /// <summary>Deletes the keys of an interval if they are many; false if nothing was done.</summary>
@@ -275,7 +277,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
         return hasOthers;
     }
 
-    /// <summary>For keys that others have put again since, or have deleted before.</summary>
+    /// <summary>The slow path, for keys that were put again since, or were deleted earlier with their lease.</summary>
     private void InsertEach(LargeDeletion deletion, LeafPage leaf, Range slots, scoped TreeEntry tombstone)
     {
         ChangeRevision next = tombstone.Revision;

@@ -37,7 +37,7 @@ internal sealed class LateDetachment(WorkingState state, PageStore pages, scoped
         }
     }
 
-    /// <summary>Looks at the next attachments, in the order of the leases. Returns how many they were.</summary>
+    /// <summary>Examines the next attachments, in lease order, and returns their number.</summary>
     public int Step(int attachmentsMax)
     {
         TreeRoot all = state.LeaseKeys.Root;

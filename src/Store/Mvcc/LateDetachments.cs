@@ -5,8 +5,8 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// Detaches the keys of large deletions from their leases between batches: a million keys may have as many leases. What
-/// concerns the keys of one lease calls <see cref="Detach"/> first.
+/// Detaches the keys of large deletions from their leases between batches: a million keys may have as many leases. Code
+/// that needs the keys of one lease calls <see cref="Detach"/> first.
 /// </summary>
 internal sealed class LateDetachments(WorkingState state, PageStore pages)
 {
@@ -33,7 +33,7 @@ internal sealed class LateDetachments(WorkingState state, PageStore pages)
         }
     }
 
-    /// <summary>Detaches what is deleted among the next keys. Returns how many it looked at.</summary>
+    /// <summary>Detaches the deleted keys among the next ones. Returns how many it examined.</summary>
     public int Step(int keysMax)
     {
         int keys = _open[0].Step(keysMax);

@@ -6,9 +6,8 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// Postpones the long reads of requests that write, since all other requests would have to wait for them. The request
-/// is applied at once. Afterwards another thread reads for its response, from the trees as they were when it was the
-/// read's turn.
+/// Postpones the long reads of writing requests, which would block all other requests. The request is applied at once.
+/// Afterwards another thread completes its response, from the trees as they were at the read's place in the request.
 /// </summary>
 /// <remarks>
 /// Example: a transaction puts a key, lists a million keys and deletes them. Others wait for the put and the deletion.
@@ -16,7 +15,7 @@ namespace Keelson.Store.Mvcc;
 /// </remarks>
 internal sealed class LateReads(PageStore pages, WorkingState state)
 {
-    /// <summary>Of further responses, nothing is postponed: each keeps old pages and versions.</summary>
+    /// <summary>The limit of responses with postponed reads, since each pins old pages and versions.</summary>
     private const int OpenMax = 64;
 
     /// <summary>A longer response is read later, even if it has few keys.</summary>
@@ -29,10 +28,10 @@ internal sealed class LateReads(PageStore pages, WorkingState state)
     private long _entries;
     private int _open;
 
-    /// <summary>A request reads fewer entries than this while others wait.</summary>
+    /// <summary>A read of at least this many entries is postponed.</summary>
     public int EntriesMin { get; set; } = int.MaxValue;
 
-    /// <summary>Whether a response lacks something. Any thread.</summary>
+    /// <summary>Whether any response still has postponed reads. Any thread.</summary>
     public bool AreOpen => Volatile.Read(ref _open) > 0;
 
     /// <summary>
@@ -53,7 +52,7 @@ internal sealed class LateReads(PageStore pages, WorkingState state)
             && TryPostpone(OperationKind.DeleteRange, Encode(deletion), response);
     }
 
-    /// <summary>Ends a request and returns what its response lacks; null if it is complete.</summary>
+    /// <summary>Ends a request and returns its postponed reads; null if its response is complete.</summary>
     public LateResponse? EndRequest()
     {
         LateResponse? response = _response;
@@ -62,7 +61,7 @@ internal sealed class LateReads(PageStore pages, WorkingState state)
         return response;
     }
 
-    /// <summary>A response is complete, or given up. Any thread.</summary>
+    /// <summary>Called when a response is complete or dropped. Any thread.</summary>
     public void Close() => Interlocked.Decrement(ref _open);
 
     private bool TryPostpone(OperationKind kind, byte[] range, ProtoBuffer response)
@@ -102,7 +101,7 @@ internal sealed class LateReads(PageStore pages, WorkingState state)
         return _entries >= EntriesMin || bytes > BytesMax;
     }
 
-    /// <summary>The number of entries that a range passes; at least 1, since each costs something.</summary>
+    /// <summary>The number of entries that a range visits; at least 1, since every range has a cost.</summary>
     private long CountEntries(ReadView view, scoped in RangeRequest range, bool countsQuickly)
     {
         KeyInterval interval = range.Interval;

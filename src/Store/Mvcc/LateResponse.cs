@@ -6,7 +6,7 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// The reads that a response still lacks (<see cref="LateReads"/>). The response has a mark in the place of each.
+/// The postponed reads of a response (<see cref="LateReads"/>). The response has a placeholder for each.
 /// </summary>
 /// <remarks>
 /// Between the request and <see cref="Complete"/> the owner keeps old versions from being trimmed. The pages are kept
@@ -18,7 +18,8 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
     private const int MarkField = 1000;
 
     /// <summary>
-    /// Of a transaction that alternates between changes and long reads, no more than these are postponed.
+    /// A transaction that alternates between changes and long reads pins at most this many states. Later reads are not
+    /// postponed.
     /// </summary>
     private const int ViewsMax = 128;
 
@@ -28,7 +29,7 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
     private readonly List<LateRead> _reads = [];
     private readonly List<PagePin> _pins = [];
 
-    /// <summary>Adds a read of the state as it is now, and its mark to the response.</summary>
+    /// <summary>Adds a read of the current state, and its placeholder to the response.</summary>
     /// <param name="kind">The operation: a range, or a deletion that returns what it deletes.</param>
     /// <param name="range">The encoded RangeRequest.</param>
     /// <param name="state">The state.</param>
@@ -56,28 +57,28 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
     }
 
     /// <summary>
-    /// Writes the whole response in place of the marked one, inside an epoch pin. A response of more than
-    /// <paramref name="bytesMax"/> is given up.
+    /// Replaces the response that has placeholders by the complete one, inside an epoch pin. A response of more than
+    /// <paramref name="bytesMax"/> is dropped.
     /// </summary>
     public void Complete(RequestKind request, ProtoBuffer response, int bytesMax)
     {
         byte[] marked = response.Written.ToArray();
         response.Clear();
         response.GiveUpAbove(bytesMax);
-        // Room for all, since a buffer of this size takes long to grow.
+        // Reserve the whole size at once, since a buffer this large is slow to grow.
         long bytes = marked.Length + _reads.Sum(Measure);
         response.GetSpan((int)Math.Min(bytes, bytesMax));
         Copy(marked, request == RequestKind.Txn ? OperationKind.Txn : OperationKind.DeleteRange, response);
     }
 
-    /// <summary>Ends it, whether or not it was completed: its pages may go.</summary>
+    /// <summary>Unpins the pages, whether or not the response was completed.</summary>
     public void Release()
     {
         _pins.ForEach(static pin => pin.Dispose());
         owner.Close();
     }
 
-    /// <summary>Copies the response of an operation, with what was read in place of the marks.</summary>
+    /// <summary>Copies the response of an operation, replacing the placeholders by what was read.</summary>
     private void Copy(ReadOnlySpan<byte> marked, OperationKind kind, ProtoBuffer response)
     {
         var reader = new ProtoReader(marked);

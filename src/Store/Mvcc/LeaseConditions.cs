@@ -5,8 +5,8 @@ using Keelson.Store.Requests;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// Conditions about the keys of leases, beside those about settings: certain ranges have them all. Whoever ends a lease
-/// deletes its keys, and others may attach further ones after the permission was checked (docs/formats/batch.md).
+/// Conditions that all keys of a lease lie in given ranges, in addition to the conditions on settings. Revoking a lease
+/// deletes its keys, and others may attach more keys after the permission was checked (docs/formats/batch.md).
 /// </summary>
 internal sealed class LeaseConditions(WorkingState state)
 {
@@ -19,10 +19,10 @@ internal sealed class LeaseConditions(WorkingState state)
     public static void WriteLease(ProtoBuffer request, LeaseId lease) =>
         LeaseEntry.WriteId(request.Message(LeaseField, LeaseEntry.IdBytes), lease);
 
-    /// <summary>Adds a range for all of its leases: in ascending order, and apart from each other.</summary>
+    /// <summary>Adds a range that applies to all leases of the request. Ranges must ascend and be disjoint.</summary>
     /// <param name="request">The conditional request.</param>
     /// <param name="start">The first key.</param>
-    /// <param name="end">The first one after the range; null if it has all that follow.</param>
+    /// <param name="end">The first key after the range; null for no upper bound.</param>
     public static void WriteRange(ProtoBuffer request, ReadOnlySpan<byte> start, byte[]? end)
     {
         int mark = request.BeginMessage(RangeField);
@@ -34,7 +34,7 @@ internal sealed class LeaseConditions(WorkingState state)
     /// <summary>Whether a conditional request has such conditions.</summary>
     public static bool AreIn(ReadOnlySpan<byte> request) => new RepeatedMessages(request, LeaseField).MoveNext();
 
-    /// <returns>ConditionFailed if a lease has another key.</returns>
+    /// <returns>ConditionFailed if a lease has a key outside the ranges.</returns>
     public StoreError Compare(ReadOnlySpan<byte> request)
     {
         foreach (ReadOnlySpan<byte> lease in new RepeatedMessages(request, LeaseField))
@@ -49,7 +49,7 @@ internal sealed class LeaseConditions(WorkingState state)
         return StoreError.None;
     }
 
-    /// <summary>Looks once into each range, however many keys it has.</summary>
+    /// <summary>Seeks once per range, however many keys it has.</summary>
     private bool AreKeysWithin(RepeatedMessages ranges, ReadOnlySpan<byte> lease)
     {
         bool hasMore = Seek(lease, lease);

@@ -35,7 +35,7 @@ internal sealed class LeaseReader(PageStore pages)
         }
     }
 
-    /// <summary>Keys of a large deletion are detached later than they are deleted.</summary>
+    /// <summary>A large deletion detaches its keys only later, so an attached key may be deleted already.</summary>
     private bool Has(StoreState state, LeaseId id, byte[] key) =>
         _versions.TryGetNewest(ReadView.Of(state), key, out VersionEntry entry) && entry.Lease == id;
 

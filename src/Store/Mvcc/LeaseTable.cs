@@ -7,8 +7,7 @@ namespace Keelson.Store.Mvcc;
 
 /// <summary>
 /// The leases of the working state, in three trees that always agree: every lease has exactly one deadline entry, and
-/// every key with a lease exactly one attachment. Only large deletions are ahead of them
-/// (<see cref="LateDetachments"/>).
+/// every key with a lease exactly one attachment. They lag only behind large deletions (<see cref="LateDetachments"/>).
 /// </summary>
 internal sealed class LeaseTable(WorkingState state)
 {

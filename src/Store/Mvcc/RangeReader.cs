@@ -147,7 +147,7 @@ internal sealed class RangeReader(
         count = 0;
         if (view.Ended is not null)
         {
-            // The tree counts keys that are deleted.
+            // The tree's counts still include the keys of ended leases.
             return false;
         }
 

@@ -9,7 +9,7 @@ namespace Keelson.Store.Mvcc;
 /// <summary>Gathers the results of one range and sorts them. Holds entries and keys, never values.</summary>
 internal sealed class RangeSorter(HistoryStore history)
 {
-    // With room from the start: an empty collection of structs waits for the runtime's compiler.
+    // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
     private readonly List<Item> _items = new(4);
     private readonly ProtoBuffer _keys = new();
 

@@ -13,6 +13,8 @@ internal enum RequestKind
     Alarm = 8,
     Settings = 9,
 
-    /// <summary>One of the others, if settings allow it; only in batches of version 3.</summary>
+    /// <summary>
+    /// Wraps another kind, which is applied only if its conditions hold; only in batches of version 3 or later.
+    /// </summary>
     Conditional = 10,
 }

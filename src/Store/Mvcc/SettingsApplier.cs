@@ -43,7 +43,7 @@ internal sealed class SettingsApplier(WorkingState state)
     }
 
     /// <summary>
-    /// Whether the settings are as a request says, with the values that it has, and without those that it removes.
+    /// Whether the settings match a request: those that it sets have its values, and those that it removes are absent.
     /// </summary>
     /// <returns>ConditionFailed if one of them is not.</returns>
     public StoreError Compare(ReadOnlySpan<byte> request)

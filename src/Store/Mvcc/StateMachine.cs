@@ -55,7 +55,7 @@ internal sealed class StateMachine
     /// <summary>Removes compacted versions between batches.</summary>
     public Trimmer Trimmer { get; }
 
-    /// <summary>The maximum size of a response. A larger one is given up, but its request is still applied.</summary>
+    /// <summary>The maximum size of a response. A larger one is dropped, but its request is still applied.</summary>
     public int AnswerBytesMax { get; init; } = Array.MaxLength;
 
     /// <inheritdoc cref="WorkingState.RecordedBytes"/>
@@ -73,7 +73,7 @@ internal sealed class StateMachine
     public long ExpiredLeases => _leases.Expired;
 
     /// <summary>
-    /// From now on, deletions of so many keys are written later, and reads of as many come after their batch.
+    /// From now on, deletions and reads of at least this many keys are postponed until after their batch.
     /// </summary>
     public void PostponeFrom(int keys)
     {
@@ -127,8 +127,8 @@ internal sealed class StateMachine
     }
 
     /// <summary>
-    /// Completes an opened state with what follows from its settings: whether only users may do anything. Before the
-    /// first batch, inside an epoch.
+    /// Completes an opened state with whether authentication is enabled, which follows from its settings. Called before
+    /// the first batch, inside an epoch.
     /// </summary>
     public StoreState ReadProtection(StoreState opened)
     {
@@ -166,8 +166,8 @@ internal sealed class StateMachine
     }
 
     /// <summary>
-    /// Whether a request needs the permission of a user. Who proposed it without conditions had not heard yet that
-    /// there are users.
+    /// Whether a request needs a user's permission. If it has no conditions, its proposer did not know yet that
+    /// authentication is enabled.
     /// </summary>
     private static bool NeedsUser(RequestKind kind) =>
         kind is not (RequestKind.Settings or RequestKind.Alarm);

@@ -44,7 +44,7 @@ internal sealed record StoreState
     public long ClusterTimeMilliseconds { get; init; }
 
     /// <summary>
-    /// A hash over all changes of all batches. It is the same on all members at the same index, but belongs to
+    /// A hash over all changes of all batches. It is the same on all members at the same index, but describes
     /// <see cref="Whole"/>.
     /// </summary>
     public ulong ChainHash { get; init; }
@@ -60,14 +60,14 @@ internal sealed record StoreState
     /// </summary>
     public EndedLeases? Ended { get; init; }
 
-    /// <summary>The newest state whose tree and history have everything.</summary>
+    /// <summary>The newest state whose tree and history are complete, with no deletion still being written.</summary>
     public StoreState Whole => Before?.Whole ?? this;
 
     /// <summary>The alarms that are raised anywhere in the cluster.</summary>
     public AlarmFlags Alarms { get; init; }
 
     /// <summary>
-    /// Whether only users may do anything (<see cref="AuthSettings.Enabled"/>). It follows from the settings and is not
+    /// Whether authentication is enabled (<see cref="AuthSettings.Enabled"/>). It follows from the settings and is not
     /// stored.
     /// </summary>
     public bool IsProtected { get; init; }

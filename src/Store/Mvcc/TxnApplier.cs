@@ -54,7 +54,7 @@ internal sealed class TxnApplier(
     }
 
     /// <summary>
-    /// etcd checks the puts of the whole path before its ranges (3.5, apply: Txn): an error of a put counts first.
+    /// etcd checks the puts of the whole path before its ranges (3.5, apply: Txn): a put's error takes precedence.
     /// </summary>
     private StoreError CheckPath(TxnRequest txn)
     {
@@ -109,7 +109,7 @@ internal sealed class TxnApplier(
             var operation = RequestOperation.Parse(message);
             if (response is null or { IsOverflown: true })
             {
-                // As in a replay: the write counts, and there is no response.
+                // As in a replay: the write takes effect, without a response.
                 Execute(operation, null);
                 continue;
             }

@@ -3,7 +3,7 @@ using Keelson.Store.Tree;
 
 namespace Keelson.Store.Mvcc;
 
-/// <summary>Finds an exact version in the tree, also a tombstone. One thread at a time, inside an epoch pin.</summary>
+/// <summary>Finds an exact version in the tree, even a tombstone. One thread at a time, inside an epoch pin.</summary>
 internal sealed class VersionFinder(PageStore pages)
 {
     private readonly TreeCursor _cursor = new(pages);

@@ -97,7 +97,9 @@ internal sealed class WorkingState
     /// <inheritdoc cref="StoreState.Ended"/>
     public EndedLeases? Ended { get; private set; }
 
-    /// <summary>Whether reads of earlier revisions have a state without the present request's changes.</summary>
+    /// <summary>
+    /// Whether a state without the current request's changes is available for reads of earlier revisions.
+    /// </summary>
     public bool KeepsRequestStart => !HasChanges || Before?.Revision == Revision;
 
     /// <summary>
@@ -182,7 +184,8 @@ internal sealed class WorkingState
     }
 
     /// <summary>
-    /// The tree is about to drop an interval. Returns the leases of such keys, whose tombstones are left to the caller.
+    /// Called before the tree drops an interval. Returns the ended leases with keys in it, whose tombstones are left to
+    /// the caller.
     /// </summary>
     public EndedLease[] LeaveTombstones(scoped KeyInterval interval)
     {
@@ -199,7 +202,9 @@ internal sealed class WorkingState
         return [.. leases];
     }
 
-    /// <summary>Before keys are changed: the tree gets the tombstones that it lacks there.</summary>
+    /// <summary>
+    /// Writes the tombstones that are still missing in an interval. Called before its keys are changed.
+    /// </summary>
     public void WriteTombstones(scoped KeyInterval interval)
     {
         foreach (EndedLease lease in _endedLeases)
@@ -227,7 +232,7 @@ internal sealed class WorkingState
         Keys.InsertVersion(key, entry.Modified, payload[..entry.WritePayload(payload)], live: !entry.Tombstone);
     }
 
-    /// <summary>Settings lie in the tree alone, but checkpoints and the quota must know of them too.</summary>
+    /// <summary>Settings are stored only in the tree, but must count towards checkpoints and the quota too.</summary>
     public void CountSettings(int bytes) => Volatile.Write(ref _recordedBytes, _recordedBytes + bytes);
 
     /// <summary>
@@ -256,7 +261,7 @@ internal sealed class WorkingState
         return Before is null ? History.Append(change, flags, bytes) : History.Ahead.Append(change, flags, bytes);
     }
 
-    /// <summary>Adds a deletion to the history, all but the key, and returns the place for that.</summary>
+    /// <summary>Adds a deletion to the history, and returns the space into which the caller writes its key.</summary>
     public Span<byte> AppendTombstone(ChangeRevision change, int keyLength)
     {
         int bytes = KeyValueCodec.TombstoneSize(keyLength, change.Revision);
@@ -298,7 +303,7 @@ internal sealed class WorkingState
             key.Length, change.Revision, History.Append(change, HistoryFlags.Tombstone, bytes)));
     }
 
-    /// <summary>Adds a change or a batch end that has waited to the history.</summary>
+    /// <summary>Moves a change or a batch end that has waited into the history.</summary>
     public void EnterHistory(HistoryFrame frame)
     {
         if (HistoryBatchEnd.TryRead(frame, out HistoryBatchEnd end))

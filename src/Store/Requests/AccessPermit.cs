@@ -1,15 +1,15 @@
 namespace Keelson.Store.Requests;
 
 /// <summary>
-/// Says for whom a store with users is read. Any other number than these is the log index as of which the users were
-/// looked at. It is compared with the state that is read, so that a read never shows what was written after its
-/// permission had been revoked.
+/// Identifies on whose behalf a store with authentication is read. Any value but these constants is the log index at
+/// which the permissions were checked. It is compared with the state that is read, so that a read never shows what was
+/// written after its permission was revoked.
 /// </summary>
 internal static class AccessPermit
 {
-    /// <summary>Nobody was asked: only a store without users is read.</summary>
+    /// <summary>No permission was checked: only a store without authentication can be read.</summary>
     public const long None = 0;
 
-    /// <summary>The program that has the directory may read everything.</summary>
+    /// <summary>The program that owns the directory may read everything.</summary>
     public const long Owner = -1;
 }

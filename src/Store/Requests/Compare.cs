@@ -8,7 +8,9 @@ namespace Keelson.Store.Requests;
 /// </summary>
 internal ref struct Compare
 {
-    /// <summary>Far from etcd's. Without these fields, the result is the same (docs/formats/batch.md).</summary>
+    /// <summary>
+    /// Field numbers far from etcd's. The result is the same without these fields (docs/formats/batch.md).
+    /// </summary>
     private const int HoldsAtField = 1001;
     private const int ExceptionField = 1002;
 
@@ -19,7 +21,7 @@ internal ref struct Compare
     public ReadOnlySpan<byte> Value;
 
     /// <summary>
-    /// A revision at which all keys of the interval satisfied it, as the member found that proposed it; 0 if unknown.
+    /// A revision at which the proposing member found that all keys of the interval satisfy the compare; 0 if unknown.
     /// </summary>
     public long HoldsAt;
 

@@ -23,7 +23,7 @@ internal static class RequestedKeyCount
         !request.PreviousKeyValues ? 0 : request.RangeEnd.IsEmpty ? 1 : All;
 
     /// <summary>
-    /// The larger number of the two branches of a validated transaction, or all if it compares those of an interval.
+    /// The larger count of the two branches of a validated transaction; unlimited if it compares an interval.
     /// </summary>
     public static long Of(TxnRequest txn)
     {

@@ -9,7 +9,9 @@ internal readonly ref struct TxnRequest(ReadOnlySpan<byte> message)
 
     private readonly ReadOnlySpan<byte> _message = message;
 
-    /// <summary>Not a field of the message: see <see cref="AccessPermit"/>. Only for one that is read.</summary>
+    /// <summary>
+    /// Not a field of the message: see <see cref="AccessPermit"/>. Used only for a read-only transaction.
+    /// </summary>
     public long Permit { get; init; }
 
     public RepeatedMessages Compares => new(_message, CompareField);

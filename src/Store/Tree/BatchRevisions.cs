@@ -4,19 +4,19 @@ using Keelson.Base.Identity;
 namespace Keelson.Store.Tree;
 
 /// <summary>
-/// Remembers with which batch some recent revisions were complete, so that a reader can tell which pages have changed
+/// Maps some recent revisions to the batches that completed them, so that a reader can tell which pages have changed
 /// since a revision. Any thread.
 /// </summary>
 internal sealed class BatchRevisions
 {
-    /// <summary>Of every batch if it is older than the oldest one that is remembered.</summary>
+    /// <summary>The result for a revision older than all remembered ones. It comes before every batch.</summary>
     public const long Unknown = -1;
 
     private const int KeptMax = 1024;
 
     /// <summary>
-    /// Between two that are remembered, other than the newest one. To look at the pages of a few changes too many costs
-    /// little.
+    /// The distance between remembered revisions, except for the newest one. Examining the pages of a few extra changes
+    /// costs little.
     /// </summary>
     private const int RevisionsBetween = 64;
 
@@ -37,8 +37,8 @@ internal sealed class BatchRevisions
     }
 
     /// <summary>
-    /// A batch whose pages have no changes after this revision, and so do all older ones; <see cref="Unknown"/> if
-    /// that is long ago.
+    /// A batch such that it and all older ones have no changes after this revision; <see cref="Unknown"/> if the
+    /// revision is too old.
     /// </summary>
     public long At(Revision revision)
     {

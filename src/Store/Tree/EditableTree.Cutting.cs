@@ -3,7 +3,7 @@ using Keelson.Base.Memory;
 
 namespace Keelson.Store.Tree;
 
-/// <summary>Removes all keys of an interval. Whole subtrees go at once, without a look at their leaves.</summary>
+/// <summary>Removes all keys of an interval. Whole subtrees are dropped without reading their leaves.</summary>
 internal sealed partial class EditableTree
 {
     private LeafFilter? _filter;
@@ -11,7 +11,7 @@ internal sealed partial class EditableTree
     /// <summary>Removes every version of the keys of an interval.</summary>
     /// <param name="start">The first key.</param>
     /// <param name="end">The first key after the interval; empty for the end of the tree.</param>
-    /// <param name="filter">Chooses the entries to remove, which costs a look at each; null for all.</param>
+    /// <param name="filter">Selects the entries to remove, which requires visiting each; null for all.</param>
     public void Cut(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, LeafFilter? filter = null)
     {
         if (_root.IsEmpty)
@@ -49,7 +49,7 @@ internal sealed partial class EditableTree
         return new InnerChild(frame, child.LiveCount - removed.LiveCount, child.EntryCount - removed.EntryCount);
     }
 
-    // Drops a subtree, or leaves it as it is; false if it has to be changed, or looked at from below.
+    // Drops or keeps a subtree as a whole; false if it must be edited, or its children must be examined.
     private bool TryCutWhole(InnerChild child, int level, out InnerChild rest)
     {
         rest = default;

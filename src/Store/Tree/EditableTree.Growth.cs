@@ -7,7 +7,7 @@ namespace Keelson.Store.Tree;
 internal sealed partial class EditableTree
 {
     private readonly List<int> _ends = [];
-    // With room from the start: an empty collection of structs waits for the runtime's compiler.
+    // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
     private readonly List<Part> _parts = new(4);
     private readonly SeparatorBuffer[] _separators = [new(), new()];
 

@@ -11,8 +11,8 @@ internal sealed partial class EditableTree
     private readonly SeparatorBuffer _position = new();
 
     /// <summary>
-    /// Adds a version that is not live to every key that has a live one, and clears the live bit of that. A key's
-    /// live version must be its newest.
+    /// Adds a non-live version to every key that has a live one, and clears that one's live bit. A key's live version
+    /// must be its newest.
     /// </summary>
     /// <param name="start">The first key.</param>
     /// <param name="end">The first key after the interval; empty for the end of the tree.</param>
@@ -117,8 +117,8 @@ internal sealed partial class EditableTree
         return false;
     }
 
-    // Adds versions above the live ones among some slots of the leaf that the last descent reached. The entry has all
-    // but their keys, and the revision after the last one.
+    // Adds versions above the live ones in some slots of the leaf that the last descent reached. The entry supplies
+    // everything but their keys; its revision is the one after the last new version.
     private void InsertAboveLive(Range slots, int live, TreeEntry entry, ILiveSelection? selection)
     {
         if (live == 0)

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Keelson.Store.Tree;
 
 /// <summary>
-/// The order of keys. The runtime's SequenceCompareTo does the same, but what depends on the processor is compiled
-/// anew in each process, and a tree compares from its first search on.
+/// Compares keys. The runtime's SequenceCompareTo does the same, but processor-specific code is JIT-compiled in each
+/// process, and a tree needs comparisons from its first search on.
 /// </summary>
 internal static class KeyOrder
 {

@@ -62,7 +62,7 @@ internal static class LeafEditor
         int count = PageLayout.Count(page);
         int target = count + live;
         int sub = next.Revision.Sub;
-        // From the last slot to the first: each moves to a place that has moved already.
+        // From the last slot to the first, so that each moves to a place that is already vacated.
         for (int slot = count - 1; target > slot + 1; slot--)
         {
             Slot(page, slot).CopyTo(Slot(page, --target));

@@ -15,7 +15,7 @@ namespace Keelson.Store.Tree;
 /// </remarks>
 internal sealed partial class PageStore
 {
-    // With room from the start: an empty collection of structs waits for the runtime's compiler.
+    // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
     private readonly Queue<RetiredPage> _retiredPages = new(4);
     private readonly List<RetiredPage> _pinnedPages = new(4);
     // Sorted, since there may be hundreds of pins.
@@ -91,8 +91,8 @@ internal sealed partial class PageStore
                 _pinnedBatches.RemoveAt(FirstPinnedLocked(batch));
             }
 
-            // A reader may have just loaded the pinned root, so its pages pass through the queue again, and those that
-            // wait in it begin anew.
+            // A reader may have just loaded the pinned root, so its pages pass through the queue again, and those
+            // already queued get a new stamp.
             long stamp = _epochs.Stamp();
             for (int left = _retiredPages.Count; left > 0; left--)
             {
@@ -147,7 +147,7 @@ internal sealed partial class PageStore
         return pinned < _pinnedBatches.Count && _pinnedBatches[pinned] < page.Died;
     }
 
-    /// <summary>The place of a pinned batch, or of the next one.</summary>
+    /// <summary>The index of this batch among the pinned ones, or of the next higher one.</summary>
     private int FirstPinnedLocked(long batch)
     {
         int place = _pinnedBatches.BinarySearch(batch);

@@ -10,12 +10,12 @@ internal sealed partial class PageStore
 {
     private const long NoCheckpoint = -1;
 
-    /// <summary>By number. A sorted list of the runtime costs each start of a program a millisecond.</summary>
+    /// <summary>Sorted by number. The runtime's SortedList would add a millisecond to each program start.</summary>
     private readonly List<TreeSegment> _segments = [];
 
     private readonly Dictionary<int, long> _deadBytes = [];
     private readonly List<int> _diedDuringCheckpoint = [];
-    // With room from the start: an empty collection of structs waits for the runtime's compiler.
+    // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
     private readonly List<ClosingSegment> _closing = new(4);
     private long _checkpointBatch = NoCheckpoint;
     private int _appendSegment;
@@ -203,7 +203,9 @@ internal sealed partial class PageStore
 
     private int LastSegmentLocked() => _segments.Count == 0 ? 0 : _segments[^1].Number;
 
-    /// <summary>A segment's place in the table; if it has none, the complement of where it belongs.</summary>
+    /// <summary>
+    /// A segment's index in the table; if it is absent, the bitwise complement of its insertion point.
+    /// </summary>
     private int FindLocked(int number)
     {
         int low = 0;

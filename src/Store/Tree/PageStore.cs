@@ -48,7 +48,7 @@ internal sealed partial class PageStore : IDisposable
     /// <summary>The number of the current batch.</summary>
     public long Batch { get; private set; } = 1;
 
-    /// <summary>With which batches recent revisions were complete.</summary>
+    /// <summary>Which batches completed recent revisions.</summary>
     public BatchRevisions Revisions { get; } = new();
 
     /// <summary>Bytes of pages in memory, including those that wait to be freed.</summary>

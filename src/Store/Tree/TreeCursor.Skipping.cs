@@ -9,7 +9,7 @@ internal sealed partial class TreeCursor
     /// <summary>Comes after every version of a key.</summary>
     private static readonly ChangeRevision Oldest = new(long.MinValue, int.MinValue);
 
-    /// <summary>What is skipped: subtrees made until this batch; without one, those that are all live.</summary>
+    /// <summary>Subtrees created up to this batch are skipped; if null, subtrees with only live entries are.</summary>
     private long? _unchangedUntil;
 
     /// <summary>The leaf of the current entry, and its slot there; valid as long as the pin.</summary>
@@ -26,7 +26,7 @@ internal sealed partial class TreeCursor
         return Next();
     }
 
-    /// <summary>Moves to the entry that has this many others before it; the root must have so many.</summary>
+    /// <summary>Moves to the entry with this index in tree order, which must exist.</summary>
     public void SeekIndex(TreeRoot root, long index)
     {
         Invariant.Require(index < root.EntryCount);
@@ -126,8 +126,8 @@ internal sealed partial class TreeCursor
     }
 
     /// <summary>
-    /// Moves to the first entry at or after a key in a leaf that was made after this batch. False if there is none.
-    /// <see cref="NextLeafAfter"/> goes on.
+    /// Moves to the first entry at or after a key in a leaf that was created after this batch. False if there is none.
+    /// <see cref="NextLeafAfter"/> continues the walk.
     /// </summary>
     public bool SeekLeafAfter(long batch, TreeRoot root, ReadOnlySpan<byte> key)
     {

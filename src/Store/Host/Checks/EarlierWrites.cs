@@ -5,10 +5,10 @@ using Keelson.Store.Log;
 
 namespace Keelson.Store.Host.Checks;
 
-/// <summary>What a directory has from before it was opened. Read-only.</summary>
+/// <summary>Checks whether a directory holds writes from before it was opened. Read-only.</summary>
 internal static class EarlierWrites
 {
-    /// <summary>Stands for the compacted entries of a backup, in both roots of a store that was restored.</summary>
+    /// <summary>The index that stands for a backup's compacted entries, in both roots of a restored store.</summary>
     private static readonly LogIndex Restored = new(1);
 
     /// <summary>Whether a store has written there. One that was restored and never used has not.</summary>
@@ -21,7 +21,7 @@ internal static class EarlierWrites
         LogIndex older = roots.Count == 0 ? default : roots[^1].State.AppliedIndex;
         LogIndex first = roots.Count == 2 && newest == Restored ? older : default;
         var scan = new LogScan(disk, new LogRecoveryPoint(newest, older, Incarnation: 0));
-        // Damage is for the start that follows: it says more of it.
+        // Damage is left to the start that follows, which reports it in more detail.
         return newest > first || (scan.Run() is null && scan.Tail.Index > first);
     }
 }

@@ -39,7 +39,7 @@ internal sealed class StoreVerification
 
     /// <summary>Returns a description of each fault; none when the store is sound.</summary>
     /// <param name="disk">The store's directory.</param>
-    /// <param name="progress">Told what was read.</param>
+    /// <param name="progress">Notified of what was read.</param>
     /// <param name="sliceEntries">How many tree entries are compared at a time; bounds the memory.</param>
     /// <exception cref="DiskException">The disk failed.</exception>
     public static IReadOnlyList<string> Run(

@@ -52,7 +52,7 @@ internal sealed class TreeHistoryComparison
     public long Matched { get; private set; }
 
     /// <summary>Compares everything.</summary>
-    /// <param name="progress">Told after each slice.</param>
+    /// <param name="progress">Notified after each slice.</param>
     /// <exception cref="StoreDamageException">A page or a frame cannot be read.</exception>
     public void Run(Action<string> progress)
     {

@@ -2,11 +2,11 @@ using System.Diagnostics.Tracing;
 
 namespace Keelson.Store.Host.Diagnostics;
 
-/// <summary>Whether anything in this process measures or is measured.</summary>
+/// <summary>Detects whether anything in this process uses metrics.</summary>
 internal static class MetricsUse
 {
     /// <summary>
-    /// The runtime creates this event source with the first meter or listener, and for programs that measure others.
+    /// The runtime creates this event source with the first meter or listener, and for out-of-process collectors.
     /// </summary>
     private const string SourceName = "System.Diagnostics.Metrics";
 

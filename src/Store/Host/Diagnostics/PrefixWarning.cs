@@ -1,11 +1,11 @@
 namespace Keelson.Store.Host.Diagnostics;
 
 /// <summary>
-/// Says that <c>"jobs/"</c> is one key, where a prefix was probably meant. A refusal would break programs that have
-/// such keys, so the call goes on. Once for each store.
+/// Warns, once per store, that <c>"jobs/"</c> is a single key where a prefix was probably meant. The call proceeds,
+/// since refusing it would break programs that have such keys.
 /// </summary>
-/// <param name="logger">Null for standard error: whoever begins with the store has no logger yet.</param>
-/// <param name="exists">Whether the store has a key.</param>
+/// <param name="logger">Null for standard error: a beginner's program has no logger yet.</param>
+/// <param name="exists">Whether a key exists.</param>
 internal sealed class PrefixWarning(StoreLogger? logger, Func<Bytes, bool> exists)
 {
     private int _isSaid;

@@ -8,7 +8,7 @@ internal sealed class StoreInstruments : IDisposable
 {
     private const string Name = "Keelson.Store";
 
-    /// <summary>From a fast disk's write to one that hangs.</summary>
+    /// <summary>Histogram buckets from a fast disk's write to a hung one.</summary>
     private static readonly InstrumentAdvice<double> Seconds = new()
     {
         HistogramBucketBoundaries = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1, 5],
@@ -16,7 +16,7 @@ internal sealed class StoreInstruments : IDisposable
 
     private readonly Meter _meter;
 
-    /// <param name="current">What is measured.</param>
+    /// <param name="current">Returns the engine to measure.</param>
     /// <param name="directory">Tells the stores of one program apart.</param>
     public StoreInstruments(Func<StoreEngine> current, string directory)
     {

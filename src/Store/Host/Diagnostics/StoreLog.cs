@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.Store.Host.Diagnostics;
 
-/// <summary>What a store inside a program logs.</summary>
+/// <summary>The log messages of an embedded store.</summary>
 internal static partial class StoreLog
 {
     public const string Category = "Keelson.Store";

@@ -5,7 +5,7 @@ namespace Keelson.Store.Host.Diagnostics;
 
 /// <summary>
 /// Keeps the types of Microsoft.Extensions.Logging out of the code that every store runs. A program that was built
-/// without that library, and got only the newer files of Keelson, must never load it.
+/// without that library, and was upgraded by replacing only Keelson's files, must never load it.
 /// </summary>
 internal sealed class StoreLogger(ILogger logger)
 {

@@ -3,10 +3,11 @@ using Keelson.Store.Host.Engine;
 
 namespace Keelson.Store.Host.Diagnostics;
 
-/// <summary>What a program can measure of a store inside it. While nobody listens no clock is read.</summary>
+/// <summary>The metrics of an embedded store. No clock is read while there is no listener.</summary>
 /// <remarks>
-/// The first meter of a process costs ten milliseconds, half of what a short program needs to open a store. Whoever
-/// listens has paid that already, so the instruments are made only then: at the start, or with a later call.
+/// The first meter of a process costs ten milliseconds, half of what a short-lived program needs to open a store. A
+/// process with a listener has already paid that, so the instruments are created only once there is one: at the start,
+/// or in a later call.
 /// </remarks>
 internal sealed class StoreMeter : IDisposable
 {
@@ -21,7 +22,7 @@ internal sealed class StoreMeter : IDisposable
     private long _pause = 1;
     private bool _isDisposed;
 
-    /// <param name="current">What is measured.</param>
+    /// <param name="current">Returns the engine to measure.</param>
     /// <param name="directory">Tells the stores of one program apart.</param>
     /// <param name="isMeasuring">Whether anybody in this process may listen.</param>
     public StoreMeter(Func<StoreEngine> current, string directory, Func<bool> isMeasuring)
@@ -34,7 +35,7 @@ internal sealed class StoreMeter : IDisposable
 
     public void CountRange() => Instruments?.Ranges.Add(1);
 
-    /// <summary>What <see cref="EndCommit"/> needs; 0 when nobody listens.</summary>
+    /// <summary>The start timestamp for <see cref="EndCommit"/>; 0 without a listener.</summary>
     public long BeginCommit() => Instruments?.Commits.Enabled == true ? Stopwatch.GetTimestamp() : 0;
 
     public void EndCommit(long began)
@@ -60,7 +61,7 @@ internal sealed class StoreMeter : IDisposable
 
     private StoreInstruments? FindInstruments()
     {
-        // Rarer each time, because a look allocates and a read into the caller's buffer should not.
+        // Back off, because the check allocates and a read into the caller's buffer should not.
         _pause = Math.Min(2 * _pause, PauseMillisecondsMax);
         Volatile.Write(ref _lookAt, Environment.TickCount64 + _pause);
         if (!_isMeasuring())

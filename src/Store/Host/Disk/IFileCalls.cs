@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Keelson.Store.Host.Disk;
 
 /// <summary>
-/// The system calls of a file that can go wrong half way: tests let them be interrupted, cut short and refused. As in
-/// section 2 of Linux's manual: below zero is a failure, and the number of the error is the last P/Invoke error.
+/// The file system calls that can fail halfway, so that tests can interrupt them, cut them short or fail them. As in
+/// section 2 of the Linux manual, a negative result is a failure; errno is the last P/Invoke error.
 /// </summary>
 internal interface IFileCalls
 {

@@ -21,7 +21,9 @@ internal static partial class LinuxCalls
     /// <summary>Each write returns when its bytes, and what is needed to read them, are durable.</summary>
     public const int DataSync = 0x1000;
 
-    /// <summary>sync_file_range: what is under way is waited for, then the rest is written, then waited for.</summary>
+    /// <summary>
+    /// sync_file_range flags: wait for write-back in progress, write the rest, and wait for that too.
+    /// </summary>
     public const int WriteAndWait = 1 | 2 | 4;
 
     public const int SeekEnd = 2;
@@ -46,8 +48,8 @@ internal static partial class LinuxCalls
     private static readonly long FutexNumber = ByArchitecture("the number of futex(2)", x64: 202, arm64: 98);
 
     /// <summary>
-    /// O_DIRECT (Linux, include/uapi/asm-generic/fcntl.h and arch/arm64/include/uapi/asm/fcntl.h): on arm64 x86-64's
-    /// value asks for a directory.
+    /// O_DIRECT (Linux, include/uapi/asm-generic/fcntl.h and arch/arm64/include/uapi/asm/fcntl.h): the x86-64 value
+    /// means O_DIRECTORY on arm64.
     /// </summary>
     public static readonly int Direct = ByArchitecture("O_DIRECT", x64: 0x4000, arm64: 0x10000);
 
@@ -58,7 +60,7 @@ internal static partial class LinuxCalls
         var other => throw new PlatformNotSupportedException($"{name} on {other} is not known here"),
     };
 
-    /// <summary>Sleeps while the word has this value, at most so long; may return early (futex(2)).</summary>
+    /// <summary>Sleeps while the word has this value, up to the timeout; may return early (futex(2)).</summary>
     public static void WaitWhile(ref int word, int value, double seconds)
     {
         var timeout = new TimeSpec((long)seconds, (long)((seconds - Math.Floor(seconds)) * 1e9));
@@ -73,7 +75,7 @@ internal static partial class LinuxCalls
     }
 
     /// <summary>
-    /// What offset and length of a direct write must be multiples of; 0 when the file system does not tell (statx(2),
+    /// The required alignment of a direct write's offset and length; 0 if the file system does not report it (statx(2),
     /// stx_dio_offset_align).
     /// </summary>
     public static int DirectOffsetAlignment(SafeFileHandle file)
@@ -94,8 +96,8 @@ internal static partial class LinuxCalls
         return BinaryPrimitives.ReadInt32LittleEndian(status[offsetAlignmentOffset..]);
     }
 
-    /// <summary>What the file system around a directory has left for this user; -1 after an error.</summary>
-    /// <remarks>System.IO.DriveInfo tells the same, but a short program waits milliseconds for its library.</remarks>
+    /// <summary>The bytes available to this user on the directory's file system; -1 after an error.</summary>
+    /// <remarks>System.IO.DriveInfo returns the same, but loading its assembly takes milliseconds.</remarks>
     public static long FreeBytes(SafeFileHandle directory)
     {
         // struct statvfs on 64-bit Linux begins with f_bsize, f_frsize, f_blocks, f_bfree and f_bavail. Some network
@@ -163,7 +165,7 @@ internal static partial class LinuxCalls
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     public static partial int MakeDirectory(ref byte path, int mode);
 
-    /// <summary>The next name in a directory that is no directory itself; null at the end or after an error.</summary>
+    /// <summary>The name of the next entry that is not a directory; null at the end or after an error.</summary>
     public static string? NextFile(nint directory)
     {
         // struct dirent on 64-bit Linux: d_ino, d_off, d_reclen, then d_type and d_name.

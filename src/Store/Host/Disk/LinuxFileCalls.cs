@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Store.Host.Disk;
 
-/// <summary>The calls themselves.</summary>
+/// <summary>The real system calls.</summary>
 internal sealed class LinuxFileCalls : IFileCalls
 {
     public static readonly LinuxFileCalls Instance = new();

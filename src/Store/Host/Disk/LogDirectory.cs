@@ -25,16 +25,19 @@ internal static class LogDirectory
     }
 
     /// <summary>
-    /// What --wal-dir asks for. A place inside etcd's folder "member" stands for none: that folder may be deleted.
+    /// The log directory that --wal-dir asks for. A path inside etcd's folder "member" is ignored, because that folder
+    /// may be deleted.
     /// </summary>
     public static string Wanted(string directory, string flag) =>
         flag.Length > 0 && $"{Full(flag)}/".StartsWith($"{Full(directory)}/member/", StringComparison.Ordinal)
             ? ""
             : flag;
 
-    /// <summary>Whether the log has a directory of its own once it is where it is wanted. Changes nothing.</summary>
+    /// <summary>
+    /// Whether the log will have its own directory after it is moved to the wanted place. Changes nothing.
+    /// </summary>
     /// <param name="directory">The data directory.</param>
-    /// <param name="wanted">Empty for wherever it is.</param>
+    /// <param name="wanted">The log's directory; empty to leave it where it is.</param>
     /// <exception cref="IOException">The log cannot be there.</exception>
     public static bool WillBeApart(string directory, string wanted)
     {
@@ -103,7 +106,7 @@ internal static class LogDirectory
         return true;
     }
 
-    /// <summary>By the id alone: the path in the link may be that of an earlier mount.</summary>
+    /// <summary>Compares only the id: the path in the link may be that of an earlier mount.</summary>
     private static bool IsAt(LogLink link, string wanted) =>
         link.Id.Length > 0 && LogLink.Read(wanted, LogLink.InLog).Id == link.Id;
 

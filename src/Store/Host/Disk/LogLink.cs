@@ -3,8 +3,8 @@ using Keelson.Base.Seams;
 namespace Keelson.Store.Host.Disk;
 
 /// <summary>
-/// How a data directory and the directory of its log name each other (docs/formats/log.md). A wrong or empty one must
-/// never pass for the log: acknowledged writes would be lost.
+/// The link between a data directory and its log directory, kept in both (docs/formats/log.md). A wrong or empty
+/// directory must never be taken for the log: acknowledged writes would be lost.
 /// </summary>
 /// <param name="Id">The same in both, and new with each move; empty while the log is in the data directory.</param>
 /// <param name="Other">The path of the other directory.</param>

@@ -13,7 +13,7 @@ internal static class NoteFile
         return File.Exists(path) ? File.ReadAllLines(path) : null;
     }
 
-    /// <summary>Durable when this returns; all of it or nothing.</summary>
+    /// <summary>Writes the file atomically and durably.</summary>
     public static void Write(IDisk disk, string name, params string[] lines)
     {
         string unfinished = name + ".new";

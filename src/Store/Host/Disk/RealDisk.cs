@@ -87,7 +87,9 @@ internal sealed class RealDisk : IOwnedDisk
         }
     }
 
-    /// <summary>Names the feature for cheap durable writes that the file system lacks; null when it has all.</summary>
+    /// <summary>
+    /// Names the feature for cheap durable writes that the file system lacks; null if none is missing.
+    /// </summary>
     public string? FindMissingFastPath()
     {
         using var durable = new SecondDescriptor(LinuxCalls.DataSync, _calls);
@@ -150,7 +152,7 @@ internal sealed class RealDisk : IOwnedDisk
             return;
         }
 
-        // Closing does not suffice: a process that is being started has a copy of the descriptor until it runs.
+        // Closing is not enough: a forked child process has a copy of the descriptor until it calls exec.
         _ = LinuxCalls.Lock(_lockHandle, LinuxCalls.Unlock);
         _lockHandle.Dispose();
         _directoryHandle.Dispose();
@@ -209,7 +211,7 @@ internal sealed class RealDisk : IOwnedDisk
     }
 
     /// <summary>
-    /// What a direct write must be a multiple of; a whole page where that is not told (before Linux 6.1).
+    /// The alignment for direct writes; a whole page if the kernel does not report it (before Linux 6.1).
     /// </summary>
     private static int SectorOf(SafeFileHandle file)
     {

@@ -119,8 +119,8 @@ internal sealed class RealDiskFile(string path, int flags, string name, int sect
     }
 
     /// <summary>
-    /// Returns how many bytes went past the page cache: all, or fewer when the file system refuses such writes (some do
-    /// so only now, with EINVAL: open(2)) or left off inside a sector.
+    /// Returns how many bytes bypassed the page cache. That is fewer than all if the file system refuses direct writes
+    /// (some do so only at the write, with EINVAL: open(2)) or a short write ended inside a sector.
     /// </summary>
     private int WriteDirect(SecondDescriptor direct, long offset, ReadOnlySpan<byte> source)
     {
@@ -167,7 +167,7 @@ internal sealed class RealDiskFile(string path, int flags, string name, int sect
         ? throw new DiskException(DiskError.Failed, $"pwrite {name}: nothing was written")
         : (int)CheckCount(count, "pwrite");
 
-    /// <summary>0 when a signal came before the first byte: the call is made again.</summary>
+    /// <summary>Returns 0 if a signal arrived before the first byte, so that the call is retried.</summary>
     private nint CheckCount(nint count, string call)
     {
         if (count >= 0)

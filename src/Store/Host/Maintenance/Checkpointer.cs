@@ -102,7 +102,8 @@ internal sealed class Checkpointer
     }
 
     /// <summary>
-    /// The same; false if others have taken the space meanwhile. All is as before then, and it can be tried again.
+    /// Like <c>Write</c>, but returns false if the disk has filled up meanwhile. Nothing is changed then, and it can be
+    /// retried.
     /// </summary>
     public bool TryWrite(CheckpointStart start)
     {

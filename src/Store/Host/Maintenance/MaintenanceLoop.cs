@@ -174,11 +174,12 @@ internal sealed class MaintenanceLoop
     }
 
     /// <summary>
-    /// Gives the log's space back: the program may not start again for long. A small log is not worth the syncs.
+    /// Frees the log's disk space, since the program may not run again for a long time. A small log is not worth the
+    /// syncs.
     /// </summary>
     private void ShrinkLog()
     {
-        // The disk may have answered too late for the last entries to be applied: only the log has them then.
+        // A slow disk may have completed the last entries too late to be applied; they are then only in the log.
         bool isSaved = _checkpointer.NewestRoot?.State.AppliedIndex == _parts.Log.LastIndex && _parts.Log.IsIdle;
         if (isSaved && _parts.Log.FileBytes > _parts.Tuning.KeptLogBytes && _reserve.Fits(0))
         {
@@ -197,7 +198,7 @@ internal sealed class MaintenanceLoop
         }
     }
 
-    /// <summary>Does something that a start can do without, if others have taken the space for it.</summary>
+    /// <summary>Runs work that the next start can do without, and gives up if the disk is full.</summary>
     private static void DoUnlessFull(Action work)
     {
         try
@@ -231,8 +232,8 @@ internal sealed class MaintenanceLoop
     }
 
     /// <summary>
-    /// True after two rounds without a change between them, if nothing is left to trim or to free and the store rests
-    /// then. A write that comes at the same time either is seen here, or sees that it has to wake this loop.
+    /// True after two rounds without a change between them, if nothing is left to trim or free and the store sleeps
+    /// when idle. A concurrent write is either seen here, or sees the sleep flag and wakes this loop.
     /// </summary>
     private bool FallsAsleep()
     {
@@ -247,8 +248,8 @@ internal sealed class MaintenanceLoop
     }
 
     /// <summary>
-    /// Regular maintenance leaves what the last checkpoint does not have, and waits for the next one. A store that
-    /// rests may get no write for long, and so no checkpoint.
+    /// Regular maintenance skips whatever is newer than the last checkpoint and waits for the next one. An idle store
+    /// may get no write, and so no checkpoint, for a long time.
     /// </summary>
     private bool BeginsPass(StoreState state)
     {

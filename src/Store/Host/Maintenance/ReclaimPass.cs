@@ -11,8 +11,8 @@ namespace Keelson.Store.Host.Maintenance;
 internal sealed class ReclaimPass(IStoreObserver? observer)
 {
     /// <summary>
-    /// A tree segment is emptied by one root, forgotten by the next but one, and its file goes with the root after
-    /// both.
+    /// A tree segment is emptied by one checkpoint and forgotten two later; its file is removed when both roots are
+    /// newer.
     /// </summary>
     private const int CheckpointsPerRound = 5;
 

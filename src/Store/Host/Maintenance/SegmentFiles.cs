@@ -17,8 +17,8 @@ internal sealed class SegmentFiles(IDisk disk)
     public long WrittenBytes { get; private set; }
 
     /// <summary>
-    /// Whether a write found no room: others may take it at any moment. Then <see cref="Abandon"/> what was written. A
-    /// sync that finds none has failed, and is not made again.
+    /// Whether a write failed on a full disk, which other programs can cause at any time. Call <see cref="Abandon"/>
+    /// then. A sync that hits a full disk is a failure and is not retried.
     /// </summary>
     public bool IsFull { get; private set; }
 

@@ -7,12 +7,12 @@ using Keelson.Store.Mvcc;
 namespace Keelson.Store.Host.Snapshots;
 
 /// <summary>
-/// Completes callers whose requests were applied, but whose responses lack long reads. A thread of its own reads for
-/// one after the other, so that no others wait, and a processor is left for them.
+/// Completes requests that were applied but whose responses still need long reads. A dedicated thread reads for one
+/// request at a time, so that other requests do not wait and still have a processor.
 /// </summary>
-/// <param name="threads">Where callers go on.</param>
-/// <param name="readers">Lets in until the store stops.</param>
-/// <param name="revisionPins">Keeps old versions until then.</param>
+/// <param name="threads">Where callers continue.</param>
+/// <param name="readers">Admits readers until the store stops.</param>
+/// <param name="revisionPins">Keeps old versions until they are read.</param>
 /// <param name="bytesMax">The maximum size of a response.</param>
 internal sealed class LateAnswers(IEngineThreads threads, StoreReaders readers, RevisionPins revisionPins, int bytesMax)
 {
@@ -55,7 +55,7 @@ internal sealed class LateAnswers(IEngineThreads threads, StoreReaders readers, 
         return TimeSpan.Zero;
     }
 
-    /// <summary>Fails everybody who waits; the loop has ended.</summary>
+    /// <summary>Fails all waiting callers after the loop has ended.</summary>
     public void Abandon(Exception failure)
     {
         while (_waiting.TryDequeue(out Answer? answer))

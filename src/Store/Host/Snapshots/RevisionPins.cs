@@ -3,8 +3,8 @@ using Keelson.Base.Seams;
 namespace Keelson.Store.Host.Snapshots;
 
 /// <summary>
-/// All revision pins. Trimming and reclaim wait for the oldest one, but not for a reader that stands still: it must not
-/// keep disks from being freed.
+/// All revision pins. Trimming and reclaim wait for the oldest one, but not for a stalled reader, which must not keep
+/// disk space from being freed.
 /// </summary>
 internal sealed class RevisionPins(IClock clock)
 {
@@ -16,7 +16,7 @@ internal sealed class RevisionPins(IClock clock)
     private Action _left = static () => { };
     private int _count;
 
-    /// <summary>When a pin expires whose reader goes on now.</summary>
+    /// <summary>The deadline of a pin that is renewed now.</summary>
     internal long NextDeadline => clock.MonotonicMilliseconds + MillisecondsMax;
 
     /// <summary>Sets what to call when a pin is released, since trimming may continue.</summary>

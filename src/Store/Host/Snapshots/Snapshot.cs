@@ -57,7 +57,7 @@ internal sealed class Snapshot : IDisposable
     public EpochPin Enter() => _readers.Enter();
 
     /// <summary>Call it after each step: if it returns, the data read so far is complete.</summary>
-    /// <exception cref="StoreException">Compacted: the step took longer than any may.</exception>
+    /// <exception cref="StoreException">Compacted: the step took too long.</exception>
     public void Renew() => _revisionPin.Renew();
 
     public void Dispose()

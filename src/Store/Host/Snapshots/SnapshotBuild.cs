@@ -125,6 +125,6 @@ internal sealed class SnapshotBuild : IDisposable
         }
     }
 
-    // A store alone is in term 1.
+    // A standalone store is in term 1.
     private StoreState EndBatch(LogIndex index) => _state.Publish(index, new Term(1));
 }

@@ -41,7 +41,7 @@ internal sealed class SnapshotHistory : IBackupVersions
     /// <param name="snapshot">What is read.</param>
     /// <param name="through">The last revision that is looked at.</param>
     /// <param name="filter">Which frames.</param>
-    /// <param name="cursor">Where it begins, and whether batch ends are among them.</param>
+    /// <param name="cursor">Sets the start, and whether batch ends are included.</param>
     public SnapshotHistory(Snapshot snapshot, Revision through, VersionFilter filter, HistoryCursor cursor)
     {
         _snapshot = snapshot;

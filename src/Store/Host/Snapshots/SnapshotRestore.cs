@@ -70,8 +70,8 @@ internal static class SnapshotRestore
     }
 
     /// <summary>
-    /// Where to put what belongs to a directory that is not complete: in it if it exists, because it may be a mounted
-    /// volume, and only its own user may write there. Otherwise beside it.
+    /// The working path for a directory that is being restored. It is inside the directory if that exists, because it
+    /// may be a mounted volume and the only place where its user may write. Otherwise it is next to it.
     /// </summary>
     public static string WorkPath(string directory) => Directory.Exists(directory)
         ? Path.Combine(directory, PartialSuffix)
@@ -99,7 +99,7 @@ internal static class SnapshotRestore
         }
     }
 
-    /// <exception cref="IOException">Something has this name, or is in it.</exception>
+    /// <exception cref="IOException">The path is a file, or a directory that is not empty.</exception>
     public static void RequireEmpty(string target)
     {
         if (File.Exists(target)
@@ -121,7 +121,7 @@ internal static class SnapshotRestore
         !Path.GetFileName(path).StartsWith(PartialSuffix, StringComparison.Ordinal);
 
     /// <summary>
-    /// The roots go first: a start refuses what an interruption leaves then, and does not take it for a new store.
+    /// The roots are moved first, so that a start refuses an interrupted move instead of taking it for a new store.
     /// </summary>
     private static void MoveInto(string partial, string target)
     {

@@ -28,8 +28,8 @@ internal sealed class StateBuild : IDisposable
     private AuxiliaryTree _lastTree;
     private byte[] _lastKey = [];
 
-    /// <param name="live">The store that runs there.</param>
-    /// <param name="options">That store's.</param>
+    /// <param name="live">The store that is running in the directory.</param>
+    /// <param name="options">The options of that store.</param>
     /// <param name="hasRoom">False when the disk is too full for the running store to continue.</param>
     /// <param name="own">The running store's root if the transfer continues from it; otherwise null.</param>
     public StateBuild(StoreParts live, StoreOptions options, Func<bool> hasRoom, RootRecord? own = null)

@@ -20,7 +20,7 @@ internal static class StateInstallation
     /// <param name="disk">The directory.</param>
     /// <param name="state">What <see cref="StateBuild"/> made.</param>
     /// <param name="hardState">The member's last term and vote.</param>
-    /// <param name="segmentBytes">Of the log.</param>
+    /// <param name="segmentBytes">The size of the log's segments.</param>
     /// <param name="incarnation">64 fresh random bits.</param>
     /// <exception cref="DiskException">The disk failed.</exception>
     public static void Run(IDisk disk, RootRecord state, HardStateRecord hardState, int segmentBytes, ulong incarnation)

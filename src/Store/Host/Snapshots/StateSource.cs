@@ -60,7 +60,7 @@ internal sealed class StateSource : IDisposable
     public StoreState State => _snapshot.State;
 
     /// <summary>The next piece, or null after the last one. Valid until the next call.</summary>
-    /// <exception cref="StoreException">Compacted: a step took longer than any may. Stopped.</exception>
+    /// <exception cref="StoreException">Compacted: a step took too long. Stopped.</exception>
     public ReadOnlyMemory<byte>? Next()
     {
         _piece.ResetWrittenCount();

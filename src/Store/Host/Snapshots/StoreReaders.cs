@@ -24,7 +24,9 @@ internal sealed class StoreReaders(
     private ReadTools? _spare;
     private int _closed;
 
-    /// <summary>A transaction may compare fewer keys than this, at each of its compares, while others wait.</summary>
+    /// <summary>
+    /// A compare over at least this many keys is evaluated early, so that it does not block other requests.
+    /// </summary>
     public int ComparedKeysMin { get; init; } = int.MaxValue;
 
     /// <summary>The current version of a key, for the program that owns the store; null if there is none.</summary>
@@ -69,7 +71,7 @@ internal sealed class StoreReaders(
     }
 
     /// <summary>
-    /// How many entries a RangeRequest without a limit passes, old versions included: quick, whatever their number.
+    /// How many entries a RangeRequest without a limit would visit, including old versions. Fast for any number.
     /// </summary>
     public long CountEntries(scoped in RangeRequest request)
     {
@@ -105,7 +107,7 @@ internal sealed class StoreReaders(
         return error;
     }
 
-    /// <summary>The same for a deletion that answers with what it deletes.</summary>
+    /// <summary>The same for a deletion that returns the deleted keys.</summary>
     public ResponseSize Measure(scoped in DeleteRangeRequest request)
     {
         using EpochPin pin = Enter();
@@ -126,8 +128,8 @@ internal sealed class StoreReaders(
     }
 
     /// <summary>
-    /// Looks ahead at what a validated transaction compares, if that may be many keys. Returns the request to use
-    /// instead, which takes others less time.
+    /// Evaluates a validated transaction's compares early if they may cover many keys. Returns the request to propose
+    /// instead, which blocks others for less time.
     /// </summary>
     public ReadOnlyMemory<byte> CompareEarly(ReadOnlyMemory<byte> txn)
     {
@@ -136,7 +138,7 @@ internal sealed class StoreReaders(
             return txn;
         }
 
-        // The first time may take long. The second time looks only at what has changed meanwhile.
+        // The first pass may be slow. The second covers only what has changed meanwhile.
         return CompareEarly(CompareEarly(txn.Span, isCopy: false), isCopy: true);
     }
 
@@ -152,7 +154,9 @@ internal sealed class StoreReaders(
         return request;
     }
 
-    /// <summary>Answers a transaction that only reads; <paramref name="ranges"/> is how many it took.</summary>
+    /// <summary>
+    /// Answers a read-only transaction; <paramref name="ranges"/> is the number of ranges that it read.
+    /// </summary>
     public StoreError Txn(TxnRequest request, ProtoBuffer response, out Revision current, out int ranges)
     {
         using EpochPin pin = Enter();
@@ -177,7 +181,7 @@ internal sealed class StoreReaders(
         return settings;
     }
 
-    /// <summary>Reads settings of one state. What is returned must not refer to them.</summary>
+    /// <summary>Reads settings from one consistent state. The result must not refer to their memory.</summary>
     public T ReadSettings<T>(Func<ISettings, T> read)
     {
         using EpochPin pin = Enter();
@@ -203,7 +207,7 @@ internal sealed class StoreReaders(
         return found;
     }
 
-    /// <summary>All lease ids, the one that ends first being first.</summary>
+    /// <summary>All lease ids, in order of expiry.</summary>
     public IReadOnlyList<LeaseId> ListLeases()
     {
         using EpochPin pin = Enter();

@@ -17,9 +17,9 @@ internal sealed class StoreSnapshots(
     private static readonly BackupMember[] Alone = [new(new MemberId(1), "default", ["http://localhost:2380"], [])];
 
     /// <summary>Starts a backup of the current state; reads the history once before it returns.</summary>
-    /// <param name="members">The cluster's members, as the backup shall name them.</param>
-    /// <param name="adapt">Changes what it has beside the keys.</param>
-    /// <exception cref="StoreException">Compacted: a step took longer than any may. Stopped.</exception>
+    /// <param name="members">The cluster's members, to be listed in the backup.</param>
+    /// <param name="adapt">Changes the backup's content other than the keys.</param>
+    /// <exception cref="StoreException">Compacted: a step took too long. Stopped.</exception>
     public BackupStream Begin(IReadOnlyList<BackupMember> members, Func<BackupState, BackupState>? adapt = null)
     {
         AwaitWritten();
@@ -29,7 +29,7 @@ internal sealed class StoreSnapshots(
     /// <summary>etcd's HashKV; reads the history through the revision.</summary>
     /// <param name="revision">0 for the newest.</param>
     /// <param name="hash">The answer; null when it was refused.</param>
-    /// <exception cref="StoreException">Compacted: a step took longer than any may. Stopped.</exception>
+    /// <exception cref="StoreException">Compacted: a step took too long. Stopped.</exception>
     public StoreError Hash(long revision, out HistoryHash? hash)
     {
         hash = null;
@@ -37,7 +37,7 @@ internal sealed class StoreSnapshots(
         using Snapshot moment = OpenSnapshot();
         if (revision < 0)
         {
-            // Nothing is that early, and it does not count as compacted (etcd 3.5, mvcc: hashByRev).
+            // A negative revision hashes nothing, and does not count as compacted (etcd 3.5, mvcc: hashByRev).
             var compact = new Revision(moment.State.CompactRevision);
             hash = new HistoryHash(new HashKV().Value, new Revision(revision), compact);
             return StoreError.None;
@@ -52,7 +52,7 @@ internal sealed class StoreSnapshots(
         return error;
     }
 
-    /// <summary>Writes a backup of a store alone; returns its revision. Reads on other threads.</summary>
+    /// <summary>Writes a backup of a standalone store; returns its revision. Reads on other threads.</summary>
     public async ValueTask<Revision> WriteAsync(Stream destination, CancellationToken cancellationToken)
     {
         using BackupStream snapshot = await LoopWorkers.RunAsync(() => Begin(Alone));

@@ -7,8 +7,8 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Host.Snapshots;
 
 /// <summary>
-/// Users and roles between a store's settings and a backup. What tokens are signed with stays behind: they are worth
-/// nothing in a restored store.
+/// Copies users and roles between a store's settings and a backup. The token signing secret is left out, so old tokens
+/// are invalid in a restored store.
 /// </summary>
 internal static class UserTransfer
 {
