@@ -41,7 +41,7 @@ public sealed partial class RaftCore
     private void Campaign(bool forced)
     {
         _elapsed = 0;
-        // Who may not campaign must know too that it hears no leader, or it would ignore those who ask for its vote.
+        // A member that may not campaign must forget its leader too, or it would ignore vote requests.
         Leader = default;
         DrawElectionTimeout();
         // A member that the last configuration removed may still be needed to commit it (dissertation, section 4.2.2).

@@ -87,7 +87,7 @@ public sealed partial class RaftCore
             _transferee = default;
         }
 
-        // Without the others, nobody may be left whose answer could confirm the reads that wait.
+        // After a removal, no member may be left whose response could confirm the waiting reads.
         GrantReads();
     }
 

@@ -105,8 +105,8 @@ public sealed partial class RaftCore
     public bool Holds(EntryId entry) => _log.Holds(entry);
 
     /// <summary>
-    /// Whether this member needs no state as of the entry: what is committed is the same everywhere, also when the log
-    /// begins later.
+    /// Whether this member needs no snapshot at this entry. Committed entries are the same everywhere, even if this log
+    /// starts after the entry.
     /// </summary>
     public bool Covers(EntryId entry) => entry.Index <= _log.Committed || _log.Holds(entry);
 

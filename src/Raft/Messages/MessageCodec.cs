@@ -72,7 +72,7 @@ public static class MessageCodec
     public static bool TryRead(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out Message? message) =>
         MessageReader.TryRead(bytes, out message);
 
-    /// <summary>Whether a newer program wrote the bytes, which came whole.</summary>
+    /// <summary>Whether a newer program wrote these bytes, which must have arrived intact.</summary>
     public static bool IsNewer(ReadOnlySpan<byte> bytes) => !bytes.IsEmpty && bytes[0] > MessageLayout.Version;
 
     /// <summary>

@@ -28,7 +28,7 @@ internal sealed class Progress(MemberId member, LogIndex next, int messagesMax, 
     /// <summary>The last heartbeat round that it answered.</summary>
     public long Round { get; private set; }
 
-    /// <summary>When it answered that round: the number of the answer among those of all members.</summary>
+    /// <summary>The order of that response among the responses of all members.</summary>
     public long RoundAnswered { get; private set; }
 
     /// <summary>The highest commit index sent to it.</summary>
@@ -45,7 +45,7 @@ internal sealed class Progress(MemberId member, LogIndex next, int messagesMax, 
     /// <summary>While probing: the single append was sent and not answered.</summary>
     public bool ProbeSent { get; set; }
 
-    /// <summary>It answered a heartbeat; an answer to an earlier round than the last one says nothing new.</summary>
+    /// <summary>Records a heartbeat response; one for an earlier round than the last is ignored.</summary>
     public void AnswerRound(long round, long answer)
     {
         if (round > Round)
