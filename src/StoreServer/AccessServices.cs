@@ -88,7 +88,7 @@ internal sealed class AccessServices
         Func<AccessState, TRequest, RpcResult<AccessChange>> change) =>
         (call, request) => _administration.ChangeAsync(call, state => change(state, request));
 
-    /// <summary>Adds a call whose answer has a header and nothing else.</summary>
+    /// <summary>Adds a call whose response has only a header.</summary>
     private void AddChange<TRequest, TResponse>(
         string method,
         MessageParser<TRequest> parser,

@@ -14,16 +14,18 @@ using Keelson.StoreServer.Serving;
 namespace Keelson.StoreServer;
 
 /// <summary>
-/// This node's store for callers in the same process: the calls that clients make, without a connection. Answers are
-/// those that a client gets, errors too. Requests are encoded all the same: that is what the log stores.
+/// This node's store for callers in the same process: the client calls, without a connection. Responses and errors are
+/// those that a client gets. Requests are still encoded, because the log stores them in that form.
 /// </summary>
 /// <param name="router">Finds the handler of a call.</param>
 /// <param name="store">What is served.</param>
-/// <param name="caller">For whom the calls are made; null for the process itself, which may do everything.</param>
+/// <param name="caller">
+/// On whose behalf the calls are made; null for the process itself, which may do everything.
+/// </param>
 internal sealed class LocalKeyValueStore(Router router, ServedStore store, RpcCall? caller = null)
     : KeyValueCalls, IKeyValueStore
 {
-    /// <summary>The same store for the caller of a call, with no other permissions than it has.</summary>
+    /// <summary>The same store, limited to the permissions of this call's caller.</summary>
     public LocalKeyValueStore For(RpcCall call) => new(router, store, call);
 
     /// <summary>The reply's values lie in a buffer that is reused after the reply was disposed of.</summary>

@@ -8,7 +8,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer;
 
-/// <summary>What the node is right now, under etcd's names; read when scraped.</summary>
+/// <summary>Gauges of the node's current state, under etcd's names; read when scraped.</summary>
 internal static class NodeGauges
 {
     public static void AddTo(Meter meter, ServedStore store, StoreMetrics reads)
@@ -92,7 +92,7 @@ internal static class NodeGauges
         }
         catch (StoreException)
         {
-            // Another member's state is taking the place of this one's.
+            // A snapshot from another member is being installed.
             return 0;
         }
     }

@@ -14,15 +14,16 @@ namespace Keelson.StoreServer;
 internal sealed class NodeServers : IAsyncDisposable
 {
     /// <summary>
-    /// For unary calls; longer than etcd waits, which means to let running requests finish (etcd 3.5, embed/etcd.go,
-    /// stopServers) but closes its clients' connections as soon as its listener is closed (3.5.16, embed/serve.go).
+    /// How long unary calls may take to finish at a stop. This is longer than in etcd, which intends to let running
+    /// requests finish (etcd 3.5, embed/etcd.go, stopServers) but closes client connections as soon as its listener is
+    /// closed (3.5.16, embed/serve.go).
     /// </summary>
     private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(5);
 
     /// <summary>etcd: what gRPC itself adds to a request of the largest size (v3rpc/grpc.go).</summary>
     private const int GrpcOverheadBytes = 512 * 1024;
 
-    /// <summary>What a call or a watch takes, roughly, until it ends.</summary>
+    /// <summary>The approximate memory of an open call or watch.</summary>
     private const int StreamBytes = 16 << 10;
 
     private readonly List<RpcServer> _servers = [];
@@ -142,7 +143,7 @@ internal sealed class NodeServers : IAsyncDisposable
         ConnectionObserver = _connectionLog,
     };
 
-    /// <summary>One client's calls and watches must fit into the memory that there is for answers.</summary>
+    /// <summary>One client's calls and watches must fit into the memory budget for responses.</summary>
     private int StreamsMax(AdmissionGate answers) =>
         (int)Math.Min(_options.ConcurrentStreamsMax, Math.Min(answers.Capacity / StreamBytes, 1 << 20));
 

@@ -3,7 +3,7 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.StoreServer;
 
-/// <summary>What this server and its program say of their version.</summary>
+/// <summary>The version that this server and its program report.</summary>
 public static class ServedVersion
 {
     /// <inheritdoc cref="EtcdVersion"/>
@@ -18,7 +18,9 @@ public static class ServedVersion
     public static string Program { get; } =
         typeof(ServedVersion).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 
-    /// <summary>What --version prints: etcd's form, which its test suites parse, and what this really is.</summary>
+    /// <summary>
+    /// What --version prints: etcd's format, which its test suites parse, and this program's real identity.
+    /// </summary>
     public static string Text { get; } = string.Join(
         '\n',
         $"etcd Version: {Server}",

@@ -59,7 +59,7 @@ internal static class Services
         AccessServices.AddTo(voters, store);
     }
 
-    /// <summary>Services that are made of the others' calls, which they make for their callers.</summary>
+    /// <summary>Adds the services that are built on other calls, which they make on their callers' behalf.</summary>
     public static void AddDerivedTo(Router router, ServedStore store, LocalKeyValueStore calls)
     {
         const string Lock = "v3lockpb.Lock";
@@ -87,7 +87,7 @@ internal static class Services
 
     /// <summary>
     /// etcd returns errors of these services as objects of its client library, in which gRPC finds no status code.
-    /// Those after which clients try again keep theirs here.
+    /// Errors that clients retry keep their code here.
     /// </summary>
     private static void AddDerived<TRequest, TResponse>(
         VoterRoutes router,

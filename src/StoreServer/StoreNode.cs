@@ -72,21 +72,21 @@ public sealed class StoreNode : IAsyncDisposable
     /// <summary>Admits large reads.</summary>
     internal ReadGates Gates { get; } = new(AnswerMemory.OfThisProcess());
 
-    /// <summary>Answers that are not sent yet: another server in this process shares the memory for them.</summary>
+    /// <summary>The memory budget for unsent responses, which another server in this process shares.</summary>
     public AdmissionGate UnsentAnswers => Gates.Answers;
 
     /// <summary>Completes when the node fails; the log contains the reason.</summary>
     public Task Failed => _failed.Task;
 
     /// <summary>
-    /// Completes when this member was removed from its cluster: the node is of no use any more, nor is its data.
+    /// Completes when this member was removed from its cluster; the node and its data are useless then.
     /// </summary>
     public Task Removed => _cluster?.Removed ?? Task.Delay(Timeout.Infinite);
 
-    /// <summary>Changes who the members are.</summary>
+    /// <summary>Makes membership changes.</summary>
     internal MemberService Members => _cluster!.Service;
 
-    /// <summary>Whether this member orders the writes of its cluster.</summary>
+    /// <summary>Whether this member is the Raft leader.</summary>
     internal bool IsLeader => _member?.Replica.Status.Role == RaftRole.Leader;
 
     /// <summary>
@@ -122,7 +122,7 @@ public sealed class StoreNode : IAsyncDisposable
         {
             logger.Starting(
                 ServedVersion.Server, ServedVersion.Program, options.Name, options.EffectiveDataDirectory);
-            // Only while it waits: a node that serves is stopped in order, by its owner.
+            // Cancellation applies only during the start: a serving node is stopped gracefully by its owner.
             await using (stopping.Register(node._stopping.Cancel))
             {
                 await node.OpenStoreAsync();
@@ -196,7 +196,7 @@ public sealed class StoreNode : IAsyncDisposable
         start = start with
         {
             Origin = log.Carry(start.Origin, _logger),
-            // The flags may have been corrected since.
+            // Include the configured peers too: the flags may have been corrected since the file was written.
             Others = [.. start.HasData && !_options.ForceNewCluster ? PeersFile.Read(directory) : [], .. start.Others],
             Memory = new PeersFile(directory, _logger),
         };
@@ -334,7 +334,10 @@ public sealed class StoreNode : IAsyncDisposable
             : Task.CompletedTask;
     }
 
-    /// <summary>A leader that goes does not make the others wait for an election (etcd 3.5, server.go: Stop).</summary>
+    /// <summary>
+    /// A stopping leader transfers its leadership, so that the others need not wait for an election (etcd 3.5,
+    /// server.go: Stop).
+    /// </summary>
     private async Task HandOverAsync()
     {
         if (_member?.Replica is { Status.Role: RaftRole.Leader, Status.IsAlone: false } replica)
@@ -376,7 +379,7 @@ public sealed class StoreNode : IAsyncDisposable
             await _member.DisposeAsync();
         }
 
-        // Last: without the others the store could not answer what is under way.
+        // Disposed last: the store needs its peers to complete the requests in flight.
         if (_cluster is not null)
         {
             await _cluster.DisposeAsync();

@@ -7,7 +7,7 @@ using Keelson.StoreServer.Membership;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>What a call changes of users and roles.</summary>
+/// <summary>The changes that a call makes to users and roles.</summary>
 internal sealed class AccessChange
 {
     private static readonly byte[] Set = [1];
@@ -17,15 +17,15 @@ internal sealed class AccessChange
     /// <summary>Whether there is nothing to change.</summary>
     public bool IsEmpty => _settings.Count == 0;
 
-    /// <summary>A user or role has too long a name.</summary>
+    /// <summary>Whether the name of a user or role is too long.</summary>
     public bool IsTooLarge => _settings.Any(static setting => !AuthRecords.CanWrite(setting.Name, setting.Value));
 
-    /// <summary>What all members must understand.</summary>
+    /// <summary>The features that all members must support.</summary>
     public RequestFeatures Needs => _settings.Any(static setting => AuthRecords.IsInPieces(setting.Value))
         ? RequestFeatures.Conditions | RequestFeatures.AuthPieces
         : RequestFeatures.Conditions;
 
-    /// <summary>Whether all that was permitted before must be looked at again.</summary>
+    /// <summary>Whether the auth revision increases, so that earlier permissions must be checked again.</summary>
     public bool HasNewRevision { get; init; } = true;
 
     public AccessChange Put(User user) => Add(AuthSettings.Users, user.Name.Span, user.ToByteArray());
@@ -36,7 +36,7 @@ internal sealed class AccessChange
 
     public AccessChange Remove(Role role) => Add(AuthSettings.Roles, role.Name.Span, null);
 
-    /// <param name="secret">Random bytes: tokens from an earlier time are worth nothing.</param>
+    /// <param name="secret">Random bytes, so that earlier tokens become invalid.</param>
     public AccessChange Enable(byte[] secret) =>
         Add(AuthSettings.Enabled, default, Set).Add(AuthSettings.Secret, default, secret);
 

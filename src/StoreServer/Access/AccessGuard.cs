@@ -11,10 +11,11 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>
-/// Stands before the handlers of all calls while there are users. Without users it costs a look at the published state.
+/// Authorizes every call before its handler while authentication is enabled. Otherwise it costs one read of the
+/// published state.
 /// </summary>
-/// <param name="member">Whose store has the users.</param>
-/// <param name="tokens">How callers are known.</param>
+/// <param name="member">The member whose store holds the users.</param>
+/// <param name="tokens">Identifies callers by their tokens.</param>
 /// <param name="trustsCertificates">Whether the name in a client's certificate is a user (--client-cert-auth).</param>
 internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bool trustsCertificates)
 {
@@ -24,7 +25,7 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
 
     private volatile KnownState _known = new(null, new AccessState(0, []));
 
-    /// <summary>Whether only users may do anything.</summary>
+    /// <summary>Whether authentication is enabled.</summary>
     public bool IsOn => member.Engine.State.IsProtected;
 
     /// <summary>See <see cref="StoreState.AuthIndex"/>.</summary>
@@ -38,7 +39,7 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
     {
         StoreEngine engine = member.Engine;
         KnownState known = _known;
-        // The index first: what is read afterwards may be newer, and then it permits nothing.
+        // Read the index first: if the settings read afterwards are newer, the stale index permits nothing.
         long permit = engine.State.AuthIndex.Value;
         if (known.Engine != engine || known.State.Permit != permit)
         {
@@ -52,7 +53,7 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
     /// <summary>Whether a call needs a permission that it does not have yet.</summary>
     public bool Judges(RpcCall call) => IsOn && call is not IPermittedCall { Permit: not AccessPermit.None };
 
-    /// <summary>The handler behind the rule of its call.</summary>
+    /// <summary>Wraps a handler in the access rule of its call.</summary>
     public IUnaryHandler Protect(string path, IUnaryHandler handler) =>
         AccessRules.Of(path) is { Judge: not null } rule ? new ProtectedUnary(this, rule, handler) : handler;
 
@@ -60,7 +61,7 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
     public IStreamHandler Protect(string path, IStreamHandler handler) =>
         AccessRules.Of(path) is { Judge: not null } rule ? new ProtectedStream(this, rule, handler) : handler;
 
-    /// <summary>Permits a request, or says why not.</summary>
+    /// <summary>Authorizes a request, or returns why it is denied.</summary>
     public async ValueTask<RpcStatus> JudgeAsync(JudgedCall call, AccessRule rule, ReadOnlyMemory<byte> request)
     {
         try
@@ -83,7 +84,7 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
         }
     }
 
-    /// <summary>Who makes a call, by its token or certificate (etcd 3.5, v3_server.go: AuthInfoFromCtx).</summary>
+    /// <summary>Identifies the caller by its token or certificate (etcd 3.5, v3_server.go: AuthInfoFromCtx).</summary>
     public async ValueTask<Caller?> FindCallerAsync(AccessState state, RpcCall call)
     {
         string? token = call.GetMetadata(TokenKey) ?? call.GetMetadata(HeaderKey);

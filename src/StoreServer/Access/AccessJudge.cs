@@ -7,7 +7,7 @@ namespace Keelson.StoreServer.Access;
 /// <summary>Decides what a caller may do, by one state of the users (etcd 3.5, auth/store.go).</summary>
 internal readonly record struct AccessJudge(AccessState State, Caller Caller, ILeaseKeys Leases)
 {
-    /// <summary>What the caller may do with keys; null for everything.</summary>
+    /// <summary>The caller's key permissions; null if unrestricted.</summary>
     public KeyPermissions? Limits => IsRoot ? null : State.PermissionsOf(Caller.User);
 
     private bool IsRoot => State.FindUser(Caller.User)?.Roles.Contains(AccessState.Root) == true;
@@ -26,7 +26,7 @@ internal readonly record struct AccessJudge(AccessState State, Caller Caller, IL
 
     public RpcStatus AllowWrite(KeyInterval keys) => Allow(keys, writes: true);
 
-    /// <summary>Whoever ends or renews a lease decides about its keys (apply_auth.go: checkLeasePuts).</summary>
+    /// <summary>Revoking or renewing a lease needs permission for its keys (apply_auth.go: checkLeasePuts).</summary>
     public RpcStatus AllowLease(long lease, bool writes)
     {
         if (IsRoot)

@@ -2,29 +2,26 @@ using Keelson.Rpc;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>What a caller must be permitted to make a call, while there are users.</summary>
+/// <summary>The permission that a call needs while authentication is enabled.</summary>
 internal sealed record AccessRule
 {
     /// <summary>Anybody may make the call.</summary>
     public static AccessRule Anybody { get; } = new();
 
-    /// <summary>The handler makes other calls for its caller, and each of them is judged.</summary>
+    /// <summary>The handler makes other calls on its caller's behalf, and each of them is authorized.</summary>
     public static AccessRule ByItsCalls { get; } = new();
 
-    /// <summary>Judges a request; null if there is nothing to judge.</summary>
+    /// <summary>Authorizes a request; null if no check is needed.</summary>
     public RequestJudge? Judge { get; init; }
 
-    /// <summary>Whether each message of a stream is judged, and not the stream.</summary>
+    /// <summary>Whether each message of a stream is authorized, instead of the stream as a whole.</summary>
     public bool IsForMessages { get; init; }
 
-    /// <summary>
-    /// Whether the answer to a request has all that was acknowledged before: then so must the users by whom it is
-    /// judged.
-    /// </summary>
+    /// <summary>Whether a request is linearizable. If so, it must be authorized against up-to-date users too.</summary>
     public RequestTest IsCurrent { get; init; } = static _ => false;
 
     /// <summary>
-    /// Whether a member without a leader answers the request: then it also refuses it without asking the others.
+    /// Whether a member serves the request without a leader. If so, it also denies it without asking the others.
     /// </summary>
     public RequestTest IsLocal { get; init; } = static _ => false;
 

@@ -6,7 +6,7 @@ using Keelson.Store.Requests;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>Which rule every call has. A call without one is not served.</summary>
+/// <summary>The access rule of every call. A call without one is not served.</summary>
 internal static class AccessRules
 {
     private const string KeyValues = "/etcdserverpb.KV/";
@@ -34,7 +34,7 @@ internal static class AccessRules
         [KeyValues + "DeleteRange"] = new() { Judge = KeyRules.DeleteRange },
         [KeyValues + "Txn"] = new() { Judge = KeyRules.Txn, IsCurrent = IsCurrentTxn, IsLocal = IsLocalTxn },
         [KeyValues + "Compact"] = Root,
-        // Refusals are messages of the stream, so that its handler asks for each watch.
+        // A denial is a message in the stream, so the handler authorizes each watch itself.
         [Watch] = AccessRule.ByItsCalls,
         [Leases + "LeaseGrant"] = AnyUser,
         [Leases + "LeaseRevoke"] = new() { Judge = KeyRules.LeaseRevoke },
@@ -84,10 +84,10 @@ internal static class AccessRules
     public const string Watch = "/etcdserverpb.Watch/Watch";
     public const string LeaseKeepAlive = Leases + "LeaseKeepAlive";
 
-    /// <summary>For a watch: its keys must be readable, as if they were read here and now.</summary>
+    /// <summary>For a watch: its keys must be readable, as for a range on this member now.</summary>
     public static AccessRule WatchedKeys { get; } = new() { Judge = KeyRules.Range };
 
-    /// <summary>For what is set by HTTP, on one member.</summary>
+    /// <summary>For settings that are changed over HTTP, on one member.</summary>
     public static AccessRule LocalSettings { get; } = Root with { IsLocal = static _ => true };
 
     /// <summary>All calls that have a rule.</summary>
@@ -109,7 +109,7 @@ internal static class AccessRules
     private static bool IsRead(ReadOnlySpan<byte> request) =>
         RequestValidator.IsReadOnly(new Store.Requests.TxnRequest(request));
 
-    /// <summary>Everybody may see the own roles.</summary>
+    /// <summary>Users may see their own roles.</summary>
     private static RpcStatus GetUser(AccessJudge judge, ReadOnlySpan<byte> request)
     {
         RpcStatus status = judge.AllowRoot();
@@ -119,7 +119,7 @@ internal static class AccessRules
             : status;
     }
 
-    /// <summary>And what they permit.</summary>
+    /// <summary>Users may see the permissions of their own roles.</summary>
     private static RpcStatus GetRole(AccessJudge judge, ReadOnlySpan<byte> request)
     {
         RpcStatus status = judge.AllowRoot();

@@ -35,7 +35,9 @@ internal sealed class AccessState
         }
     }
 
-    /// <summary>What it permits to read: see <see cref="Store.Requests.AccessPermit"/>.</summary>
+    /// <summary>
+    /// The permit for reads that are authorized by this state: see <see cref="Store.Requests.AccessPermit"/>.
+    /// </summary>
     public long Permit { get; }
 
     public bool IsEnabled { get; private set; }

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Access;
 /// <summary>Makes the tokens that --auth-token asks for.</summary>
 internal static class CallerTokens
 {
-    /// <summary>What etcd takes for 0 (etcd 3.5, auth/simple_token.go).</summary>
+    /// <summary>etcd's default, used for 0 (etcd 3.5, auth/simple_token.go).</summary>
     private const long SecondsDefault = 300;
 
     /// <exception cref="IOException">A key file is missing or has no such key.</exception>

@@ -7,7 +7,9 @@ using Org.BouncyCastle.Math.EC.Rfc8032;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>A key for the method EdDSA. The runtime has no Ed25519, so a library computes.</summary>
+/// <summary>
+/// A key for the EdDSA signing method. The runtime has no Ed25519, so a library does the cryptography.
+/// </summary>
 internal sealed class Ed25519Key : AsymmetricSecurityKey
 {
     public const string Algorithm = AuthTokenText.EdDsa;
@@ -33,7 +35,7 @@ internal sealed class Ed25519Key : AsymmetricSecurityKey
         _private is null ? PrivateKeyStatus.DoesNotExist : PrivateKeyStatus.Exists;
 
     /// <summary>Reads a private key (PKCS #8) or a public one, in PEM (RFC 8410).</summary>
-    /// <exception cref="CryptographicException">It is no Ed25519 key.</exception>
+    /// <exception cref="CryptographicException">It is not an Ed25519 key.</exception>
     public static Ed25519Key Import(string pem)
     {
         if (!PemEncoding.TryFind(pem, out PemFields fields))

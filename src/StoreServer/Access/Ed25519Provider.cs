@@ -2,7 +2,7 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>How the library for tokens signs and verifies with an <see cref="Ed25519Key"/>.</summary>
+/// <summary>Lets the token library sign and verify with an <see cref="Ed25519Key"/>.</summary>
 internal sealed class Ed25519Provider : ICryptoProvider
 {
     public bool IsSupportedAlgorithm(string algorithm, params object[] args) =>

@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.Access;
 
-/// <summary>Gives users tokens, by which all members know them.</summary>
+/// <summary>Issues and verifies user tokens, which all members accept.</summary>
 internal interface ICallerTokens
 {
     /// <summary>A token for a user whose password was right; null if this member cannot make any.</summary>

@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.Access;
 
-/// <summary>The keys that end with a lease: who may revoke it depends on them.</summary>
+/// <summary>The keys attached to a lease, which determine who may revoke it.</summary>
 internal interface ILeaseKeys
 {
     IEnumerable<long> Leases { get; }

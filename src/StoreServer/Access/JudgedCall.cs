@@ -5,7 +5,7 @@ using Keelson.Store.Mvcc;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>A call with what its caller was permitted.</summary>
+/// <summary>A call together with the permissions granted to its caller.</summary>
 internal sealed class JudgedCall(RpcCall call) : RpcCall, IPermittedCall
 {
     public long Permit { get; private set; }
@@ -34,14 +34,16 @@ internal sealed class JudgedCall(RpcCall call) : RpcCall, IPermittedCall
 
     public override RpcStatus CancellationStatus => call.CancellationStatus;
 
-    /// <summary>Who makes the call; a stream's messages are judged one after the other.</summary>
+    /// <summary>
+    /// The underlying call, which identifies the caller; a stream's messages are authorized one by one.
+    /// </summary>
     public RpcCall Caller => call;
 
     public override string? GetMetadata(string key) => call.GetMetadata(key);
 
     public override void Cancel(RpcStatus reason) => call.Cancel(reason);
 
-    /// <summary>The call was permitted by this state of the users.</summary>
+    /// <summary>Records that this state of the users authorized the call.</summary>
     public void Allow(AccessState state, bool isCurrent)
     {
         Permit = state.Permit;
@@ -54,9 +56,9 @@ internal sealed class JudgedCall(RpcCall call) : RpcCall, IPermittedCall
         condition.Release();
     }
 
-    /// <summary>It was permitted to a user.</summary>
-    /// <param name="limits">What the user may do with keys; null for everything.</param>
-    /// <param name="leases">Those that the call was judged by.</param>
+    /// <summary>Records the limits of the user for whom the call was authorized.</summary>
+    /// <param name="limits">The user's key permissions; null if unrestricted.</param>
+    /// <param name="leases">The leases that the authorization looked at.</param>
     public void Limit(KeyPermissions? limits, LeaseKeys leases)
     {
         Limits = limits;

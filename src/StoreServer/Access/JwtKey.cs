@@ -39,12 +39,13 @@ internal sealed record JwtKey(SecurityKey Key, string Algorithm, bool CanSign)
             throw Missing();
         }
 
-        // The library refuses short ones. HMAC itself adds the zeros (RFC 2104, section 2), so that nothing changes.
+        // The library refuses short secrets. HMAC pads with zeros anyway (RFC 2104, section 2), so this changes
+        // nothing.
         Array.Resize(ref secret, Math.Max(secret.Length, HMACSHA512.HashSizeInBytes));
         return new JwtKey(new SymmetricSecurityKey(secret), options.SignMethod, true);
     }
 
-    /// <summary>Of two keys, the public one is only there to be compared.</summary>
+    /// <summary>If both keys are given, the public one is only checked against the private one.</summary>
     private static JwtKey LoadPair<T>(
         AuthTokenText options, Func<string, T> import, Func<T, T, bool> arePair, Func<T, SecurityKey> wrap)
         where T : class

@@ -6,8 +6,8 @@ using Microsoft.IdentityModel.Tokens;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>
-/// JSON Web Tokens, which others can make too. They name the auth revision as of which they were made, and are worth
-/// nothing for keys after a later change (etcd 3.5, auth/jwt.go).
+/// JSON Web Tokens, which others can issue too. Each names the auth revision at which it was issued, and gives no
+/// access to keys after a later change (etcd 3.5, auth/jwt.go).
 /// </summary>
 internal sealed class JwtTokens : ICallerTokens
 {

@@ -7,7 +7,7 @@ internal sealed class KeyRanges
 {
     private readonly List<(byte[] Start, byte[]? End)> _ranges = [];
 
-    /// <param name="ranges">Each from a key up to another one; null for all that follow.</param>
+    /// <param name="ranges">Each with its start and exclusive end; a null end means no upper bound.</param>
     public KeyRanges(IEnumerable<(byte[] Start, byte[]? End)> ranges)
     {
         foreach ((byte[] start, byte[]? end) in ranges.Order(Comparer<(byte[] Start, byte[]? End)>.Create(
@@ -17,10 +17,10 @@ internal sealed class KeyRanges
         }
     }
 
-    /// <summary>Ascending and apart from each other; without an end, a range has every key from its start on.</summary>
+    /// <summary>Ascending and disjoint; a range without an end has every key from its start on.</summary>
     public IReadOnlyList<(byte[] Start, byte[]? End)> All => _ranges;
 
-    /// <summary>Those that have one of these keys, all of which must be in some range.</summary>
+    /// <summary>The ranges that contain any of these keys, each of which must be in some range.</summary>
     public IReadOnlyList<(byte[] Start, byte[]? End)> With(IEnumerable<byte[]> keys) =>
         [.. keys.Select(key => FindLast(key)).Distinct().Order().Select(index => _ranges[index])];
 

@@ -5,7 +5,7 @@ using Keelson.Store.Requests;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>
-/// What requests about keys and leases need (etcd 3.5, etcdserver/apply/apply_auth.go). A request that is not valid is
+/// The permissions that key and lease requests need (etcd 3.5, etcdserver/apply/apply_auth.go). An invalid request is
 /// left to its handler, which refuses it.
 /// </summary>
 internal static class KeyRules

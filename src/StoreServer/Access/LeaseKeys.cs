@@ -6,12 +6,13 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>
-/// The leases of a store, as of its published state. Remembers which of them one request was judged by.
+/// The leases of a store, as of its published state. Remembers which of them one request's authorization looked at.
 /// </summary>
 internal sealed class LeaseKeys(StoreEngine engine) : ILeaseKeys
 {
     /// <summary>
-    /// Users with more ranges send only those that have keys of the lease now, since each request carries them.
+    /// For a user with more ranges, only those that now contain keys of the lease are sent, since each request carries
+    /// them.
     /// </summary>
     private const int RangesMax = 100;
 
@@ -22,13 +23,15 @@ internal sealed class LeaseKeys(StoreEngine engine) : ILeaseKeys
     public IReadOnlyCollection<byte[]> KeysOf(long lease)
     {
         List<byte[]> keys = [];
-        // The reader knows leases that have ended until a batch removes them and their keys.
+        // The reader still finds an expired lease until a batch removes it and its keys.
         engine.Readers.TryGetLease(new LeaseId(lease), keys, out _);
         _judged[lease] = keys;
         return keys;
     }
 
-    /// <summary>That these ranges still have all keys of the leases: <see cref="LeaseConditions"/>.</summary>
+    /// <summary>
+    /// The condition that these ranges still contain all keys of the leases: <see cref="LeaseConditions"/>.
+    /// </summary>
     public ReadOnlyMemory<byte> ToConditions(KeyRanges writable)
     {
         if (_judged.Count == 0)

@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.Access;
 
-/// <summary>For an empty --auth-token: users are known by their certificates alone.</summary>
+/// <summary>For an empty --auth-token: users are identified only by their certificates.</summary>
 internal sealed class NoTokens : ICallerTokens
 {
     public string? Issue(AccessState state, string user) => null;

@@ -4,8 +4,8 @@ using Keelson.Rpc.Server;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>
-/// The same for streams: either the whole stream is judged before it begins, or each of its requests. A stream that was
-/// open before there were users ends with its next request, because the store refuses it.
+/// Authorizes a stream, either as a whole before it begins or request by request. A stream that was opened before
+/// authentication was enabled ends with its next request, because the store refuses it.
 /// </summary>
 internal sealed class ProtectedStream(AccessGuard guard, AccessRule rule, IStreamHandler handler) : IStreamHandler
 {

@@ -3,7 +3,7 @@ using Keelson.Rpc.Server;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>A handler that gets only the requests that their callers may make.</summary>
+/// <summary>Passes only authorized requests to a handler.</summary>
 internal sealed class ProtectedUnary(AccessGuard guard, AccessRule rule, IUnaryHandler handler) : IUnaryHandler
 {
     public bool IsBrief => handler.IsBrief;

@@ -5,7 +5,9 @@ using Keelson.Store.Requests;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>What calls about roles and about the use of users change; see <see cref="UserChanges"/>.</summary>
+/// <summary>
+/// The changes made by calls about roles and by enabling or disabling authentication; see <see cref="UserChanges"/>.
+/// </summary>
 internal static class RoleChanges
 {
     /// <param name="state">The users and roles.</param>
@@ -42,7 +44,7 @@ internal static class RoleChanges
             : new AccessChange().Put(new Role { Name = ByteString.CopyFromUtf8(request.Name) });
     }
 
-    /// <summary>Also takes the role from its users.</summary>
+    /// <summary>Also revokes the role from its users.</summary>
     public static RpcResult<AccessChange> Delete(AccessState state, AuthRoleDeleteRequest request)
     {
         if (state.IsEnabled && request.Role == AccessState.Root)

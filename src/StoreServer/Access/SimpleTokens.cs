@@ -9,11 +9,11 @@ using Keelson.Etcd;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>
-/// Tokens that end when they were not used for a while. Each says whose it is and since when, and is signed with a
-/// secret of the cluster, so that no member must remember it.
+/// Tokens that expire when they are unused for a while. Each contains its user and issue time, and is signed with a
+/// secret of the cluster, so that no member has to store it.
 /// </summary>
 /// <param name="idle">How long a token is valid without being used; members do not tell each other of its use.</param>
-/// <param name="time">The members' clocks may differ by less than that.</param>
+/// <param name="time">The clock. Members' clocks must differ by less than the idle time.</param>
 internal sealed class SimpleTokens(TimeSpan idle, TimeProvider time) : ICallerTokens
 {
     private readonly ConcurrentDictionary<string, Session> _sessions = new(StringComparer.Ordinal);
@@ -68,7 +68,9 @@ internal sealed class SimpleTokens(TimeSpan idle, TimeProvider time) : ICallerTo
             : null;
     }
 
-    /// <summary>The hash of the password is signed too: another password, or another user, ends the tokens.</summary>
+    /// <summary>
+    /// The password hash is signed too, so a new password, or another user of the same name, invalidates the tokens.
+    /// </summary>
     private static byte[] Sign(AccessState state, User user, ReadOnlySpan<byte> content)
     {
         byte[] signed = [.. content, 0, .. user.Password.Span];

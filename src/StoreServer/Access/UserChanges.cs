@@ -5,8 +5,8 @@ using Keelson.Rpc;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>
-/// What calls about users change, or why they are refused (etcd 3.5, auth/store.go). Functions of their arguments: the
-/// result is worthless once there is another state.
+/// Computes the changes of calls about users, or why they are refused (etcd 3.5, auth/store.go). Pure functions: a
+/// result is valid only for the state that it was computed from.
 /// </summary>
 internal static class UserChanges
 {
@@ -70,7 +70,7 @@ internal static class UserChanges
             return new AccessChange();
         }
 
-        // etcd searches them by halves.
+        // Sorted, because etcd uses binary search on them.
         string[] roles = [.. user.Roles.Append(request.Role).OrderBy(static role => role, Utf8Order.Instance)];
         user.Roles.Clear();
         user.Roles.AddRange(roles);

@@ -3,9 +3,9 @@ using Keelson.Rpc;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>Whether a watch may be created.</summary>
-/// <param name="Status">Why not.</param>
-/// <param name="Keys">What is watched, as a RangeRequest; null while there are no users.</param>
-/// <param name="Permit">The log index as of which the users were looked at.</param>
+/// <param name="Status">The reason for a denial.</param>
+/// <param name="Keys">The watched keys, as a RangeRequest; null while authentication is disabled.</param>
+/// <param name="Permit">The log index at which the permissions were checked.</param>
 internal sealed record WatchPermit(RpcStatus Status, byte[]? Keys, long Permit)
 {
     /// <summary>As etcd puts it into the answer: the text of Go's error.</summary>

@@ -5,14 +5,14 @@ using Keelson.Rpc;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>
-/// What the client of a watch stream may see. Each watch is judged when it is created, and all of them once more when
-/// the users have changed: what is revoked is not sent any longer.
+/// Authorizes the watches of one stream. Each is checked when it is created, and all of them again when the users
+/// change, so that nothing is sent after its permission was revoked.
 /// </summary>
 internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
 {
     /// <summary>
-    /// The stream ends with this when a watch of it is not permitted any more. Clients then open another one, on which
-    /// each watch is judged by itself.
+    /// The stream ends with this status when one of its watches loses its permission. Clients then open a new stream,
+    /// on which each watch is authorized separately.
     /// </summary>
     public static readonly RpcStatus Revoked = EtcdErrors.AuthRevisionOld with { Code = StatusCode.Unavailable };
 
@@ -21,10 +21,10 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
     private bool _hasUnjudged;
     private long _seen = guard.Changed;
 
-    /// <summary>Whether the users are still those by whom the watches were judged.</summary>
+    /// <summary>Whether the users are unchanged since the watches were authorized.</summary>
     public bool IsCurrent => Volatile.Read(ref _seen) == guard.Changed;
 
-    /// <summary>Judges a watch of these keys before it is created.</summary>
+    /// <summary>Authorizes a watch of these keys before it is created.</summary>
     public async ValueTask<WatchPermit> JudgeAsync(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> rangeEnd)
     {
         if (!guard.Judges(call))
@@ -33,7 +33,7 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
         }
 
         var request = new ProtoBuffer();
-        // etcd: the smallest key stands for none.
+        // As in etcd, an empty key means the smallest key.
         request.Bytes(1, key.IsEmpty ? "\0"u8 : key.Span);
         request.Bytes(2, rangeEnd.Span);
         byte[] keys = request.Written.ToArray();
@@ -67,14 +67,14 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
         }
     }
 
-    /// <summary>Judges all watches anew; false if one of them is not permitted any more.</summary>
+    /// <summary>Authorizes all watches again; false if one of them is no longer permitted.</summary>
     public async ValueTask<bool> RenewAsync()
     {
         byte[][] watched;
         bool hasUnjudged;
         lock (_lock)
         {
-            // First, so that a watch that is added meanwhile is judged the next time.
+            // Set first, so that a watch that is added meanwhile is checked the next time.
             _seen = guard.Changed;
             watched = [.. _judged.Values];
             hasUnjudged = _hasUnjudged;

@@ -3,7 +3,7 @@ using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.CatchUp;
 
-/// <summary>A member's present engine; callers ask anew for each request.</summary>
+/// <summary>A member's current engine; callers must get it again for each request.</summary>
 internal interface IMemberEngine
 {
     StoreEngine Engine { get; }

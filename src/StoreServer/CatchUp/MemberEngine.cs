@@ -36,10 +36,10 @@ internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
 
     public Replica Replica => _session.Order.Replica;
 
-    /// <summary>Whether a received state is taking the place of this member's own.</summary>
+    /// <summary>Whether a received snapshot is being installed.</summary>
     public bool IsInstalling => !Volatile.Read(ref _installing).IsCompleted;
 
-    /// <summary>A message about a state; on a thread that may wait for the disk.</summary>
+    /// <summary>Handles a state transfer message, on a thread that may block on the disk.</summary>
     public void Receive(StateMessage message)
     {
         EngineSession session = _session;
@@ -70,7 +70,7 @@ internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
     {
         if (session.Receiver.IsReceiving)
         {
-            // What is under way could be answered only with the state that is not here yet.
+            // The requests in flight could be answered only from the snapshot, which has not arrived yet.
             session.Engine.GiveUp();
         }
 
@@ -85,7 +85,8 @@ internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
         ReplicaOptions replica = _options.Replica;
         var ordering = new ReplicaOrdering(replica with
         {
-            // The engine's threads run before it is in its place; what they say until then comes again.
+            // The engine's threads start before its session is the current one; what they publish until then is
+            // repeated.
             Published = state =>
             {
                 if (_session == session)
@@ -118,7 +119,9 @@ internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
         return session;
     }
 
-    /// <summary>Beside the thread that brought the last piece: this closes what it works with.</summary>
+    /// <summary>
+    /// Runs on another thread than the one that delivered the last piece, because it closes what that thread uses.
+    /// </summary>
     private void BeginInstall(EngineSession session, RootRecord state)
     {
         lock (_lock)

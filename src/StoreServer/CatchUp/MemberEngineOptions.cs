@@ -6,7 +6,7 @@ using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.CatchUp;
 
-/// <summary>What a member's engines are opened with, one after the other.</summary>
+/// <summary>The options for each engine that a member opens.</summary>
 internal sealed record MemberEngineOptions
 {
     public required StoreOptions Store { get; init; }
@@ -16,7 +16,7 @@ internal sealed record MemberEngineOptions
     /// <summary>Opens the member's directory; the engine closes it.</summary>
     public required Func<EngineDependencies> Open { get; init; }
 
-    /// <summary>Takes a message about a state to another member; returns at once, and may lose it.</summary>
+    /// <summary>Sends a state transfer message to another member; returns at once, and may lose it.</summary>
     public required Action<StateMessage> Send { get; init; }
 
     /// <summary>Called when a received state has replaced the old one.</summary>

@@ -1,14 +1,14 @@
 namespace Keelson.StoreServer.CatchUp;
 
-/// <summary>What members say to each other about a state that one of them needs; the values are on the wire.</summary>
+/// <summary>The kinds of messages in a state transfer; the values are on the wire.</summary>
 internal enum StateMessageKind : byte
 {
-    /// <summary>The piece of that number, please; the first one begins a transfer.</summary>
+    /// <summary>Requests the piece with this number; the first request begins a transfer.</summary>
     Ask = 1,
 
-    /// <summary>Here it is.</summary>
+    /// <summary>Carries the requested piece.</summary>
     Piece = 2,
 
-    /// <summary>The transfer is not known here, or not any more: begin another one.</summary>
+    /// <summary>The sender does not know the transfer, or no longer does; the receiver must begin a new one.</summary>
     Gone = 3,
 }

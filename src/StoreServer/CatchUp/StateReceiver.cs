@@ -48,7 +48,7 @@ internal sealed class StateReceiver : IDisposable
         _options = options;
     }
 
-    /// <summary>Whether this member needs another's state, since no log reaches back to its own.</summary>
+    /// <summary>Whether this member needs a snapshot, because no log reaches back to the end of its own.</summary>
     public bool IsReceiving
     {
         get
@@ -97,7 +97,8 @@ internal sealed class StateReceiver : IDisposable
 
     /// <summary>
     /// Ends a transfer that is not needed any more: another leader's log had the missing entries. The store then
-    /// deletes old files again. It has no effect while a piece is added, and is called again. On the commit loop.
+    /// deletes old files again. It has no effect while a piece is being added, and will be called again. On the commit
+    /// loop.
     /// </summary>
     public void GiveUp()
     {
@@ -108,7 +109,7 @@ internal sealed class StateReceiver : IDisposable
                 return;
             }
 
-            // Nobody else uses the build: pieces are added only while this is busy.
+            // No other thread uses the build: pieces are added only while the busy flag is set.
             _build?.Dispose();
             (_build, _own) = (null, null);
             _engine.ReleaseRoot();
@@ -117,7 +118,7 @@ internal sealed class StateReceiver : IDisposable
         }
     }
 
-    /// <summary>An answer; writes to the disk meanwhile.</summary>
+    /// <summary>Handles a response, and writes to the disk while doing so.</summary>
     public void Take(StateMessage message)
     {
         StateMessage? next = null;
@@ -137,7 +138,7 @@ internal sealed class StateReceiver : IDisposable
 
             _isBusy = true;
             _number++;
-            // The next one is on its way while this one is added.
+            // Request the next piece now, so that it travels while this one is added.
             next = IsLast(message.Piece.Span) ? null : AskLocked();
         }
 
@@ -156,7 +157,7 @@ internal sealed class StateReceiver : IDisposable
         }
     }
 
-    /// <summary>Gives up what has come, unless it is whole.</summary>
+    /// <summary>Discards the received state unless it is complete.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -198,7 +199,7 @@ internal sealed class StateReceiver : IDisposable
             else
             {
                 _build?.Dispose();
-                // Whatever was wrong: this store may be part of it.
+                // Do not resume from this member's own state: it may be part of the fault.
                 (_build, _own) = (null, null);
             }
         }

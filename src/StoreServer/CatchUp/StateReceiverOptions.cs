@@ -11,13 +11,13 @@ internal sealed record StateReceiverOptions
     /// <summary>Whether the transfer may continue from this member's own state.</summary>
     public Func<bool> TrustsOwnState { get; init; } = static () => true;
 
-    /// <summary>Takes a question to another member; returns at once, and may lose it.</summary>
+    /// <summary>Sends a request to another member; returns at once, and may lose it.</summary>
     public required Action<StateMessage> Send { get; init; }
 
-    /// <summary>The state is whole and waits to be installed. Quick; called once.</summary>
+    /// <summary>Called once, when the state is complete and ready to be installed. Must be quick.</summary>
     public required Action<RootRecord> Completed { get; init; }
 
-    /// <summary>What came was no state: it is fetched anew.</summary>
+    /// <summary>Called when the received data is invalid; it is then fetched again.</summary>
     public required Action<string> Refused { get; init; }
 
     /// <summary>

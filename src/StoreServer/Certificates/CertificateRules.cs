@@ -6,7 +6,7 @@ using Keelson.StoreServer.Options;
 namespace Keelson.StoreServer.Certificates;
 
 /// <summary>
-/// What etcd's flags demand of a certificate that an authority signed (3.5, pkg/transport/listener.go).
+/// The checks that etcd's flags add for a certificate that a trusted CA signed (3.5, pkg/transport/listener.go).
 /// </summary>
 internal static class CertificateRules
 {
@@ -28,7 +28,9 @@ internal static class CertificateRules
         return revoked is null ? null : FindRevoked(revoked, chain);
     }
 
-    /// <summary>A root revokes nobody by itself, and its number may be another certificate's too.</summary>
+    /// <summary>
+    /// A root CA is checked only if it is the leaf itself, since its serial number may also be another certificate's.
+    /// </summary>
     private static string? FindRevoked(RevocationList revoked, X509Chain chain) =>
         chain.ChainElements.Select(element => element.Certificate)
             .Where((certificate, number) => number == 0 || certificate.Subject != certificate.Issuer)

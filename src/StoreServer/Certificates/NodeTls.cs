@@ -11,9 +11,9 @@ namespace Keelson.StoreServer.Certificates;
 internal sealed record NodeTls(TransportTls? Clients, TransportTls Peers)
 {
     /// <param name="options">Valid options.</param>
-    /// <param name="directory">Where certificates are kept that the server makes.</param>
+    /// <param name="directory">Where self-signed certificates are kept.</param>
     /// <param name="time">The clock for those.</param>
-    /// <param name="logger">Told when files have changed.</param>
+    /// <param name="logger">Logs changes of the files.</param>
     /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
     public static NodeTls Load(StoreServerOptions options, string directory, TimeProvider time, ILogger logger)
     {
@@ -40,7 +40,7 @@ internal sealed record NodeTls(TransportTls? Clients, TransportTls Peers)
                     time.GetUtcNow())
                 : settings;
 
-        // Others see it and say nothing here but that they refuse.
+        // Log an invalid date here: peers see it too, but this side learns only that they refuse.
         void CheckTime(string file, X509Certificate2 own)
         {
             DateTimeOffset now = time.GetUtcNow();

@@ -19,7 +19,7 @@ internal sealed class RevocationList
         _serials = serials.ToFrozenSet(StringComparer.Ordinal);
     }
 
-    /// <exception cref="CryptographicException">It is no revocation list.</exception>
+    /// <exception cref="CryptographicException">It is not a revocation list.</exception>
     public static RevocationList Read(IReadOnlyList<byte[]> files)
     {
         try
@@ -54,7 +54,7 @@ internal sealed class RevocationList
             list.ReadInteger();
         }
 
-        // The algorithm, the issuer, when it was made, and when the next one comes, which may be missing.
+        // Skip the signature algorithm, the issuer, thisUpdate and the optional nextUpdate.
         list.ReadSequence();
         list.ReadSequence();
         list.ReadEncodedValue();

@@ -19,7 +19,7 @@ internal sealed class TransportTls
     /// <param name="settings">Paths, and who may connect.</param>
     /// <param name="limits">Versions and cipher suites.</param>
     /// <param name="changed">Called when a file has changed.</param>
-    /// <param name="readOwn">Called with the own certificate and its file, whenever it was read.</param>
+    /// <param name="readOwn">Called with this side's certificate and its file, each time it is read.</param>
     /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
     public TransportTls(
         TransportSecurity settings,
@@ -92,7 +92,7 @@ internal sealed class TransportTls
         };
     }
 
-    /// <summary>An exception, because it brings the reason into the log.</summary>
+    /// <summary>Throws instead of returning false, so that the reason reaches the log.</summary>
     private bool Require(string? fault, X509Chain? chain)
     {
         fault ??= KeyStrength.FindFault(chain!) ?? CertificateRules.FindFault(_settings, _revoked?.Current, chain!);

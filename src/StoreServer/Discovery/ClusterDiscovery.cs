@@ -7,16 +7,16 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Discovery;
 
 /// <summary>
-/// Finds the members of a new cluster that --initial-cluster does not name. What was found is kept in the data
-/// directory: a member that is started again before its cluster has come about must not find others.
+/// Discovers the members of a new cluster when --initial-cluster does not name them. The result is kept in the data
+/// directory, so that a member that restarts before its cluster has formed does not discover different ones.
 /// </summary>
 internal static class ClusterDiscovery
 {
     private const string FileName = "initial-cluster";
     private const int FileBytesMax = 64 << 10;
 
-    /// <summary>Returns the options with the members, if they are to be found.</summary>
-    /// <exception cref="IOException">They cannot be found; in etcd's words.</exception>
+    /// <summary>Returns the options with the discovered members, if discovery is configured.</summary>
+    /// <exception cref="IOException">Discovery failed; the message is etcd's.</exception>
     public static async Task<StoreServerOptions> CompleteAsync(
         IDisk disk, StoreServerOptions options, ILogger logger, CancellationToken cancellationToken)
     {
@@ -32,8 +32,8 @@ internal static class ClusterDiscovery
         string? known = TryRead(disk);
         if (IdentityFile.TryRead(disk) is not null)
         {
-            // The directory belongs to a cluster already; etcd ignores the flags then too. What was found still says
-            // where the others are. This member may have got another name since.
+            // The directory already belongs to a cluster, so the flags are ignored, as in etcd. The saved result still
+            // says where the others are. This member may have been renamed since.
             return known is null ? options : named with { InitialCluster = known };
         }
 
@@ -50,7 +50,9 @@ internal static class ClusterDiscovery
         return complete;
     }
 
-    /// <summary>This member's URLs become those under which the others know it: ids follow from them.</summary>
+    /// <summary>
+    /// Replaces this member's URLs by those under which the others know it, because ids are derived from them.
+    /// </summary>
     private static StoreServerOptions Complete(StoreServerOptions options, string cluster)
     {
         string? fault = InitialClusterText.Parse(cluster, out SortedDictionary<string, SortedSet<string>> urlsByName);

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Discovery;
 /// 3.6, v3discovery/discovery.go).
 /// </summary>
 /// <param name="Size">How many members it will have.</param>
-/// <param name="Members">In the order in which they came; there may be more than are needed.</param>
+/// <param name="Members">In order of registration; there may be more than are needed.</param>
 internal sealed record RegisteredCluster(int Size, IReadOnlyList<RegisteredMember> Members)
 {
     public bool IsComplete => Members.Count >= Size;
@@ -16,7 +16,7 @@ internal sealed record RegisteredCluster(int Size, IReadOnlyList<RegisteredMembe
     /// <summary>Whether a member with this key is in it, or would be if it came now.</summary>
     public bool HasRoomFor(string key) => Members.TakeWhile(member => member.Key != key).Count() < Size;
 
-    /// <summary>Leaves out what is no registration.</summary>
+    /// <summary>Leaves out entries that are not registrations.</summary>
     public static RegisteredCluster Of(int size, IEnumerable<RegisteredMember> members) => new(
         size,
         [

@@ -3,15 +3,17 @@ using System.Net;
 namespace Keelson.StoreServer.Discovery;
 
 /// <summary>
-/// From SRV records to the text of --initial-cluster. Records have no names of members: the one with this member's
-/// address gets its name, the others are counted (etcd 3.6, client/pkg/srv/srv.go: GetCluster).
+/// Converts SRV records to the text of --initial-cluster. Records carry no member names: the one with this member's
+/// address gets its name, and the others are numbered (etcd 3.6, client/pkg/srv/srv.go: GetCluster).
 /// </summary>
 internal static class SrvCluster
 {
     /// <param name="name">This member's.</param>
     /// <param name="own">Its advertised peer URLs: scheme, addresses and port.</param>
     /// <param name="targets">What the records say.</param>
-    /// <exception cref="IOException">No record is about this member, or one with the wrong scheme.</exception>
+    /// <exception cref="IOException">
+    /// No record matches this member, or the matching one has the wrong scheme.
+    /// </exception>
     public static string Describe(string name, IReadOnlyList<SrvTarget> own, IReadOnlyList<SrvTarget> targets)
     {
         int others = 0;

@@ -16,7 +16,7 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
     private readonly LookupClient _client = new(new LookupClientOptions(FindServers(options)) { UseCache = false });
 
     /// <summary>The text of --initial-cluster.</summary>
-    /// <exception cref="IOException">The DNS does not answer, or not with this member.</exception>
+    /// <exception cref="IOException">The DNS does not answer, or its answer does not include this member.</exception>
     public async Task<string> FindAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<SrvTarget> targets = await FindTargetsAsync("_etcd-server", cancellationToken);
@@ -31,7 +31,7 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
         return cluster;
     }
 
-    /// <summary>What the records of a service name, those with TLS first.</summary>
+    /// <summary>The targets of a service's SRV records, those with TLS first.</summary>
     /// <exception cref="IOException">The DNS names none.</exception>
     public async Task<IReadOnlyList<SrvTarget>> FindTargetsAsync(string service, CancellationToken cancellationToken)
     {

@@ -25,7 +25,7 @@ internal static class GatewayErrors
         json.WriteEndObject();
     }
 
-    /// <summary>In a stream, clients of etcd 3.5 find the numbers under other names.</summary>
+    /// <summary>In a stream, clients of etcd 3.5 expect the status codes under other field names.</summary>
     public static void WriteOfStream(RpcStatus status, Utf8JsonWriter json)
     {
         int http = HttpStatusOf(status.Code);

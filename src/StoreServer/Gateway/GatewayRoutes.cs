@@ -7,7 +7,7 @@ internal static class GatewayRoutes
 {
     private const string Prefix = "/v3/";
 
-    /// <summary>The name of the gateway before etcd 3.4.</summary>
+    /// <summary>The gateway's path prefix before etcd 3.4.</summary>
     private const string EarlierPrefix = "/v3beta/";
 
     private static readonly FrozenDictionary<string, string> Methods = new Dictionary<string, string>

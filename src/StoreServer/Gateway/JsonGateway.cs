@@ -85,7 +85,7 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
         var response = new ProtoBuffer();
         RpcStatus status = await GuardAsync(target.Route, call, async () =>
         {
-            // No body stands for a message without fields.
+            // An empty body means an empty message.
             ReadOnlyMemory<byte> request = await requests.ReadAsync() ?? default;
             return requests.Fault.IsOK ? await target.Handler.HandleAsync(call, request, response) : requests.Fault;
         });

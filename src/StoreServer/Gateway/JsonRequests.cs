@@ -84,7 +84,7 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
         }
         catch (Exception exception) when (exception is JsonException or FormatException or InvalidOperationException)
         {
-            // Text that is no valid Unicode is an invalid operation.
+            // Invalid Unicode is reported as an InvalidOperationException.
             Fault = new RpcStatus(StatusCode.InvalidArgument, exception.Message);
             return false;
         }

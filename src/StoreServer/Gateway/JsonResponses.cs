@@ -25,7 +25,7 @@ internal sealed class JsonResponses(HttpContext context, MessageSchema schema) :
     public ValueTask<bool> SendAsync() =>
         WriteLineAsync("result", json => MessageToJson.Write(_message.Written, schema, json));
 
-    /// <summary>The last line of a stream that did not end well.</summary>
+    /// <summary>Writes the last line of a stream that failed.</summary>
     public ValueTask<bool> EndAsync(RpcStatus status)
     {
         if (!context.Response.HasStarted)

@@ -4,8 +4,8 @@ using Keelson.Base.Codec;
 namespace Keelson.StoreServer.Gateway;
 
 /// <summary>
-/// The messages of a WebSocket as the bodies of a request and of its answer: each message that arrives is a part of the
-/// one, and what is written to the other between two flushes is sent as one message.
+/// Presents a WebSocket as a request body and a response body: each incoming message is a part of the request, and what
+/// is written to the response between two flushes is sent as one message.
 /// </summary>
 /// <param name="socket">The connection.</param>
 /// <param name="closed">Called when the client has closed it.</param>

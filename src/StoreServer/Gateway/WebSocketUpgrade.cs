@@ -10,7 +10,7 @@ namespace Keelson.StoreServer.Gateway;
 /// </summary>
 internal static class WebSocketUpgrade
 {
-    /// <summary>Browsers cannot set headers: the token is in the list of protocols, behind this one.</summary>
+    /// <summary>Browsers cannot set headers: the token is in the list of protocols, after this one.</summary>
     private const string TokenProtocol = "Bearer";
 
     public static bool IsAsked(HttpContext context) => WebSocketHandshake.IsAsked(context);

@@ -8,9 +8,9 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.StoreServer.Http;
 
 /// <summary>
-/// What the process does, where Go's programs tell it: <c>/debug/vars</c>, with --enable-pprof profiles for
-/// <c>go tool pprof</c> below <c>/debug/pprof</c>, and at the log level debug <c>/debug/requests</c> and
-/// <c>/debug/events</c> (etcd 3.5, embed/serve.go). While there are users, they are for root.
+/// Diagnostics at the paths that Go programs use: <c>/debug/vars</c>; with --enable-pprof, profiles for <c>go tool
+/// pprof</c> below <c>/debug/pprof</c>; and at the log level debug, <c>/debug/requests</c> and <c>/debug/events</c>
+/// (etcd 3.5, embed/serve.go). Only root may see them while authentication is enabled.
 /// </summary>
 internal sealed class DebugPages(ServedStore store)
 {
@@ -128,7 +128,7 @@ internal sealed class DebugPages(ServedStore store)
         return bytes.ToArray();
     }
 
-    /// <summary>Go's names for what .NET has too.</summary>
+    /// <summary>Writes the memory statistics that .NET has too, under Go's names.</summary>
     private static void WriteMemory(Utf8JsonWriter json)
     {
         json.WriteStartObject("memstats");

@@ -15,7 +15,7 @@ internal static class HttpResponseWriter
         return WriteAsync(context, PlainText, Encoding.UTF8.GetBytes(text));
     }
 
-    /// <summary>The answer to any other method than the one that a page has.</summary>
+    /// <summary>The response to a method that the page does not support.</summary>
     public static Task WriteNotAllowedAsync(HttpContext context, string allowed)
     {
         context.Response.Headers.Allow = allowed;

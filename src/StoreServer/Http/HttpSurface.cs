@@ -24,8 +24,8 @@ internal sealed class HttpSurface : IHttpFallback
     private readonly DebugPages _debug;
     private readonly ClusterMember _cluster;
 
-    /// <param name="metrics">Behind /metrics.</param>
-    /// <param name="health">Behind the health checks.</param>
+    /// <param name="metrics">Serves /metrics.</param>
+    /// <param name="health">Serves the health checks.</param>
     /// <param name="store">What is served, and which browsers may call.</param>
     /// <param name="gateway">Null if it is switched off.</param>
     /// <param name="logger">Its level can be changed.</param>
@@ -48,26 +48,26 @@ internal sealed class HttpSurface : IHttpFallback
         Refuse(context) ?? AnswerBrowser(context) ?? _gateway?.TryHandle(context) ?? Keys?.TryHandle(context)
         ?? _settings.TryHandle(context) ?? _debug.TryHandle(context) ?? WritePageAsync(context);
 
-    /// <summary>Answers with what only tells, and never reads or changes data.</summary>
+    /// <summary>Serves only the informational pages, which never read or change data.</summary>
     public Task HandlePageAsync(HttpContext context) =>
         Refuse(context) ?? AnswerBrowser(context) ?? WritePageAsync(context);
 
-    /// <summary>Null when the request is to be looked at.</summary>
+    /// <summary>Refuses a host that is not allowed; null if the request may proceed.</summary>
     private Task? Refuse(HttpContext context) => _browsers.Admit(context)
         ? null
         : HttpResponseWriter.WriteTextAsync(
             context, StatusCodes.Status421MisdirectedRequest, "Host is not allowed\n");
 
     /// <summary>
-    /// A browser asks before it calls from another site. The headers are the answer. Some load balancers ask so for a
-    /// member's health.
+    /// Answers a browser's CORS preflight request, which needs only the headers. Some load balancers use OPTIONS as a
+    /// health check too.
     /// </summary>
     private static Task? AnswerBrowser(HttpContext context) =>
         HttpMethods.IsOptions(context.Request.Method) ? Task.CompletedTask : null;
 
     /// <summary>
-    /// Metrics answer any method, and the other pages GET and HEAD. etcd refuses HEAD, but some load balancers ask so
-    /// for a member's health.
+    /// Metrics answer any method, and the other pages GET and HEAD. etcd refuses HEAD, but some load balancers use it
+    /// as a health check.
     /// </summary>
     private Task WritePageAsync(HttpContext context)
     {

@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.StoreServer.Http;
 
 /// <summary>
-/// Who may see and change the process itself: everybody while there are no users, then root, with a token as the JSON
-/// gateway takes it.
+/// Who may inspect and change the process itself: everybody while authentication is disabled, otherwise only root, with
+/// a token as for the JSON gateway.
 /// </summary>
 internal static class LocalAccess
 {

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.StoreServer.Http;
 
 /// <summary>
-/// What --listen-metrics-urls serve: whoever may look at metrics and health need not have a certificate, and so must
-/// not reach any data (etcd 3.5, embed/etcd.go: serveMetrics).
+/// What --listen-metrics-urls serve. Readers of metrics and health need no certificate, and so must not reach any data
+/// (etcd 3.5, embed/etcd.go: serveMetrics).
 /// </summary>
 internal sealed class MonitoringSurface(HttpSurface all) : IHttpFallback
 {

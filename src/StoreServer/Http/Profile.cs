@@ -22,7 +22,7 @@ internal sealed class Profile
     private readonly string _unit;
 
     /// <param name="type">What is counted.</param>
-    /// <param name="unit">In what.</param>
+    /// <param name="unit">The unit of the values.</param>
     public Profile(string type, string unit)
     {
         _type = type;
@@ -38,7 +38,7 @@ internal sealed class Profile
     public byte[] ToBytes()
     {
         var message = new ProtoBuffer();
-        // Texts are numbers of this table, whose first one must be empty.
+        // Strings are indexes into this table, whose first entry must be empty.
         string[] names = [.. _values.Keys];
         string[] texts = ["", _type, _unit, .. names];
         int type = message.BeginMessage(SampleTypeField);
@@ -67,7 +67,7 @@ internal sealed class Profile
         return packed.ToArray();
     }
 
-    /// <summary>Each name is a function with a place of its own.</summary>
+    /// <summary>Each name becomes a function with a location of its own.</summary>
     private static void WriteSample(ProtoBuffer message, int number, long value, int text)
     {
         int sample = message.BeginMessage(SampleField);

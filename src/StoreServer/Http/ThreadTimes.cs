@@ -1,8 +1,8 @@
 namespace Keelson.StoreServer.Http;
 
 /// <summary>
-/// Processor time by thread, as Linux counts it. A native program cannot tell its functions from inside; its threads
-/// have names that say what they do.
+/// CPU time per thread, as Linux counts it. A native program cannot profile its own functions, but its threads have
+/// names that say what they do.
 /// </summary>
 internal static class ThreadTimes
 {

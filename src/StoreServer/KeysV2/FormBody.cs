@@ -8,7 +8,9 @@ internal static class FormBody
     private const string ContentType = "application/x-www-form-urlencoded";
     private const int PieceBytes = 4096;
 
-    /// <summary>Nothing where Go does not look for parameters: in a GET or DELETE, or another content type.</summary>
+    /// <summary>
+    /// Empty where Go does not look for parameters: in a GET or DELETE, or with another content type.
+    /// </summary>
     /// <param name="context">The request.</param>
     /// <param name="bytesMax">Null is returned for a longer one.</param>
     public static async ValueTask<byte[]?> ReadParametersAsync(HttpContext context, int bytesMax)

@@ -26,7 +26,9 @@ internal sealed class FormFields
     /// <summary>Empty when there is none of this name.</summary>
     public byte[] ValueOf(string name) => _fields.GetValueOrDefault(name) ?? [];
 
-    /// <summary>False for a value that is none of Go's words for truth (strconv.ParseBool); absent is false.</summary>
+    /// <summary>
+    /// False for a value that Go does not accept as a boolean (strconv.ParseBool); an absent one reads as false.
+    /// </summary>
     public bool TryReadTruth(string name, out bool value)
     {
         string text = Encoding.UTF8.GetString(ValueOf(name));
@@ -34,7 +36,7 @@ internal sealed class FormFields
         return value || !Contains(name) || text is "0" or "f" or "F" or "false" or "FALSE" or "False";
     }
 
-    /// <summary>False for a value that is no number; absent is 0.</summary>
+    /// <summary>False for a value that is not a number; an absent one reads as 0.</summary>
     public bool TryReadNumber(string name, out ulong value)
     {
         value = 0;

@@ -11,7 +11,7 @@ internal static class HttpAnswer
 
     private const string Text = "text/plain; charset=utf-8";
 
-    /// <summary>Adds the headers that say how far the tree and the log are.</summary>
+    /// <summary>Adds the header with the tree's current index.</summary>
     public static void AddIndex(HttpContext context, long index) =>
         context.Response.Headers["X-Etcd-Index"] = index.ToString(CultureInfo.InvariantCulture);
 
@@ -21,7 +21,7 @@ internal static class HttpAnswer
         return WriteJsonAsync(context, error.HttpStatus, output => KeysJson.Write(output, error));
     }
 
-    /// <summary>An error of the pages beside the keys (etcd 3.5, httptypes/errors.go).</summary>
+    /// <summary>An error of the endpoints other than /v2/keys (etcd 3.5, httptypes/errors.go).</summary>
     public static Task WriteErrorAsync(HttpContext context, int status, string message) =>
         WriteJsonAsync(context, status, output =>
         {
@@ -41,7 +41,7 @@ internal static class HttpAnswer
         }
     }
 
-    /// <summary>Go's http.Error, which ends with a line end.</summary>
+    /// <summary>Go's http.Error, which ends with a newline.</summary>
     public static Task WriteTextErrorAsync(HttpContext context, int status, string text)
     {
         context.Response.Headers.XContentTypeOptions = "nosniff";

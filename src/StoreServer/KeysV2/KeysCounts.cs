@@ -2,7 +2,7 @@ using Keelson.StoreServer.KeysV2.Nodes;
 
 namespace Keelson.StoreServer.KeysV2;
 
-/// <summary>How often this member was asked for what, and with what success, for /v2/stats/store.</summary>
+/// <summary>Counts this member's operations by kind and outcome, for /v2/stats/store.</summary>
 internal sealed class KeysCounts
 {
     private readonly long[] _succeeded = new long[(int)KeysAction.Expire + 1];

@@ -12,7 +12,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
 {
     public const string Path = "/v2/keys";
 
-    /// <summary>What a form adds to a value at most: every byte as an escape.</summary>
+    /// <summary>The most that form encoding multiplies a value's length by, when every byte is escaped.</summary>
     private const int EscapedLength = 3;
 
     public required WaitAnswer Waits { get; init; }
@@ -23,7 +23,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
 
     /// <param name="context">The request.</param>
     /// <param name="target">Its path and query.</param>
-    /// <param name="permission">Why it may be answered.</param>
+    /// <param name="permission">The request's authorization.</param>
     public async Task HandleAsync(HttpContext context, RequestTarget target, KeysPermission permission)
     {
         if (!await HttpAnswer.AllowsAsync(context, "HEAD", "GET", "PUT", "POST", "DELETE"))
@@ -99,7 +99,8 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
     }
 
     /// <summary>
-    /// A small answer is written at once; a larger one is given up, measured, and admitted like a list of the v3 API.
+    /// A small response is written at once. A larger one is discarded, measured, and admitted like a list of the v3
+    /// API.
     /// </summary>
     private async Task GetAsync(HttpContext context, KeysRequest request, KeysPermission permission)
     {
@@ -118,7 +119,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
         }
 
         using IDisposable? turn = await gates.Answers.EnterAsync(small.Bytes, context.RequestAborted);
-        // The node may be gone by now, and nothing is sent before it is known.
+        // The node may be gone by now, so nothing is sent until that is known.
         KeysError? gone = turn is null
             ? KeysWriter.Refuse(StoreError.TooManyRequests)
             : Write(context, request, permission, context.Response.BodyWriter);
@@ -127,7 +128,9 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
             : HttpAnswer.WriteAsync(context, gone));
     }
 
-    /// <summary>Writes what a GET reads, while it reads it; null unless there is nothing to read.</summary>
+    /// <summary>
+    /// Writes the result of a GET while reading it. Returns null, or the error if there is nothing to read.
+    /// </summary>
     private KeysError? Write(
         HttpContext context, KeysRequest request, KeysPermission permission, IBufferWriter<byte> output)
     {

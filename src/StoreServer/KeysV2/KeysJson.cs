@@ -57,7 +57,7 @@ internal static class KeysJson
     public static void WriteText(IBufferWriter<byte> output, string text) =>
         WriteText(output, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Bytes that are no UTF-8 are shown as the replacement character.</summary>
+    /// <summary>Invalid UTF-8 is shown as the replacement character.</summary>
     public static void WriteText(IBufferWriter<byte> output, ReadOnlySpan<byte> text)
     {
         output.Write("\""u8);
@@ -128,7 +128,7 @@ internal static class KeysJson
         }
     }
 
-    /// <summary>Writes the first character, which is not written as it is; returns its length.</summary>
+    /// <summary>Writes the first character, which needs escaping; returns its length.</summary>
     private static int WriteEscaped(IBufferWriter<byte> output, ReadOnlySpan<byte> text)
     {
         // U+2028 and U+2029 end lines in JavaScript.

@@ -4,15 +4,17 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.KeysV2;
 
-/// <summary>On what grounds a request was permitted. A write fails if they are gone when it is applied.</summary>
+/// <summary>
+/// The basis on which a request was authorized. A write fails if that has changed when it is applied.
+/// </summary>
 /// <param name="Changed">When the users last changed, as <see cref="StoreState.AuthIndex"/> says it.</param>
 /// <param name="Conditions">Settings that must still be the same, written as conditions.</param>
 internal sealed record KeysPermission(long Changed, ReadOnlyMemory<byte> Conditions)
 {
-    /// <summary>There are no users: everybody may do everything.</summary>
+    /// <summary>Authentication is disabled: everybody may do everything.</summary>
     public static readonly KeysPermission ForAll = new(0, NobodyIsUser());
 
-    /// <summary>Whether the grounds are still there.</summary>
+    /// <summary>Whether the authorization still holds.</summary>
     public bool IsValid(ServedStore store) => this == ForAll ? !store.Access.IsOn : Changed == store.Access.Changed;
 
     private static byte[] NobodyIsUser()

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.KeysV2;
 /// <summary>Reads and checks the parameters of /v2/keys (etcd 3.5, v2http/client.go: parseKeyRequest).</summary>
 internal static class KeysRequestReader
 {
-    /// <summary>Longer paths would not fit beside their node into one setting.</summary>
+    /// <summary>A longer path would not fit into one setting together with its node.</summary>
     private const int PathLengthMax = 8 << 10;
 
     /// <param name="method">What to do.</param>

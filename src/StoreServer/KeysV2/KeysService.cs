@@ -111,7 +111,8 @@ internal sealed class KeysService : IDisposable
     }
 
     /// <summary>
-    /// While there are users, the v2 API is for root, with a token as the JSON gateway takes it. Null for others.
+    /// While authentication is enabled, only root may use the v2 API, with a token as for the JSON gateway. Null for
+    /// others.
     /// </summary>
     private async ValueTask<KeysPermission?> JudgeAsync(HttpContext context)
     {
@@ -120,7 +121,7 @@ internal sealed class KeysService : IDisposable
             return KeysPermission.ForAll;
         }
 
-        // Before the judgement: what changes during it permits nothing.
+        // Read before the check, so that a change during it invalidates the permission.
         long changed = _store.Access.Changed;
         using var call = new GatewayCall(context, KeysHandler.Path);
         var judged = new JudgedCall(call);

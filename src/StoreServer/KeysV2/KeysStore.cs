@@ -14,7 +14,7 @@ internal sealed class KeysStore(ServedStore store, TimeProvider time)
         store.Engine.ClusterMilliseconds,
         (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * NanosecondsPerTick);
 
-    /// <summary>Reads one state; what is returned must not read on.</summary>
+    /// <summary>Reads one consistent state; the result must not read from it lazily.</summary>
     /// <exception cref="StoreException">Stopped.</exception>
     public T Read<T>(Func<ISettings, NodeTree, T> read)
     {

@@ -5,8 +5,8 @@ using Keelson.StoreServer.Serving;
 namespace Keelson.StoreServer.KeysV2;
 
 /// <summary>
-/// Removes nodes when their TTL is over, and frees what deleted directories had. The leader does it; the others only
-/// what is left undone for a while, since the leader may not serve the v2 API.
+/// Removes expired nodes, and frees the contents of deleted directories. The leader does this; followers do only what
+/// is left undone for a while, since the leader might not serve the v2 API.
 /// </summary>
 internal sealed class KeysTidier(KeysStore keys, KeysWriter writer, ServedStore store, TimeProvider time)
 {
@@ -15,10 +15,12 @@ internal sealed class KeysTidier(KeysStore keys, KeysWriter writer, ServedStore 
     /// <summary>etcd 3.5, etcdserver/server.go: purges every 500 ms.</summary>
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How many times as often the leader looks.</summary>
+    /// <summary>The leader checks this many times as often as a follower.</summary>
     private const int LeaderLooks = 10;
 
-    /// <summary>Without it, a restart would give nodes back the time since the last write.</summary>
+    /// <summary>
+    /// How often cluster time is recorded. Otherwise a restart would extend TTLs by the time since the last write.
+    /// </summary>
     private static readonly TimeSpan RecordedTime = TimeSpan.FromSeconds(5);
 
     private int _looks;
@@ -36,13 +38,13 @@ internal sealed class KeysTidier(KeysStore keys, KeysWriter writer, ServedStore 
             }
             catch (StoreException)
             {
-                // Another member's state is taking the place of this one's, or the node stops.
+                // A snapshot from another member is being installed, or the node is stopping.
                 pause = PauseMax;
             }
         }
     }
 
-    /// <summary>Returns how long there is nothing to do.</summary>
+    /// <summary>Returns how long to wait before the next round.</summary>
     private async Task<TimeSpan> TidyAsync()
     {
         bool leads = store.Replica.Status.Role == RaftRole.Leader;

@@ -6,15 +6,17 @@ namespace Keelson.StoreServer.KeysV2;
 /// <summary>A client that waits for changes.</summary>
 /// <param name="Range">Which ones.</param>
 /// <param name="First">The index of the first one.</param>
-/// <param name="Seen">The last change before it was registered: the client reads itself what came until then.</param>
+/// <param name="Seen">
+/// The last change before the client was registered; the client reads the changes up to it by itself.
+/// </param>
 internal sealed record KeysWaiter(WaitRange Range, long First, long Seen)
 {
-    /// <summary>A client that is so far behind is left (etcd 3.5, v2store/watcher_hub.go: eventChan).</summary>
+    /// <summary>A client that falls this far behind is dropped (etcd 3.5, v2store/watcher_hub.go: eventChan).</summary>
     private const int UnsentMax = 100;
 
     private readonly Channel<KeysEvent> _changes = Channel.CreateBounded<KeysEvent>(UnsentMax);
 
-    /// <summary>The changes since; ends when the client is too slow.</summary>
+    /// <summary>The later changes; ends when the client is too slow.</summary>
     public ChannelReader<KeysEvent> Changes => _changes.Reader;
 
     public void Tell(KeysEvent change)

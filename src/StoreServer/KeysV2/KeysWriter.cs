@@ -19,19 +19,19 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     private const long WaitingBytesMax = 64 << 20;
     private const int TogetherMax = 500;
 
-    /// <summary>Of five members that write all the time, one comes last so often once in 10⁹ times.</summary>
+    /// <summary>With five members writing constantly, one loses this many races in a row once in 10⁹ writes.</summary>
     private const int AttemptsMax = 100;
 
     private readonly Channel<PendingWrite> _waiting = Channel.CreateBounded<PendingWrite>(WaitingMax);
 
-    /// <summary>One request is under way at a time: another one would only make it fail.</summary>
+    /// <summary>Only one request is in flight at a time, since a second one would only conflict with it.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
     private long _waitingBytes;
 
     /// <summary>Completes when the write is durable, or with the reason why it is not.</summary>
     /// <param name="request">What to write.</param>
-    /// <param name="permission">Why it may be written.</param>
+    /// <param name="permission">The request's authorization.</param>
     public async Task<KeysResult> WriteAsync(KeysRequest request, KeysPermission permission)
     {
         if (!store.Cluster.Understands(RequestFeatures.Conditions))
@@ -137,7 +137,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
         }
         catch (Exception exception)
         {
-            // A bug or damage costs these requests, not those that come later.
+            // A bug or damage fails only these requests, not later ones.
             writes.ForEach(write => write.Fail(exception));
             return;
         }
@@ -162,7 +162,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     }
 
     /// <param name="requests">What to write.</param>
-    /// <param name="permission">Why they may be written.</param>
+    /// <param name="permission">Their authorization.</param>
     private async Task<(StoreError Error, IReadOnlyList<KeysResult> Results)> TryWriteAsync(
         KeysRequest[] requests, KeysPermission permission)
     {
@@ -178,7 +178,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
             StoreError error = StoreError.None;
             if (!isCurrent && plan.Results.Any(static result => !result.IsOK))
             {
-                // The log does not prove what a refusal was based on, so that must be read like a linearizable get.
+                // A refusal does not pass through the log, so its state must be confirmed as for a linearizable get.
                 error = await store.ReadAsync();
                 isCurrent = true;
             }

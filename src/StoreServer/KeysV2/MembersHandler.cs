@@ -114,7 +114,7 @@ internal sealed class MembersHandler(ServedStore store)
         HttpContext context, PeerRequestKind kind, IMessage request) =>
         await store.Cluster.Service.ChangeAsync(kind, request, context.RequestAborted);
 
-    /// <summary>Null when the body was refused, and answered so.</summary>
+    /// <summary>Null if the body was refused; the error response is written then.</summary>
     private static async Task<string[]?> ReadUrlsAsync(HttpContext context)
     {
         string type = (context.Request.ContentType ?? "").Split(';')[0].Trim();

@@ -13,7 +13,7 @@ internal sealed class PendingWrite(KeysRequest request, KeysPermission permissio
 
     public KeysRequest Request => request;
 
-    /// <summary>About how long it makes the request that is proposed.</summary>
+    /// <summary>About how many bytes it adds to the proposal.</summary>
     public long Bytes => request.Value.Length + request.Path.Length + EnvelopeBytes;
 
     /// <summary>What the quota has to have room for: nothing for a deletion.</summary>

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Keelson.StoreServer.KeysV2;
 
-/// <summary>Text of URLs and forms, in which %41 stands for a byte.</summary>
+/// <summary>Percent-encoded text of URLs and forms.</summary>
 internal static class PercentText
 {
     private const int EscapeLength = 3;

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Keelson.StoreServer.KeysV2;
 
-/// <summary>The headers of successful answers: how far the tree and the log are.</summary>
+/// <summary>The headers of successful responses: the tree's index, and Raft's commit index and term.</summary>
 internal static class RaftHeaders
 {
     public static void Add(HttpContext context, ServedStore store, long index)

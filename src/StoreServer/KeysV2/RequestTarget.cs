@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Keelson.StoreServer.KeysV2;
 
 /// <summary>
-/// Path and query of a request as Go reads them. ASP.NET Core leaves %2F in a path as it is, so that two keys would
-/// differ that are one.
+/// Path and query of a request as Go reads them. ASP.NET Core leaves %2F in a path as it is, so one key would appear as
+/// two different ones.
 /// </summary>
 /// <param name="Path">Decoded.</param>
 /// <param name="Query">As it came.</param>

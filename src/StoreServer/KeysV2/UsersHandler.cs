@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.KeysV2;
 
 /// <summary>
 /// /v2/auth as etcd answers while there are no users and nobody has enabled it (etcd 3.5, v2http/client_auth.go). The
-/// users of the v2 API cannot be made here: those of v3 count for both.
+/// users of the v2 API cannot be created here: those of v3 apply to both.
 /// </summary>
 internal sealed class UsersHandler(ServedStore store)
 {

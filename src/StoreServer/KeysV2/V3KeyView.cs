@@ -18,7 +18,7 @@ internal sealed class V3KeyView(ServedStore store)
     /// <summary>Null when there are no such keys.</summary>
     /// <param name="path">The path that the tree does not have.</param>
     /// <param name="isRecursive">Whether directories list what is below them.</param>
-    /// <param name="permission">Why it may be read.</param>
+    /// <param name="permission">The request's authorization.</param>
     /// <exception cref="StoreException">Stopped, or the permission is gone.</exception>
     public KeysEvent? Find(string path, bool isRecursive, KeysPermission permission)
     {
@@ -40,7 +40,7 @@ internal sealed class V3KeyView(ServedStore store)
     /// <summary>The refusal of a write that would hide v3 keys; null when there are none in its way.</summary>
     /// <param name="missing">The first path on the way to the node that the tree does not have.</param>
     /// <param name="index">The tree's index.</param>
-    /// <param name="permission">Why they may be read.</param>
+    /// <param name="permission">The request's authorization.</param>
     /// <exception cref="StoreException">Stopped, or the permission is gone.</exception>
     public KeysError? Refuse(string missing, long index, KeysPermission permission) =>
         Find(missing, isRecursive: false, permission) is null
@@ -71,7 +71,7 @@ internal sealed class V3KeyView(ServedStore store)
             byte[] name = rest[..(slash < 0 ? rest.Length : slash)].ToArray();
             string place = NodePath.Join(path, Encoding.UTF8.GetString(name));
             bool isShown = name.Length > 0 && name[0] != '_';
-            // The character after a slash is a zero: it ends the keys below this name.
+            // The character after '/' is '0', so this is the end of the keys below this name.
             from = slash < 0 ? [.. next.Key.Span, 0] : [.. directory, .. name, (byte)'/' + 1];
             if (isShown && slash < 0 && !IsDirectory(keys, next.Key.Span))
             {

@@ -27,7 +27,7 @@ internal sealed class WaitAnswer(ServedStore store, KeysStore keys, WaitHub hub)
         {
             if (!permission.IsValid(store))
             {
-                // The users changed before the hub knew of this client, which it ends when they change.
+                // The users changed before this client was registered, so the hub did not end its wait.
                 await HttpAnswer.WriteAsync(context, KeysWriter.Refuse(StoreError.ConditionFailed));
                 return;
             }
@@ -56,7 +56,7 @@ internal sealed class WaitAnswer(ServedStore store, KeysStore keys, WaitHub hub)
         context.Response.ContentType = HttpAnswer.Json;
         try
         {
-            // At once, so that the client knows from when on it waits.
+            // Flush the headers at once, so that the client knows from which point it is waiting.
             await context.Response.BodyWriter.FlushAsync(cancellation);
             await foreach (KeysEvent change in ReadAsync(waiter, cancellation))
             {
@@ -83,7 +83,7 @@ internal sealed class WaitAnswer(ServedStore store, KeysStore keys, WaitHub hub)
                 next < KeysHistory.FirstOf(tree.Head) ? null : KeysHistory.Read(settings, tree, next));
             if (change is null)
             {
-                // A slow client of a stream: what comes next is gone.
+                // A streaming client was too slow: its next change is no longer kept.
                 yield break;
             }
 

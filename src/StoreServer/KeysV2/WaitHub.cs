@@ -6,7 +6,7 @@ using Keelson.StoreServer.KeysV2.Nodes;
 
 namespace Keelson.StoreServer.KeysV2;
 
-/// <summary>Tells those who wait what has changed. While nobody does, it reads nothing.</summary>
+/// <summary>Notifies waiting clients of changes. It reads nothing while there are none.</summary>
 internal sealed class WaitHub(KeysStore keys) : IDisposable
 {
     /// <summary>Each has a connection or a stream of its own, so that other limits are reached first.</summary>
@@ -136,7 +136,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         }
         catch (StoreException)
         {
-            // The state of another member takes this one's place, and is published then.
+            // A snapshot from another member is being installed; its state is published afterwards.
         }
     }
 
@@ -167,7 +167,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         }
     }
 
-    /// <summary>Those who wait at the changed node or above it; of a removed directory also those below.</summary>
+    /// <summary>The waiters at the changed node or above it; for a removed directory also those below it.</summary>
     private IEnumerable<HashSet<KeysWaiter>> PlacesOf(KeysEvent change)
     {
         string path = change.Node.Path;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Logging;
 
-/// <summary>Says that connections wait; once a minute is enough for something that happens at each of them.</summary>
+/// <summary>Logs that connections are waiting, at most once a minute, since it happens for each of them.</summary>
 internal sealed class ConnectionLog(ILogger logger, TimeProvider time) : IConnectionObserver
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);

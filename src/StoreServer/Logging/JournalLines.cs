@@ -1,15 +1,15 @@
 namespace Keelson.StoreServer.Logging;
 
 /// <summary>
-/// Puts a priority in front of each line for systemd's journal, which takes it away again (sd-daemon(3)). Otherwise all
-/// lines count as information there.
+/// Puts a priority in front of each line for systemd's journal, which strips it (sd-daemon(3)). Otherwise all lines
+/// count as information there.
 /// </summary>
 internal sealed class JournalLines
 {
     private bool _isInLine;
 
     /// <summary>
-    /// Children inherit the variable, so it must name the very socket (systemd.exec(5): JOURNAL_STREAM).
+    /// Child processes inherit the variable, so it must name this exact socket (systemd.exec(5): JOURNAL_STREAM).
     /// </summary>
     /// <param name="descriptor">1 or 2.</param>
     public static JournalLines? For(int descriptor) =>
@@ -35,7 +35,7 @@ internal sealed class JournalLines
         return marked.WrittenSpan;
     }
 
-    /// <summary>Sentences without a level say why a program waits or ends, and count as warnings.</summary>
+    /// <summary>Lines without a level say why a program waits or ends, and count as warnings.</summary>
     private static ReadOnlySpan<byte> PriorityOf(ReadOnlySpan<byte> line)
     {
         ReadOnlySpan<byte> json = "{\"level\":\""u8;

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Logging;
 
 /// <summary>
-/// One JSON object per line in the shape of etcd's logs: level, ts, caller, msg, then the facts. Lines are written
-/// whole, in order, and at once: a line that a crash swallows would be the one that explains it.
+/// One JSON object per line in the shape of etcd's logs: level, ts, caller, msg, then the structured fields. Lines are
+/// written whole, in order, and at once: a line lost in a crash would be the one that explains it.
 /// </summary>
 [SuppressMessage("Usage", "CA2213", Justification = "The stream belongs to the caller.")]
 public sealed class JsonLineLogger : ILogger, IDisposable
@@ -49,8 +49,8 @@ public sealed class JsonLineLogger : ILogger, IDisposable
     public LogLevel Minimum { get; set; }
 
     /// <summary>
-    /// What every line has is written as text with tabs between, and only the facts as an object (zap's console
-    /// encoder).
+    /// Whether the common fields are written as tab-separated text, and only the structured fields as JSON (zap's
+    /// console encoder).
     /// </summary>
     public bool IsConsole { get; init; }
 

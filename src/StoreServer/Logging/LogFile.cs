@@ -3,8 +3,8 @@ using System.IO.Compression;
 namespace Keelson.StoreServer.Logging;
 
 /// <summary>
-/// A log file that is replaced when it is full, as etcd's are (gopkg.in/natefinch/lumberjack.v2): the former one gets
-/// the time into its name. Written by one thread at a time.
+/// A log file that is rotated when it is full, as etcd's are (gopkg.in/natefinch/lumberjack.v2): the old one gets a
+/// timestamp in its name. Written by one thread at a time.
 /// </summary>
 public sealed class LogFile : IDisposable
 {
@@ -16,10 +16,10 @@ public sealed class LogFile : IDisposable
     private readonly TimeProvider _time;
     private readonly UnixFileMode? _mode;
 
-    /// <summary>Null after it could not be replaced, until the next line.</summary>
+    /// <summary>Null after a failed rotation, until the next line.</summary>
     private FileStream? _file;
 
-    /// <param name="path">Is continued if it exists.</param>
+    /// <param name="path">Appended to if it exists.</param>
     /// <param name="rotation">Null to let it grow.</param>
     /// <param name="time">For the names of former files.</param>
     /// <param name="isPrivate">Only the owner may read the files that are made.</param>
@@ -51,7 +51,7 @@ public sealed class LogFile : IDisposable
 
     public void Dispose() => _file?.Dispose();
 
-    // Without a buffer: a line that a crash swallows would be the one that explains it.
+    // Unbuffered: a line lost in a crash would be the one that explains it.
     private FileStream Open() => new(
         _path,
         new FileStreamOptions

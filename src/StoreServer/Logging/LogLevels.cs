@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Logging;
 /// <summary>etcd's (zap's) names of levels.</summary>
 public static class LogLevels
 {
-    /// <summary>In any case; nothing at all is info (go.uber.org/zap, zapcore: Level.UnmarshalText).</summary>
+    /// <summary>Case-insensitive; an empty text means info (go.uber.org/zap, zapcore: Level.UnmarshalText).</summary>
     public static bool TryParse(string text, out LogLevel level)
     {
         (bool isKnown, level) = text.ToLowerInvariant() switch

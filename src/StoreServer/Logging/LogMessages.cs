@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Logging;
 
 /// <summary>
-/// Everything that the server logs. Templates hold no values: they become msg, and the parameters the facts behind it.
-/// Where etcd has the message its text is kept, because people and test suites search for it.
+/// Everything that the server logs. Templates hold no values: they become msg, and the parameters become structured
+/// fields. Where etcd has the message its text is kept, because people and test suites search for it.
 /// </summary>
 internal static partial class LogMessages
 {

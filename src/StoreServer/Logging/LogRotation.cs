@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Keelson.StoreServer.Logging;
 
-/// <summary>--log-rotation-config-json: when a log file is replaced, and what stays of the former ones.</summary>
+/// <summary>--log-rotation-config-json: when a log file is rotated, and which old ones are kept.</summary>
 /// <param name="Megabytes">The size of a file.</param>
 /// <param name="Days">How long former files stay; 0 for ever.</param>
 /// <param name="Backups">How many former files stay; 0 for all.</param>
@@ -16,7 +16,7 @@ public sealed record LogRotation(int Megabytes, int Days, int Backups, bool HasL
 
     private const int MegabytesDefault = 100;
 
-    /// <summary>Null, and why the text cannot be read, in etcd's words.</summary>
+    /// <summary>Null if the text is invalid; the fault then has etcd's message.</summary>
     public static LogRotation? Parse(string text, out string fault)
     {
         fault = "";

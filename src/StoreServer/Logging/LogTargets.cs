@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.Logging;
 
-/// <summary>--log-outputs: where lines go, all of them to each.</summary>
+/// <summary>--log-outputs: writes every line to each output.</summary>
 public sealed class LogTargets : Stream
 {
     private readonly List<(Stream Stream, JournalLines? Journal)> _streams = [];

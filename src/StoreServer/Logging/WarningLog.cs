@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Logging;
 
-/// <summary>What the options' reader had to say, for the log that did not exist yet.</summary>
+/// <summary>Logs the warnings from reading the options, when the log did not exist yet.</summary>
 public static class WarningLog
 {
     public static void LogWarnings(this ILogger logger, IEnumerable<string> warnings)

@@ -22,7 +22,7 @@ internal sealed class AppendLatency
     public double StandardDeviation =>
         Successes == 0 ? 0 : Math.Sqrt(Math.Max(0, (_squares / Successes) - (Average * Average)));
 
-    /// <summary>Something was sent; what follows before the answer is not measured.</summary>
+    /// <summary>Called when something is sent; further sends before the response are not measured.</summary>
     public void Begin(long timestamp) => _begun = _begun == 0 ? timestamp : _begun;
 
     public void End(TimeProvider time)

@@ -6,7 +6,7 @@ using Keelson.Rpc;
 
 namespace Keelson.StoreServer.Membership;
 
-/// <summary>A new member that was added to vote has the log, and begins to.</summary>
+/// <summary>Promotes a member that was added as a voter, once it has caught up with the log.</summary>
 internal sealed record AutomaticPromotion(MemberId Id) : IMemberChange
 {
     public IReadOnlyList<MemberChange> Steps => [new MemberChange(ChangeKind.AddVoter, Id)];
@@ -16,6 +16,6 @@ internal sealed record AutomaticPromotion(MemberId Id) : IMemberChange
 
     public void WriteTo(ProtoBuffer settings, MemberRoster roster)
     {
-        // The state has said so since it was added.
+        // The state has listed it as a voter since it was added.
     }
 }

@@ -20,7 +20,7 @@ internal static class Bootstrap
 
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(5);
 
-    /// <exception cref="IOException">The options do not fit the cluster that there is; in etcd's words.</exception>
+    /// <exception cref="IOException">The options do not match the existing cluster; the message is etcd's.</exception>
     public static async Task<MemberStart> FindAsync(
         IDisk disk, StoreServerOptions options, PeerTls tls, CancellationToken cancellationToken)
     {
@@ -40,8 +40,8 @@ internal static class Bootstrap
     }
 
     /// <summary>
-    /// A store alone may become the first member of a cluster. Among others it would be outvoted, and its data replaced
-    /// by theirs.
+    /// A standalone store may become only the sole first member of a cluster. Among others it would be outvoted, and
+    /// its data replaced by theirs.
     /// </summary>
     private static void RequireNoWrites(IDisk disk, StoreServerOptions options, bool isJoining)
     {
@@ -65,7 +65,7 @@ internal static class Bootstrap
         {
             MemberListResponse existing = found.FirstOrDefault(
                 list => list.Header.ClusterId == origin.Identity.Cluster.Value, found[0]);
-            // Its directory is empty though it has voted and acknowledged: what it forgot may be what was acknowledged.
+            // A member that has voted and acknowledged must not restart empty: it may have lost acknowledged entries.
             RequireUnknown(existing, origin.Identity.Member);
             // The ids of first members follow from their URLs. One with these URLs and another id was added later.
             if (ExistingMembers.FindAt(existing, options) is { } added && added.ID != origin.Identity.Member.Value)
@@ -80,8 +80,8 @@ internal static class Bootstrap
     }
 
     /// <summary>
-    /// Whether this member takes the address of one that has run in a cluster with another token. It then waits for the
-    /// others of its own cluster, as in etcd. The ids of first members show the token.
+    /// Whether this member takes the address of one that ran in a cluster with another token. It then waits for the
+    /// other members of its own cluster, as in etcd. The token is recognised from the ids of the initial members.
     /// </summary>
     private static bool IsBeingReplaced(MemberListResponse existing, StoreServerOptions options, NodeIdentity own) =>
         existing.Header.ClusterId != own.Cluster.Value
@@ -119,9 +119,9 @@ internal static class Bootstrap
     }
 
     /// <summary>
-    /// A cluster does not grow because a new member names its members: it would begin another one with those that are
-    /// new like itself, and each cluster would have a part of the data. etcd lets that happen, and logs "request
-    /// cluster ID mismatch" for ever.
+    /// Naming a cluster's members does not make a new member join it. It would form a second cluster with the other new
+    /// members, and each cluster would have a part of the data. etcd allows that, and logs "request cluster ID
+    /// mismatch" forever.
     /// </summary>
     private static void RequireOwn(MemberListResponse existing, StoreServerOptions options, ClusterId expected)
     {
@@ -138,7 +138,9 @@ internal static class Bootstrap
         static IEnumerable<string> Urls(Member member) => member.PeerURLs;
     }
 
-    /// <summary>etcd looks for client URLs, which a member inside a program may not have.</summary>
+    /// <summary>
+    /// Refuses a member that has run before. etcd checks for client URLs, which an embedded member may not have.
+    /// </summary>
     public static void RequireUnknown(MemberListResponse existing, MemberId self)
     {
         if (existing.Members.Any(member => member.ID == self.Value && QuorumRules.IsStarted(member)))
@@ -158,7 +160,7 @@ internal static class Bootstrap
 
     /// <summary>
     /// Asks all members who belongs to their cluster. The most recent list comes first, since some may not know the
-    /// newest member yet; there is none of a cluster that has not begun.
+    /// newest member yet; a cluster that has not formed yet returns none.
     /// </summary>
     /// <exception cref="IOException">All that respond have another version of the protocol.</exception>
     private static async Task<IReadOnlyList<MemberListResponse>> AskAsync(

@@ -49,13 +49,13 @@ internal sealed class ClusterMember : IAsyncDisposable
 
     public NodeIdentity Identity => _start.Origin.Identity;
 
-    /// <summary>Completes when this member was removed from its cluster: it has no part in it any more.</summary>
+    /// <summary>Completes when this member was removed from its cluster.</summary>
     public Task Removed => _removed.Task;
 
-    /// <summary>It receives everything and decides nothing; as the published state says it.</summary>
+    /// <summary>Whether this member is a learner in the published state.</summary>
     public bool IsLearner { get; private set; }
 
-    /// <summary>The version that all members have at least; likewise.</summary>
+    /// <summary>The lowest version among the members, in the published state.</summary>
     public string ClusterVersion { get; private set; } = EtcdVersion.Cluster;
 
     /// <inheritdoc cref="MemberRoster.DowngradeTarget"/>
@@ -70,7 +70,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>Null unless the v2 API is served.</summary>
     public AppendStatistics? Appends => _network.Appends;
 
-    /// <summary>Changes of the members, for clients.</summary>
+    /// <summary>Handles clients' membership changes.</summary>
     public MemberService Service { get; private set; } = null!;
 
     /// <summary>Compares the members' histories.</summary>
@@ -146,7 +146,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         await publishing;
     }
 
-    /// <summary>Ends what it does of its own accord; the store is still open.</summary>
+    /// <summary>Stops the background work; the store is still open.</summary>
     public async Task StopAsync()
     {
         if (!_stopping.IsCancellationRequested)
@@ -172,8 +172,8 @@ internal sealed class ClusterMember : IAsyncDisposable
     }
 
     /// <summary>
-    /// With the directory of another member this one would vote in its name, perhaps beside it. Neither a new name nor
-    /// a new address alone says so: members may get both.
+    /// With another member's directory this one would vote in that member's name, perhaps while that one runs too. A
+    /// new name or a new address alone is no proof of it: members may change both.
     /// </summary>
     private void RequireOwnDirectory(MemberRoster roster)
     {
@@ -187,7 +187,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         }
     }
 
-    /// <summary>The member whose flags these are; null if they are nobody's.</summary>
+    /// <summary>The member that these flags describe; null if they match none.</summary>
     private MemberId? FindMeant(MemberRoster roster)
     {
         string[] urls = [.. _options.InitialAdvertisePeerUrls.Select(static url => url.ToString())];
@@ -198,18 +198,18 @@ internal sealed class ClusterMember : IAsyncDisposable
             return known is null ? null : new MemberId(known.ID);
         }
 
-        // Nothing is recorded yet, and so nothing can have changed: ids are those of the first flags.
+        // No members are recorded yet, so none can have changed: ids still follow from the initial flags.
         MemberId computed = NodeIdentity.MemberOf(urls, _options.InitialClusterToken);
         return _start.Origin.FirstMembers.Contains(computed) ? computed : null;
     }
 
     /// <summary>
-    /// A new state: what it says of the members counts from now on. Usually on the apply loop, which may run already
-    /// when the node begins or a received state is installed.
+    /// Applies the membership of a newly published state. Usually on the apply loop, which may already be running when
+    /// the node starts or a received state is installed.
     /// </summary>
     private void Follow(StoreState state)
     {
-        // What is read last must also be the last to count.
+        // The lock makes sure that the state that is read last is also applied last.
         lock (_following)
         {
             if (_member is not { Engine: { } engine } || _seen == (engine, state.Settings))

@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal static class ClusterVersions
 {
-    /// <param name="versions">Those of all members; null for one that does not say it.</param>
+    /// <param name="versions">The versions of all members; null for one that has not published its own.</param>
     public static string Agree(IEnumerable<string?> versions)
     {
         Version lowest = versions.Select(static text => DowngradeRules.Read(text ?? EtcdVersion.Cluster))

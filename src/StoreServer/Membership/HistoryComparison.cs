@@ -11,7 +11,7 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// Compares the histories of all members as they lie on the disks. Members compare the results of applying the log all
+/// Compares the histories of all members as stored on their disks. Members compare the results of applying the log all
 /// the time (<see cref="CorruptionCheck"/>); this reads everything, and finds what was damaged after it was written.
 /// </summary>
 internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network, MemberId self)
@@ -41,7 +41,7 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
             others.Length + 1);
     }
 
-    /// <summary>Answers another member, when this one has come as far as that.</summary>
+    /// <summary>Answers another member, once this one has reached the requested revision.</summary>
     /// <exception cref="StoreException">The revision is compacted, or the store stops.</exception>
     public async Task<PeerResponse> AnswerAsync(PeerRequest request, CancellationToken cancellationToken)
     {

@@ -3,13 +3,13 @@ using Keelson.Base.Identity;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// Decides which members have a corrupt history. A majority is right; without one nobody knows who is, and the alarm
+/// Decides which members have a corrupt history. The majority's hash counts as correct; without a majority, the alarm
 /// names member 0 (etcd 3.6, etcdserver/corrupt.go: CompareCompactHashes).
 /// </summary>
 internal static class HistoryVerdict
 {
     /// <param name="reports">The first is that of the member that asks.</param>
-    /// <param name="members">How many there are, those included that did not answer.</param>
+    /// <param name="members">The number of members, including those that did not answer.</param>
     public static IReadOnlyList<MemberId> Accuse(IReadOnlyList<HistoryReport> reports, int members)
     {
         HistoryReport[] readable = [.. reports.Where(static report => report.Hash is not null)];

@@ -16,6 +16,6 @@ internal interface IMemberChange
     /// <summary>Why it is refused, in etcd's words.</summary>
     RpcStatus Judge(MembershipView view);
 
-    /// <summary>Adds to a Settings request what the state says of the members afterwards.</summary>
+    /// <summary>Adds the resulting member records to a Settings request.</summary>
     void WriteTo(ProtoBuffer settings, MemberRoster roster);
 }

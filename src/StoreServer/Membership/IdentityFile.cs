@@ -19,7 +19,7 @@ internal static class IdentityFile
     internal const uint Magic = IdentityHeader.Magic;
     internal const int Version = 1;
 
-    /// <summary>Programs from before there were users know only version 1, and would let everybody in.</summary>
+    /// <summary>Programs without authentication know only version 1, and would let everybody in.</summary>
     internal const int UsersVersion = 2;
 
     /// <summary>Older programs would begin an empty log beside the data. The store may have users, too.</summary>
@@ -50,7 +50,7 @@ internal static class IdentityFile
             + "one");
     }
 
-    /// <summary>Durable when this returns; all of it or nothing.</summary>
+    /// <summary>Writes the file atomically and durably.</summary>
     public static void Write(IDisk disk, MemberOrigin origin)
     {
         const string Unfinished = FileName + ".new";
@@ -69,7 +69,7 @@ internal static class IdentityFile
         disk.Sync();
     }
 
-    /// <summary>Null for bytes that are no identity.</summary>
+    /// <summary>Null if the bytes are not an identity.</summary>
     internal static MemberOrigin? Parse(ReadOnlySpan<byte> bytes)
     {
         if (!IdentityHeader.IsKnown(bytes) || bytes.Length < HeaderBytes)

@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Membership;
 
-/// <summary>Moves a member's log to --wal-dir. While it is apart, the identity keeps older programs out.</summary>
+/// <summary>
+/// Moves a member's log to --wal-dir. While the log has its own directory, the identity file keeps older programs out.
+/// </summary>
 internal sealed class LogPlacement
 {
     private readonly string _directory;
@@ -20,7 +22,7 @@ internal sealed class LogPlacement
         _isApart = LogDirectory.WillBeApart(directory, _wanted);
     }
 
-    /// <summary>Returns the origin as the identity has it afterwards.</summary>
+    /// <summary>Returns the origin as the identity file records it afterwards.</summary>
     public MemberOrigin Carry(MemberOrigin origin, ILogger logger)
     {
         origin = _isApart ? Mark(origin) : origin;

@@ -6,8 +6,8 @@ using Keelson.Rpc;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// The members without which a new cluster was forced: they are removed for ever, so that one of them that is not as
-/// dead as was thought is refused (etcd 3.5, raft.go: createConfChangeEnts).
+/// The members that were left out of a forced new cluster. They are removed permanently, so that one that turns out to
+/// be alive is refused (etcd 3.5, raft.go: createConfChangeEnts).
 /// </summary>
 internal sealed record LostMembers : IMemberChange
 {

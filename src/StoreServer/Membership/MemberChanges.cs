@@ -49,7 +49,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
 
     public void Dispose() => _turn.Dispose();
 
-    /// <summary>Null when it is to be judged anew.</summary>
+    /// <summary>Null if the change must be validated again.</summary>
     private async Task<RpcResult<MemberRoster>?> TryOnceAsync(IMemberChange change, CancellationToken cancellationToken)
     {
         if (await member.Replica.Changes.LookAsync().WaitAsync(cancellationToken) is not { } leader)
@@ -88,7 +88,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
         };
     }
 
-    /// <summary>The members, when this member's state has come so far.</summary>
+    /// <summary>Returns the members once this member has applied the index.</summary>
     public async Task<MemberRoster> ShowAsync(LogIndex index, CancellationToken cancellationToken)
     {
         // Polling is simple, and this is short and rare.

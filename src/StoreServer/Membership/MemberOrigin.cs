@@ -8,13 +8,13 @@ namespace Keelson.StoreServer.Membership;
 /// <param name="FirstMembers">The initial voters, in ascending order.</param>
 internal sealed record MemberOrigin(NodeIdentity Identity, IReadOnlyList<MemberId> FirstMembers)
 {
-    /// <summary>Only users may do anything in its store: a program that knows no users must not serve it.</summary>
+    /// <summary>Its store has authentication enabled: a program without authentication must not serve it.</summary>
     public bool HasUsers { get; init; }
 
     /// <summary>Its log has a directory of its own: a program that does not look there must not serve it.</summary>
     public bool HasLogApart { get; init; }
 
-    /// <summary>Of a member that starts for the first time.</summary>
+    /// <summary>The origin of a member that starts for the first time.</summary>
     public static MemberOrigin Of(StoreServerOptions options) =>
         new(NodeIdentity.Of(options), [.. InitialMembers.Of(options).Select(member => member.Id)]);
 }

@@ -7,10 +7,10 @@ using Keelson.StoreServer.Peers;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// Asks members who belongs to their cluster, at their peer URLs. There they answer also while they wait for a
-/// majority, and serve no client.
+/// Asks members for their cluster's member list at their peer URLs, where they answer even while they wait for a quorum
+/// and serve no clients.
 /// </summary>
-/// <param name="security">The files of a member.</param>
+/// <param name="security">A member's certificate files.</param>
 /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
 public sealed class MemberProbe(TransportSecurity security)
 {
@@ -23,7 +23,9 @@ public sealed class MemberProbe(TransportSecurity security)
             new TransportTls(security, TlsLimits.Of(new StoreServerOptions())), checksAddresses: false).ConnectAsync,
     });
 
-    /// <summary>The others that a member knew last, by its directory: ids and peer URLs. It need not run.</summary>
+    /// <summary>
+    /// The ids and peer URLs of the peers that a member knew last, read from its directory. It need not be running.
+    /// </summary>
     public static IReadOnlyList<Member> ReadKnown(string directory) =>
     [
         .. from peer in PeersFile.Read(directory)

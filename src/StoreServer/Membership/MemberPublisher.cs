@@ -15,8 +15,8 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
     private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
-    /// Returns when the cluster has agreed, which proves too that the log can be written: so long as there is no
-    /// quorum it tries again (etcd 3.5, server.go: publishV3).
+    /// Returns when the record is committed, which also proves that the log can be written. Retries while there is no
+    /// quorum (etcd 3.5, server.go: publishV3).
     /// </summary>
     public async Task PublishAsync(ILogger logger, CancellationToken stopping)
     {
@@ -33,7 +33,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
             }
 
             logger.PublishFailed(identity.Member.ToString(), error.ToString());
-            // While a received state takes the place of this member's own, everything is refused at once.
+            // Pause, because everything is refused at once while a received snapshot is installed.
             await Task.Delay(RetryPauses.UntilReady, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

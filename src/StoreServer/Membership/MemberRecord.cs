@@ -8,9 +8,9 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// A member as the replicated state knows it. Two settings, as in etcd: where its peers find it, which is the cluster's
-/// to change, and its name and where clients find it, which it says itself when it starts. A third one stays for ever
-/// when it is removed.
+/// A member's record in the replicated state. As in etcd, it has two settings: its peer URLs, which the cluster
+/// changes, and its name and client URLs, which it publishes itself at its start. A third one permanently records its
+/// removal.
 /// </summary>
 internal static class MemberRecord
 {
@@ -21,12 +21,12 @@ internal static class MemberRecord
     private const string DowngradeName = "downgrade";
 
     /// <summary>
-    /// Beside etcd's fields: the <see cref="RequestFeatures"/> that the member's program understands. A program from
-    /// before them writes its attributes without it.
+    /// A field that etcd does not have: the <see cref="RequestFeatures"/> that the member's program supports. Older
+    /// programs write their attributes without it.
     /// </summary>
     private const int RequestsField = 100;
 
-    /// <summary>Adds to a Settings request where the others find a member.</summary>
+    /// <summary>Adds a member's peer URLs to a Settings request.</summary>
     public static void WritePeer(ProtoBuffer request, MemberId id, IEnumerable<string> peerUrls, bool isLearner)
     {
         var member = new Member { ID = id.Value, IsLearner = isLearner };
@@ -34,7 +34,7 @@ internal static class MemberRecord
         SettingsApplier.Write(request, NameOf(PeerPrefix, id), member.ToByteArray());
     }
 
-    /// <summary>Adds to a Settings request what a member says of itself.</summary>
+    /// <summary>Adds a member's name and client URLs to a Settings request.</summary>
     public static void WriteClient(ProtoBuffer request, MemberId id, string name, IEnumerable<string> clientUrls)
     {
         var member = new Member { ID = id.Value, Name = name };
@@ -50,13 +50,13 @@ internal static class MemberRecord
     public static void WriteVersion(ProtoBuffer request, MemberId id, string version) => SettingsApplier.Write(
         request, NameOf(VersionPrefix, id), System.Text.Encoding.ASCII.GetBytes(version));
 
-    /// <summary>Adds to a Settings request which version the cluster goes back to; null for none.</summary>
+    /// <summary>Adds the cluster's downgrade target to a Settings request; null for none.</summary>
     public static void WriteDowngrade(ProtoBuffer request, string? target) => SettingsApplier.Write(
         request,
         System.Text.Encoding.ASCII.GetBytes(DowngradeName),
         target is null ? null : System.Text.Encoding.ASCII.GetBytes(target));
 
-    /// <summary>Adds to a Settings request that a member is gone for ever.</summary>
+    /// <summary>Adds a member's permanent removal to a Settings request.</summary>
     public static void WriteRemoved(ProtoBuffer request, Member member)
     {
         var id = new MemberId(member.ID);
@@ -68,7 +68,7 @@ internal static class MemberRecord
         SettingsApplier.Write(request, NameOf(RemovedPrefix, id), last.ToByteArray());
     }
 
-    /// <summary>The settings that say something of members: there may be many others.</summary>
+    /// <summary>Reads only the settings about members, since there may be many others.</summary>
     public static IReadOnlyList<(byte[] Name, byte[] Value)> ReadSettings(ISettings settings) =>
     [
         .. new[] { PeerPrefix, ClientPrefix, RemovedPrefix, VersionPrefix, DowngradeName, ConfigurationSetting.Prefix }
@@ -76,7 +76,7 @@ internal static class MemberRecord
             .Select(static setting => (setting.Key, setting.Value)),
     ];
 
-    /// <summary>What all settings of one state say of members.</summary>
+    /// <summary>Builds the roster from the settings of one state.</summary>
     public static MemberRoster ToRoster(LogIndex seen, IReadOnlyList<(byte[] Name, byte[] Value)> settings)
     {
         List<Member> members = Select(settings, PeerPrefix);
@@ -101,7 +101,7 @@ internal static class MemberRecord
         };
     }
 
-    /// <summary>Null for a member that does not say it.</summary>
+    /// <summary>Null for a member that has not published its version.</summary>
     private static string? FindVersion(IReadOnlyList<(byte[] Name, byte[] Value)> settings, Member member)
     {
         byte[] name = NameOf(VersionPrefix, new MemberId(member.ID));

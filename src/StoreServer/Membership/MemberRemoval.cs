@@ -6,7 +6,7 @@ using Keelson.Rpc;
 
 namespace Keelson.StoreServer.Membership;
 
-/// <summary>A member that leaves for ever.</summary>
+/// <summary>Removes a member permanently.</summary>
 internal sealed record MemberRemoval(MemberId Id) : IMemberChange
 {
     public IReadOnlyList<MemberChange> Steps => [new MemberChange(ChangeKind.Remove, Id)];

@@ -13,9 +13,9 @@ public static class MemberRestore
 {
     /// <param name="snapshotFile">The backup.</param>
     /// <param name="directory">A new one, or an empty one.</param>
-    /// <param name="options">As for a store alone.</param>
+    /// <param name="options">As for a standalone store.</param>
     /// <param name="member">The member and its cluster; validated.</param>
-    /// <param name="cancellationToken">Leaves nothing behind.</param>
+    /// <param name="cancellationToken">Cancels the restore, which leaves nothing behind.</param>
     /// <exception cref="IOException">The directory is in use, or the backup is damaged.</exception>
     public static ValueTask<RestoreResult> RunAsync(
         string snapshotFile,

@@ -18,7 +18,7 @@ internal sealed record MemberRoster(
     IReadOnlyList<Member> Removed,
     ConfigurationSetting? Configuration)
 {
-    /// <summary>What all members can do.</summary>
+    /// <summary>The version that all members support.</summary>
     public string ClusterVersion { get; init; } = Options.EtcdVersion.Cluster;
 
     /// <summary>The version that the cluster goes back to; null unless a downgrade is enabled.</summary>
@@ -27,8 +27,8 @@ internal sealed record MemberRoster(
     public static MemberRoster Empty { get; } = new(default, [], [], null);
 
     /// <summary>
-    /// What may be proposed: every member that was started understands it. Another program that joins later refuses the
-    /// log.
+    /// The features that may be proposed, because every started member supports them. A program that joins later
+    /// without them refuses the log.
     /// </summary>
     public RequestFeatures Understood { get; init; }
 
@@ -38,7 +38,8 @@ internal sealed record MemberRoster(
     public Member? Find(MemberId id) => Members.FirstOrDefault(member => member.ID == id.Value);
 
     /// <summary>
-    /// Members that take no part in consensus: only where a new cluster was forced, else one entry changes both.
+    /// Members that are not in Raft's configuration. This happens only after a forced new cluster; otherwise one entry
+    /// changes both.
     /// </summary>
     public IEnumerable<Member> Lost => Configuration is null
         ? []
@@ -59,7 +60,7 @@ internal sealed record MemberRoster(
 
     public static MemberRoster Read(StoreEngine engine)
     {
-        // First, so that what is read next is never older than it says.
+        // Read the index first, so that the settings are never older than it.
         LogIndex seen = engine.State.AppliedIndex;
         return MemberRecord.ToRoster(seen, engine.Readers.ReadSettings(MemberRecord.ReadSettings));
     }

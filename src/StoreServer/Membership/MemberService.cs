@@ -19,7 +19,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
 
     public required NodeIdentity Identity { get; init; }
 
-    /// <summary>Answers what this member's history is.</summary>
+    /// <summary>Answers requests for this member's history hash.</summary>
     public required HistoryComparison History { get; init; }
 
     /// <summary>How long a change may take, the search for a leader included.</summary>

@@ -10,6 +10,6 @@ internal sealed record MemberStart(MemberOrigin Origin, IReadOnlyList<Peer> Othe
     /// <summary>Its directory has been served before.</summary>
     public bool HasData { get; init; }
 
-    /// <summary>Keeps the peers for the next start; null for nobody.</summary>
+    /// <summary>Saves the peers for the next start; optional.</summary>
     public PeersFile? Memory { get; init; }
 }

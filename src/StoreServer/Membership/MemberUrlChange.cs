@@ -7,8 +7,8 @@ using Keelson.Rpc;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// A member that the others find at other URLs from now on. A learner stays one: etcd 3.5 lists it as a voter
-/// afterwards, and still does not let it vote.
+/// Changes a member's peer URLs. A learner stays a learner: etcd 3.5 lists it as a voter afterwards, but still does not
+/// let it vote.
 /// </summary>
 internal sealed record MemberUrlChange(MemberId Id, IReadOnlyList<string> PeerUrls) : IMemberChange
 {

@@ -16,10 +16,10 @@ internal sealed class MembershipReconciler(
     private readonly SemaphoreSlim _signal = new(0);
     private readonly Dictionary<MemberId, LogIndex> _ends = [];
 
-    /// <summary>How often it looks while something is to be done.</summary>
+    /// <summary>How often it checks while there is work to do.</summary>
     public required TimeSpan Interval { get; init; }
 
-    /// <summary>Leader or members may be others. Any thread.</summary>
+    /// <summary>Called when the leader or the members may have changed. Any thread.</summary>
     public void Wake()
     {
         if (_signal.CurrentCount == 0)
@@ -55,7 +55,7 @@ internal sealed class MembershipReconciler(
         }
         catch (StoreException)
         {
-            // Another member's state is taking the place of this one's: it does not lead any more.
+            // A snapshot from another member is being installed, so this one no longer leads.
             return false;
         }
     }
@@ -94,8 +94,8 @@ internal sealed class MembershipReconciler(
     }
 
     /// <summary>
-    /// Promotes a member that has by now everything that the leader had at the last check: it keeps up (dissertation,
-    /// section 4.2.1).
+    /// Promotes a member that now has everything that the leader had at the last check, which shows that it keeps up
+    /// (dissertation, section 4.2.1).
     /// </summary>
     private async Task GiveVoteAsync(MemberId id, CancellationToken stopping)
     {

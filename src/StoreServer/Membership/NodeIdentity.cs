@@ -8,8 +8,8 @@ using Keelson.StoreServer.Options;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// The ids of a cluster's first members, which clients see in every header: computed, not drawn, so that a node that is
-/// started again with the same options has the same ones (etcd 3.5, api/membership: computeMemberID, genID).
+/// The ids of a cluster's first members, which clients see in every header: computed, not random, so that a node that
+/// is started again with the same options has the same ones (etcd 3.5, api/membership: computeMemberID, genID).
 /// </summary>
 internal sealed record NodeIdentity(ClusterId Cluster, MemberId Member)
 {

@@ -58,7 +58,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     /// <summary>Null unless the v2 API is served, which reports them.</summary>
     public AppendStatistics? Appends { get; init; }
 
-    /// <summary>Others will connect, known or not.</summary>
+    /// <summary>Listens for peers, whether they are known or not.</summary>
     /// <exception cref="IOException">The peer port cannot be listened on.</exception>
     public void Listen()
     {
@@ -68,7 +68,9 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         }
     }
 
-    /// <summary>Others may ask whether there is a cluster; a member that is alone lives without that.</summary>
+    /// <summary>
+    /// Listens if possible, so that others can ask whether a cluster exists. A single member works without it.
+    /// </summary>
     public void TryListen()
     {
         try
@@ -97,7 +99,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         }
     }
 
-    /// <summary>From now on messages and requests have somewhere to go.</summary>
+    /// <summary>Sets the handlers for incoming messages and requests.</summary>
     public void Serve(MemberEngine member, MemberService service)
     {
         _service = service;
@@ -124,8 +126,8 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     public TimeSpan? ConnectedTo(MemberId member) => _transport.ConnectedTo(member);
 
     /// <summary>Sends a request to a member and returns its response.</summary>
-    /// <exception cref="PeerUnreachableException">It was not asked.</exception>
-    /// <exception cref="IOException">It did not answer: what it was asked to do may have happened.</exception>
+    /// <exception cref="PeerUnreachableException">The request was not sent.</exception>
+    /// <exception cref="IOException">There was no response: the request may have been executed.</exception>
     public async Task<PeerResponse> AskAsync(MemberId member, PeerRequest request, CancellationToken cancellationToken)
     {
         IReadOnlyList<EndpointUrl> urls = FindUrls(member);
@@ -144,7 +146,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         throw new PeerUnreachableException($"no URL of member {member} is known");
     }
 
-    /// <summary>The state says something else of the members. On the apply loop.</summary>
+    /// <summary>Called when the members in the state have changed. On the apply loop.</summary>
     public void Follow(MemberRoster roster)
     {
         lock (_lock)

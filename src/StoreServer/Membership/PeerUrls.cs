@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Membership;
 /// <summary>The URLs at which the others find a member.</summary>
 internal static class PeerUrls
 {
-    /// <summary>Null when there is none, or one that is no URL of etcd's.</summary>
+    /// <summary>Null if the list is empty, or has a URL that etcd would not accept.</summary>
     public static IReadOnlyList<EndpointUrl>? Parse(IReadOnlyCollection<string> texts)
     {
         EndpointUrl[] urls = [.. texts.Select(text => EndpointUrl.Parse(text.Trim(), out _)).OfType<EndpointUrl>()];

@@ -9,15 +9,16 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// Where the other members listen, as last known: a line each, the id in hex and then its URLs. The state has that too,
-/// but after a crash only as of its checkpoint, and the log behind it is applied only once there is a leader. If all
-/// members crashed soon after one was added, none would know where the others are, and there would never be one.
+/// The last known peer URLs of the other members: one line each, with the id in hex and then its URLs. The state has
+/// them too, but after a crash only as of its checkpoint, and the rest of the log is applied only once there is a
+/// leader. If all members crashed soon after one was added, none would know where the others are, and no leader could
+/// ever be elected.
 /// </summary>
 internal sealed class PeersFile(string directory, ILogger logger)
 {
     private string _written = TextOf(Read(directory));
 
-    /// <summary>It is only a hint, so a damaged line is passed over.</summary>
+    /// <summary>The file is only a hint, so a damaged line is skipped.</summary>
     public static IReadOnlyList<Peer> Read(string directory) =>
     [
         .. from line in File.Exists(PathIn(directory)) ? File.ReadAllLines(PathIn(directory)) : []

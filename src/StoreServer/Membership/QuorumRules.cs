@@ -5,8 +5,8 @@ using Keelson.Rpc;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// etcd's strict check of changes, which --strict-reconfig-check=false turns off: a majority of the members that there
-/// will be must have been started, and be connected (etcd 3.6.12, server.go: mayAddMember, mayRemoveMember;
+/// etcd's strict check of changes, which --strict-reconfig-check=false turns off: a majority of the resulting members
+/// must have been started, and be connected (etcd 3.6.12, server.go: mayAddMember, mayRemoveMember;
 /// membership/cluster.go: IsReadyTo…).
 /// </summary>
 internal static class QuorumRules
@@ -21,7 +21,7 @@ internal static class QuorumRules
         // A member alone may always get a second one: that is how a cluster begins to grow.
         bool isFirst = voters.Length == 1 && started == 1;
         bool hasQuorum = isLearner || isFirst || started >= Majority(voters.Length + 1);
-        // The new one does not run yet. etcd asks the same where it is to be a learner.
+        // The new member is not running yet. etcd makes the same check for a learner.
         bool isSafe = voters.Length == 1
             || voters.Count(voter => IsHealthy(view, voter)) >= Majority(voters.Length + 1);
         return !view.IsStrict ? RpcStatus.OK
@@ -66,7 +66,7 @@ internal static class QuorumRules
 
     private static int Majority(int members) => (members / 2) + 1;
 
-    /// <summary>A member says its name when it starts for the first time.</summary>
+    /// <summary>A member publishes its name when it first starts.</summary>
     public static bool IsStarted(Member member) => member.Name.Length > 0;
 
     private static bool IsHealthy(MembershipView view, Member member)

@@ -1,8 +1,8 @@
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// What a program understands beyond the requests of the first one. Members publish it, one bit for each, and nothing
-/// is proposed that one of them would pass over.
+/// The request features that a program supports beyond those of the first version. Members publish them as bits, and
+/// nothing is proposed that one of them would skip.
 /// </summary>
 [Flags]
 internal enum RequestFeatures : ulong
@@ -15,7 +15,7 @@ internal enum RequestFeatures : ulong
     /// <summary>Their conditions about the keys of leases.</summary>
     LeaseConditions = 2,
 
-    /// <summary>Users and roles in several settings.</summary>
+    /// <summary>Users and roles that are split over several settings.</summary>
     AuthPieces = 4,
 
     All = Conditions | LeaseConditions | AuthPieces,

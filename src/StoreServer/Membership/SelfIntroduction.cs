@@ -12,8 +12,8 @@ using Keelson.StoreServer.Peers;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// A new member asks a cluster to add it, so that nobody has to run <c>etcdctl member add</c>. Its certificate for
-/// peers is its right to do so. Like every added member it gets the log first, and votes then.
+/// A new member asks a cluster to add it, so that nobody has to run <c>etcdctl member add</c>. Its peer certificate
+/// authorizes that. Like every added member it catches up with the log before it votes.
 /// </summary>
 internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
 {
@@ -94,7 +94,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
         PeerRequest request = here is null
             ? new(PeerRequestKind.MemberAdd, new MemberAddRequest { PeerURLs = { _urls } }.ToByteArray())
             : new(PeerRequestKind.MemberRemove, new MemberRemoveRequest { ID = here.ID }.ToByteArray());
-        // Only the leader makes changes; the others say that they are not.
+        // Only the leader makes changes; the others reply that they do not lead.
         PeerCaller caller = CallerOf(new ClusterId(existing.Header.ClusterId));
         PeerResponse[] answers = await Task.WhenAll(
             from member in existing.Members
@@ -118,7 +118,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
             string.Join("; ", answers.Select(static answer => answer.Status.Message)));
     }
 
-    /// <summary>The id is made up: a caller that names the cluster needs one.</summary>
+    /// <summary>Uses a made-up member id, because a caller that names the cluster needs one.</summary>
     private PeerCaller CallerOf(ClusterId cluster) => new(new PeerOptions
     {
         Cluster = cluster,
@@ -129,7 +129,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
         SecureOutgoing = tls.ConnectAsync,
     });
 
-    /// <summary>Aborted stands for no answer. The next list shows whether a change was made all the same.</summary>
+    /// <summary>Aborted means no response. The next member list shows whether the change was made anyway.</summary>
     private static async Task<PeerResponse> AskAsync(
         PeerCaller caller, MemberId to, EndpointUrl url, PeerRequest request, CancellationToken cancellation)
     {

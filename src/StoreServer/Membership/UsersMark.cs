@@ -3,8 +3,8 @@ using Keelson.Store.Host.Engine;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// Marks the identity of a member whose store has users, and takes the mark back when they are disabled. A program from
-/// before there were users refuses a marked directory; without the mark it would let everybody in.
+/// Marks the identity file of a member while authentication is enabled. A program without authentication refuses a
+/// marked directory; without the mark it would let everybody in.
 /// </summary>
 internal sealed class UsersMark(MemberOrigin origin)
 {

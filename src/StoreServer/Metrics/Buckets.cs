@@ -18,16 +18,16 @@ internal static class Buckets
     /// <summary>100 ms to 410 s: defragmentation.</summary>
     public static readonly double[] Defragment = Doubling(0.1, 13);
 
-    /// <summary>0.1 ms to 3 s: there and back between members.</summary>
+    /// <summary>0.1 ms to 3 s: round trips between members.</summary>
     public static readonly double[] RoundTrip = Doubling(0.0001, 16);
 
-    /// <summary>1 ms to 4 s: what a compaction holds up at a time, in milliseconds.</summary>
+    /// <summary>1 ms to 4 s: single compaction pauses, in milliseconds.</summary>
     public static readonly double[] CompactionPauseMilliseconds = Doubling(1, 13);
 
     /// <summary>100 ms to 14 min: whole compactions, in milliseconds.</summary>
     public static readonly double[] CompactionMilliseconds = Doubling(100, 14);
 
-    /// <summary>0.5 ms to 4 s: what a compaction of etcd's index holds up at a time, in milliseconds.</summary>
+    /// <summary>0.5 ms to 4 s: single pauses of etcd's index compaction, in milliseconds.</summary>
     public static readonly double[] IndexPauseMilliseconds = Doubling(0.5, 14);
 
     /// <summary>100 ms to 51 s: saving a state that another member sent.</summary>

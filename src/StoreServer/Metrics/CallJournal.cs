@@ -5,12 +5,12 @@ using Keelson.Rpc.Server;
 namespace Keelson.StoreServer.Metrics;
 
 /// <summary>
-/// The last calls of each method by how long they took, and what last happened to its streams: what etcd shows through
+/// The latest calls of each method by duration, and the latest events of its streams: what etcd shows through
 /// golang.org/x/net/trace, as text.
 /// </summary>
 internal sealed class CallJournal(TimeProvider time)
 {
-    /// <summary>As in x/net/trace: so many of each duration, and so many events.</summary>
+    /// <summary>As in x/net/trace: the number of calls kept per duration bucket, and of events.</summary>
     private const int CallsMax = 10;
     private const int EventsMax = 100;
 
@@ -41,7 +41,7 @@ internal sealed class CallJournal(TimeProvider time)
         }
     }
 
-    /// <summary>For each method, how many calls run now, and the last ones that took so long.</summary>
+    /// <summary>For each method, the number of running calls and the latest ones in each duration bucket.</summary>
     public string ShowRequests() => Show(
         static _ => true,
         static method => Seconds.Zip(method.Calls).SelectMany(static each => each.Second.Select(

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Metrics;
 
 /// <summary>
-/// Tells a collector of OpenTelemetry which calls were served, and how long they took (etcd 3.5,
-/// embed/config_tracing.go). When the collector does not keep up, spans are left out.
+/// Exports the served calls and their durations to an OpenTelemetry collector (etcd 3.5, embed/config_tracing.go).
+/// Spans are dropped when the collector does not keep up.
 /// </summary>
 internal sealed class CallTracer : IDisposable
 {
@@ -45,7 +45,7 @@ internal sealed class CallTracer : IDisposable
         });
     }
 
-    /// <summary>Null for a call that is not recorded: its client decides, or else chance.</summary>
+    /// <summary>Null for a call that is not sampled: its client decides, or else random sampling.</summary>
     public Span? Begin(RpcCall call)
     {
         var parent = TraceParent.Parse(call.GetMetadata(TraceParent.Key));
@@ -85,7 +85,7 @@ internal sealed class CallTracer : IDisposable
         _ended.Writer.TryWrite(span);
     }
 
-    /// <summary>Sends what has ended once a second, and the last of it when the server stops.</summary>
+    /// <summary>Sends the finished spans once a second, and the rest when the server stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         while (!stopping.IsCancellationRequested)

@@ -12,12 +12,12 @@ namespace Keelson.StoreServer.Metrics;
 /// </summary>
 internal sealed class ClientRequests(Meter meter)
 {
-    /// <summary>The metadata with which Go's client says its release, as <c>3.5</c>.</summary>
+    /// <summary>The metadata key with which Go's client sends its release, such as <c>3.5</c>.</summary>
     public const string VersionKey = "client-api-version";
 
     private const string Unknown = "unknown";
 
-    /// <summary>A version is whatever a client says: those above share one series.</summary>
+    /// <summary>Clients can send any version, so those beyond this number share one series.</summary>
     private const int VersionsMax = 32;
 
     private readonly ConcurrentDictionary<string, Series> _series = new(StringComparer.Ordinal);

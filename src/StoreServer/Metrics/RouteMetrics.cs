@@ -93,7 +93,7 @@ internal sealed class RouteMetrics
             (seconds ??= MakeRequest(isOK)).Record(elapsed.TotalSeconds);
         }
 
-        // Clients that leave are none (etcd 3.5, v3rpc/util.go: isClientCtxErr).
+        // A client that leaves is not a failure (etcd 3.5, v3rpc/util.go: isClientCtxErr).
         if (code is not (StatusCode.OK or StatusCode.Canceled or StatusCode.DeadlineExceeded))
         {
             _failures?.Add(1);
@@ -117,7 +117,7 @@ internal sealed class RouteMetrics
         _ => null,
     };
 
-    /// <summary>With the first request of its kind: most kinds never come.</summary>
+    /// <summary>Created at the first request of its kind, since most kinds never occur.</summary>
     private Histogram<double> MakeRequest(bool isOK) => _meter.CreateBucketed(
         "etcd_server_request_duration_seconds", "Response latency distribution in seconds for each type.",
         Buckets.Apply, new("success", isOK ? "true" : "false"), new("type", _requestType));

@@ -67,10 +67,10 @@ internal sealed class StoreMetrics
     /// <summary>Ranges that did not pass through the log.</summary>
     public long RangesRead => Volatile.Read(ref _rangesRead);
 
-    /// <summary>Transactions that did not.</summary>
+    /// <summary>Transactions that did not pass through the log.</summary>
     public long TransactionsRead => Volatile.Read(ref _transactionsRead);
 
-    /// <summary>A read was answered; of several ranges it is a transaction to etcd.</summary>
+    /// <summary>Counts a served read; etcd counts one with several ranges as a transaction.</summary>
     public void RangesServed(int count)
     {
         Interlocked.Add(ref _rangesRead, count);

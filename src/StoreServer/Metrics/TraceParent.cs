@@ -4,7 +4,7 @@ namespace Keelson.StoreServer.Metrics;
 
 /// <summary>Which trace a call belongs to, as its client says (W3C Trace Context, section 3.2).</summary>
 /// <param name="Trace">16 bytes.</param>
-/// <param name="Span">8 bytes: what the client was doing.</param>
+/// <param name="Span">8 bytes: the client's parent span.</param>
 /// <param name="IsSampled">Whether it is recorded.</param>
 internal sealed record TraceParent(ByteString Trace, ByteString Span, bool IsSampled)
 {
@@ -14,7 +14,7 @@ internal sealed record TraceParent(ByteString Trace, ByteString Span, bool IsSam
     private const int TraceCharacters = 32;
     private const int SpanCharacters = 16;
 
-    /// <summary>Null for anything else.</summary>
+    /// <summary>Null if the text is not a valid traceparent.</summary>
     public static TraceParent? Parse(string? text)
     {
         string[] parts = text?.Split('-') ?? [];

@@ -4,7 +4,7 @@ using Keelson.Rpc.Traces;
 
 namespace Keelson.StoreServer.Metrics;
 
-/// <summary>The same for streams: one span from the first message to the end.</summary>
+/// <summary>Traces a stream with one span, from the first message to the end.</summary>
 internal sealed class TracedStream(CallTracer tracer, IStreamHandler handler) : IStreamHandler
 {
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)

@@ -5,8 +5,8 @@ using Keelson.Rpc.Metrics;
 namespace Keelson.StoreServer.Metrics;
 
 /// <summary>
-/// How long answers of watches take to be written (etcd 3.7, v3rpc/metrics.go). It is only measured with
-/// --metrics=extensive: an event costs less than looking at the clock and counting it three times.
+/// How long watch responses take to write (etcd 3.7, v3rpc/metrics.go). Measured only with --metrics=extensive, because
+/// reading the clock and recording three times costs more than the event itself.
 /// </summary>
 internal sealed class WatchMetrics
 {

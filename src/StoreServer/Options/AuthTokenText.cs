@@ -30,7 +30,7 @@ internal sealed record AuthTokenText
 
     public TimeSpan Life { get; init; } = JwtLife;
 
-    /// <summary>Null if it has a fault; the text of the fault begins in etcd's words.</summary>
+    /// <summary>Null if the text is invalid; the fault then begins with etcd's message.</summary>
     public static AuthTokenText? Parse(string text, out string fault)
     {
         string[] parts = text.Split(',');

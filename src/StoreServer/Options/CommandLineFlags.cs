@@ -2,7 +2,7 @@ namespace Keelson.StoreServer.Options;
 
 /// <summary>
 /// Reads a command line as Go's flag package does: one or two dashes, <c>--flag value</c> or <c>--flag=value</c>, and a
-/// boolean takes a value only behind an equals sign.
+/// boolean takes a value only after an equals sign.
 /// </summary>
 internal sealed class CommandLineFlags
 {
@@ -24,10 +24,10 @@ internal sealed class CommandLineFlags
 
     public bool IsVersion { get; private set; }
 
-    /// <summary>The first fault, in the words of Go and etcd; null when there is none.</summary>
+    /// <summary>The first error, worded as in Go and etcd; null if there is none.</summary>
     public string? Fault { get; private set; }
 
-    /// <summary>False for an argument that is no flag: etcd explains that without its usage text.</summary>
+    /// <summary>False for an argument that is not a flag: etcd reports that without its usage text.</summary>
     public bool IsSyntaxFault { get; private set; }
 
     public static CommandLineFlags Parse(IReadOnlyList<string> arguments)

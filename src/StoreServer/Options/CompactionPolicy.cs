@@ -9,7 +9,7 @@ internal readonly record struct CompactionPolicy(TimeSpan Window, long Revisions
 {
     public bool IsOn => Window > TimeSpan.Zero || Revisions > 0;
 
-    /// <summary>The fault, or null. A bare number of a window means hours (etcd 3.5, embed/etcd.go).</summary>
+    /// <summary>The error, or null. In periodic mode a bare number means hours (etcd 3.5, embed/etcd.go).</summary>
     public static string? Parse(string mode, string retention, out CompactionPolicy policy)
     {
         policy = default;

@@ -29,7 +29,7 @@ internal static class ConfigurationFields
         "peer-cert-allowed-hostname",
     ];
 
-    /// <summary>Whether JSON has a list where the flag has words with commas.</summary>
+    /// <summary>Whether the file has a list where the flag has comma-separated values.</summary>
     public static bool IsList(Flag flag) => Lists.Contains(flag.Name);
 
     /// <summary>The flag of a field, its name in lower case; null when etcd does not read it there.</summary>

@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Options;
 /// grouped under client-transport-security and peer-transport-security (etcd 3.5, etcd.conf.yml.sample).
 /// </summary>
 /// <remarks>
-/// Read event by event, aliases are refused: no input grows on expansion. Deeper nesting is passed over.
+/// The YAML is read event by event and aliases are refused, so no input can expand. Deeper nesting is skipped.
 /// </remarks>
 internal sealed class ConfigurationFile
 {
@@ -58,7 +58,7 @@ internal sealed class ConfigurationFile
         return file;
     }
 
-    /// <summary>YAML's own message names a character that nobody sees.</summary>
+    /// <summary>Explains a tab, because the YAML parser's own message names an invisible character.</summary>
     private static string ExplainTab(string text)
     {
         string[] lines = text.Split('\n');
@@ -83,7 +83,7 @@ internal sealed class ConfigurationFile
     }
 
     /// <summary>
-    /// Go's JSON holds the fields in order, and the last one of a name in any case counts: name before NAME.
+    /// Go's JSON has the fields sorted and matches names case-insensitively, so the last one wins: name wins over NAME.
     /// </summary>
     private void ReadFields(EventReader reader, string group)
     {
@@ -165,7 +165,7 @@ internal sealed class ConfigurationFile
             return;
         }
 
-        // Go's decoder of JSON takes keys in any case (encoding/json, Unmarshal).
+        // Go's JSON decoder matches keys case-insensitively (encoding/json, Unmarshal).
         if (ConfigurationFields.Find(group, name.ToLowerInvariant()) is not { } flag)
         {
             SetUnknown(group, name, value);
@@ -208,7 +208,7 @@ internal sealed class ConfigurationFile
         _warnings.Add($"unrecognized key \"{path}\" in the configuration file{place}");
     }
 
-    /// <summary>An empty name is a name, and an empty token makes other ids.</summary>
+    /// <summary>Empty is a real value for these: an empty name is valid, and an empty token gives other ids.</summary>
     private static bool MayBeEmpty(Flag flag) => flag.Name is "name" or "initial-cluster-token";
 
     private static FlagValue? ParseValue(Flag flag, string text, out string fault)

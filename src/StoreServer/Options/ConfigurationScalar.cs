@@ -3,8 +3,8 @@ using SharpYaml.Events;
 namespace Keelson.StoreServer.Options;
 
 /// <summary>
-/// What a value of the configuration file is. etcd turns YAML into JSON and reads that into typed fields, so that a
-/// quoted number is no number (etcd 3.5, embed/config.go; sigs.k8s.io/yaml over go-yaml 2, which knows YAML 1.1).
+/// The type and text of a value in the configuration file. etcd turns YAML into JSON and reads that into typed fields,
+/// so a quoted number is a string (etcd 3.5, embed/config.go; sigs.k8s.io/yaml over go-yaml 2, which knows YAML 1.1).
 /// </summary>
 internal sealed record ConfigurationScalar(ConfigurationScalar.Kinds Kind, string Text)
 {
@@ -19,7 +19,7 @@ internal sealed record ConfigurationScalar(ConfigurationScalar.Kinds Kind, strin
         Text,
         List,
 
-        /// <summary>Fields below a field.</summary>
+        /// <summary>A nested mapping.</summary>
         Group,
 
         /// <summary>The file as a whole is refused; the text says why.</summary>
@@ -39,7 +39,7 @@ internal sealed record ConfigurationScalar(ConfigurationScalar.Kinds Kind, strin
             : new ConfigurationScalar(Kinds.Text, scalar.Value);
     }
 
-    /// <summary>A list of texts; with anything else in it no flag takes it.</summary>
+    /// <summary>A list of strings; no flag accepts a list with anything else in it.</summary>
     public static ConfigurationScalar Of(IReadOnlyList<ConfigurationScalar> items) => new(
         items.All(item => item.Kind is Kinds.Text or Kinds.Null) ? Kinds.List : Kinds.Group,
         string.Join(',', items.Select(item => item.Text)));
@@ -82,7 +82,7 @@ internal sealed record ConfigurationScalar(ConfigurationScalar.Kinds Kind, strin
             : new ConfigurationScalar(Kinds.Text, text),
     };
 
-    /// <summary>A tag must fit what the text is, but that a whole number may be called a float.</summary>
+    /// <summary>A tag must match the text's type, except that an integer may be tagged as a float.</summary>
     private static ConfigurationScalar Tagged(string tag, string text)
     {
         ConfigurationScalar resolved = Resolve(text);

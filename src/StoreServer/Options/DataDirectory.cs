@@ -21,7 +21,7 @@ internal static class DataDirectory
         return path;
     }
 
-    /// <summary>Whether it says who the member is, in the store's files or in etcd's.</summary>
+    /// <summary>Whether the directory has a member's identity, in the store's files or in etcd's.</summary>
     public static bool HasMember(StoreServerOptions options) =>
         File.Exists(Path.Combine(options.EffectiveDataDirectory, Store.Checkpoint.IdentityHeader.FileName))
         || File.Exists(Path.Combine(options.EffectiveDataDirectory, "member", "snap", "db"));

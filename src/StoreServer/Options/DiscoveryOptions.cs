@@ -26,7 +26,7 @@ public sealed record DiscoveryOptions
 
     public string KeyFile { get; init; } = "";
 
-    /// <summary>Who to be there, as <c>name:password</c> or without the password.</summary>
+    /// <summary>The user at the service, as <c>name:password</c> or without the password.</summary>
     public string User { get; init; } = "";
 
     public string Password { get; init; } = "";

@@ -24,7 +24,7 @@ internal static class DowngradeRules
         return isNext && wanted >= Read(oldestFormat) ? RpcStatus.OK : EtcdErrors.DowngradeVersionInvalid;
     }
 
-    /// <summary>Major and minor; null if the text is no semantic version, whose last part may be missing.</summary>
+    /// <summary>Major and minor; null if the text is not a semantic version. The patch number may be missing.</summary>
     internal static Version? Read(string text)
     {
         string[] parts = text.Split('-', '+')[0].Split('.');

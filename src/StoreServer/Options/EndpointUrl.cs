@@ -32,9 +32,7 @@ public sealed record EndpointUrl
     /// <summary>A TCP port with TLS.</summary>
     public static EndpointUrl Https(IPEndPoint address) => new("https", address.Address.ToString(), address.Port);
 
-    /// <summary>
-    /// Null and the fault, in etcd's words, when the text is no such URL (etcd 3.5, client/pkg/types).
-    /// </summary>
+    /// <summary>Null, with etcd's error message, if the text is not such a URL (etcd 3.5, client/pkg/types).</summary>
     internal static EndpointUrl? Parse(string text, out string fault)
     {
         fault = "";

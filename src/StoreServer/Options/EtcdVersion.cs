@@ -9,8 +9,8 @@ internal static class EtcdVersion
     public const string Server = "3.6.14";
 
     /// <summary>
-    /// What a cluster agrees on whose members are all of this version: etcd keeps the minor version only. Members that
-    /// do not say theirs are older and have this one too.
+    /// The cluster version when all members run this version: etcd keeps only major and minor. Members that publish no
+    /// version are older, and have this one too.
     /// </summary>
     public const string Cluster = "3.6.0";
 

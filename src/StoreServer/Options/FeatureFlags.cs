@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.Options;
 
-/// <summary>Gates and tuning of etcd's own machinery.</summary>
+/// <summary>Feature gates and tuning of etcd's internals.</summary>
 internal static class FeatureFlags
 {
     public const string Title = "Features";

@@ -8,6 +8,6 @@ internal enum FlagSupport
     /// <summary>Accepted and reported: a single node behaves the same without it.</summary>
     WithoutEffect,
 
-    /// <summary>Ignoring it would leave the user less safe, or with less, than asked for.</summary>
+    /// <summary>Refused, because ignoring it would give the user less safety or function than requested.</summary>
     Refused,
 }

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Options;
 /// <summary>All of etcd's flags, of 3.5 and later.</summary>
 internal static class FlagTable
 {
-    /// <summary>Up to 3.6 flags that were on trial had this prefix; both forms are accepted.</summary>
+    /// <summary>Up to 3.6, experimental flags had this prefix; both forms are accepted.</summary>
     private const string TrialPrefix = "experimental-";
 
     public static readonly (string Title, Flag[] Flags)[] Groups =
@@ -36,7 +36,7 @@ internal static class FlagTable
         return ByName.GetValueOrDefault(name);
     }
 
-    /// <summary>The flag that somebody may have meant: two letters at most are wrong, missing or too many.</summary>
+    /// <summary>The flag that was probably meant: at most two edits away.</summary>
     public static Flag? FindSimilar(string name) => All
         .Select(flag => (Flag: flag, Distance: Distance(name, flag.Name)))
         .Where(static each => each.Distance <= 2)
@@ -61,7 +61,7 @@ internal static class FlagTable
         return row[^1];
     }
 
-    /// <summary>The names of the environment that set a flag; the older one is looked up last.</summary>
+    /// <summary>The environment variables that set a flag; the older one is looked up last.</summary>
     public static IEnumerable<string> EnvironmentNames(Flag flag) =>
         [flag.EnvironmentName, "ETCD_EXPERIMENTAL_" + flag.EnvironmentName["ETCD_".Length..]];
 }

@@ -17,7 +17,9 @@ internal sealed record FlagValue(string Text)
 
     public IReadOnlyList<EndpointUrl> Urls { get; private init; } = [];
 
-    /// <summary>The value, or null and the reason: the words of Go's flag package, then what would be right.</summary>
+    /// <summary>
+    /// The value, or null and an error: the message of Go's flag package, followed by what would be valid.
+    /// </summary>
     public static FlagValue? Parse(FlagKind kind, string text, out string fault)
     {
         fault = $"parse error: expected {Expected(kind)}";

@@ -6,10 +6,12 @@ namespace Keelson.StoreServer.Options;
 /// </summary>
 internal static class GoInteger
 {
-    /// <summary>Larger numbers stay here: out of every flag's range, however long the text is.</summary>
+    /// <summary>
+    /// Larger numbers are clamped to this, which is out of every flag's range, however long the text is.
+    /// </summary>
     private static readonly Int128 Ceiling = (Int128)1 << 100;
 
-    /// <summary>Underscores may stand between digits and behind a prefix.</summary>
+    /// <summary>Underscores are allowed between digits and after a prefix.</summary>
     public static bool TryParse(string text, out Int128 number)
     {
         bool isSigned = text is ['+' or '-', ..];

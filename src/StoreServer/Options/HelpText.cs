@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Keelson.StoreServer.Options;
 
-/// <summary>What --help and faults of usage print.</summary>
+/// <summary>The text of --help and of usage errors.</summary>
 public static class HelpText
 {
-    /// <summary>The short form, behind a fault.</summary>
+    /// <summary>The short form, printed after an error.</summary>
     public static string Usage { get; } =
         """
         Usage:

@@ -10,7 +10,7 @@ internal static class KnownGates
     public const string CompactHashCheck = "CompactHashCheck";
     public const string SetMemberLocalAddr = "SetMemberLocalAddr";
 
-    /// <summary>What they switch is always on here, or not needed.</summary>
+    /// <summary>What these gates switch is always on here, or not needed.</summary>
     private static readonly string[] WithoutEffect =
     [
         "AllAlpha", "AllBeta", "FastLeaseKeepAlive", "LeaseCheckpoint", "LeaseCheckpointPersist", "PriorityRequest",
@@ -56,7 +56,7 @@ internal static class KnownGates
     private static string StageOf(string name) =>
         name == "AllBeta" || OnByDefault.Contains(name) ? "BETA" : "ALPHA";
 
-    /// <summary>What the options say of a gate; null for nothing.</summary>
+    /// <summary>The gate's value in the options; null if it is not set.</summary>
     private static bool? Find(StoreServerOptions options, string name) =>
         options.FeatureGates.Select(Split).Where(gate => gate.Name == name)
             .Select(static gate => ReadTruth(gate.Value)).LastOrDefault();

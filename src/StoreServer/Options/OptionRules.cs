@@ -6,7 +6,7 @@ internal static class OptionRules
     private const long ElectionMillisecondsMax = 50_000;
     private const long ElectionPerHeartbeatMin = 5;
 
-    /// <summary>A request is one entry in memory several times over; etcd warns from 10 MiB on.</summary>
+    /// <summary>A request is one log entry, of which memory holds several copies; etcd warns from 10 MiB on.</summary>
     private const long RequestBytesLimit = 128L * 1024 * 1024;
 
     public static IEnumerable<string> Check(StoreServerOptions options) =>

@@ -1,14 +1,14 @@
 namespace Keelson.StoreServer.Options;
 
 /// <summary>
-/// From etcd's command line, environment and configuration file to options. A flag goes before the environment; a
-/// configuration file makes both be ignored (etcd 3.5, etcdmain/config.go).
+/// Reads options from etcd's command line, environment and configuration file. A flag overrides the environment; with a
+/// configuration file both are ignored (etcd 3.5, etcdmain/config.go).
 /// </summary>
 public static class OptionsReader
 {
     private const string Prefix = "ETCD_";
 
-    /// <param name="arguments">Behind the command's name.</param>
+    /// <param name="arguments">The arguments after the command's name.</param>
     /// <param name="environment">The whole environment; only ETCD_… is looked at.</param>
     /// <param name="readFile">Returns the text of the configuration file, or throws <see cref="IOException"/>.</param>
     public static OptionsReading Read(
@@ -66,7 +66,7 @@ public static class OptionsReader
         }
 
         string?[] warnings = [ignored, .. file.Warnings, ForgottenMode(file.Values)];
-        // The command line's default of the mode is not the file's (etcd 3.5, embed/config.go: NewConfig).
+        // The mode has another default in a file than on the command line (etcd 3.5, embed/config.go: NewConfig).
         var defaults = new StoreServerOptions { AutoCompactionMode = "" };
         return Finish(defaults, file.Values, [.. file.Faults], [.. warnings.OfType<string>()]);
     }
@@ -161,7 +161,7 @@ public static class OptionsReader
             : ["--quota-backend-bytes is above 8 GiB: backups, and members that begin without data, take long then"];
     }
 
-    /// <summary>A default that is spelled out changes nothing and is no news.</summary>
+    /// <summary>An explicit default changes nothing and is not worth reporting.</summary>
     private static bool IsDefault(Flag flag, FlagValue value) =>
         value.Text == flag.Default
         || (FlagValue.Parse(flag.Kind, flag.Default, out _) is { } defaultValue

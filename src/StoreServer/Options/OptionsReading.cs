@@ -17,6 +17,8 @@ public abstract record OptionsReading
 
     public sealed record ShowVersion : OptionsReading;
 
-    /// <summary>Every fault that was found; <paramref name="ShowUsage"/> as Go does after a fault of syntax.</summary>
+    /// <summary>
+    /// All errors that were found; <paramref name="ShowUsage"/> is set after a syntax error, as in Go.
+    /// </summary>
     public sealed record Refuse(IReadOnlyList<string> Faults, bool ShowUsage) : OptionsReading;
 }

@@ -1,9 +1,11 @@
 namespace Keelson.StoreServer.Options;
 
-/// <summary>What errors call the settings of a cluster: a server has flags, a program has properties.</summary>
-/// <param name="Members">What names the members.</param>
-/// <param name="Joining">What a member is started with that was added to a cluster.</param>
-/// <param name="Addition">What adds one.</param>
+/// <summary>
+/// The names of a cluster's settings in error messages: a server has flags, an embedding program has properties.
+/// </summary>
+/// <param name="Members">The setting that lists the members.</param>
+/// <param name="Joining">The setting with which an added member is started.</param>
+/// <param name="Addition">The way to add a member.</param>
 internal sealed record SettingNames(string Members, string Joining, string Addition)
 {
     public static SettingNames Flags { get; } =

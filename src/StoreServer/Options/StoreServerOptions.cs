@@ -45,7 +45,7 @@ public sealed record StoreServerOptions
     /// <summary>How many years a certificate lasts that the server makes.</summary>
     public long SelfSignedYears { get; init; } = 1;
 
-    /// <summary>HTTP other than gRPC, when it shall not be on the client URLs.</summary>
+    /// <summary>Separate URLs for HTTP other than gRPC, if it is not to be served on the client URLs.</summary>
     public IReadOnlyList<EndpointUrl> ListenClientHttpUrls { get; init; } = [];
 
     public IReadOnlyList<EndpointUrl> ListenMetricsUrls { get; init; } = [];
@@ -67,7 +67,7 @@ public sealed record StoreServerOptions
     /// <summary>A service that names the first members.</summary>
     public DiscoveryOptions Discovery { get; init; } = new();
 
-    /// <summary>For tests: who is asked instead of the machine's name servers.</summary>
+    /// <summary>For tests: the name server to ask instead of the machine's.</summary>
     internal System.Net.IPEndPoint? DiscoveryNameServer { get; init; }
 
     public string InitialClusterToken { get; init; } = "etcd-cluster";
@@ -144,7 +144,7 @@ public sealed record StoreServerOptions
 
     public string TracingInstanceId { get; init; } = "";
 
-    /// <summary>Of a million calls.</summary>
+    /// <summary>The number of calls sampled per million.</summary>
     public long TracingRate { get; init; }
 
     /// <summary>Serve profiles of the process.</summary>
@@ -179,10 +179,10 @@ public sealed record StoreServerOptions
     /// <summary>How often the leader compares all members' histories; zero for never.</summary>
     public TimeSpan CorruptCheckTime { get; init; }
 
-    /// <summary>How often it looks whether there is a new compaction to compare.</summary>
+    /// <summary>How often the leader checks for a new compaction to compare.</summary>
     public TimeSpan CompactHashCheckTime { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>How users are known after they gave their password; see <see cref="AuthTokenText"/>.</summary>
+    /// <summary>The kind of token that users get for their password; see <see cref="AuthTokenText"/>.</summary>
     public string AuthToken { get; init; } = "simple";
 
     /// <summary>How long a simple token lasts without being used.</summary>
@@ -200,7 +200,7 @@ public sealed record StoreServerOptions
     /// <summary>What a value of --quota-backend-bytes stands for; zero for no quota.</summary>
     internal static long ToQuota(long bytes) => bytes < 0 ? 0 : bytes == 0 ? QuotaBytesDefault : bytes;
 
-    /// <summary>The shortest lease: 1.5 election timeouts, in whole seconds upwards (etcd 3.5, server.go).</summary>
+    /// <summary>The shortest lease: 1.5 election timeouts, rounded up to whole seconds (etcd 3.5, server.go).</summary>
     internal long LeaseSecondsMin => ((3 * ElectionTicks / 2 * HeartbeatMilliseconds) + 999) / 1000;
 
     /// <summary>
@@ -210,7 +210,7 @@ public sealed record StoreServerOptions
     internal long RequestTimeoutMilliseconds => 5000 + (2 * ElectionTicks * HeartbeatMilliseconds);
 
     /// <summary>
-    /// From where this member connects to others; null lets the platform choose (etcd 3.6, embed/config.go:
+    /// The source address of connections to peers; null lets the platform choose (etcd 3.6, embed/config.go:
     /// inferLocalAddr).
     /// </summary>
     internal IPAddress? LocalPeerAddress => !SetsLocalAddress && !KnownGates.IsOn(this, KnownGates.SetMemberLocalAddr)
@@ -220,18 +220,17 @@ public sealed record StoreServerOptions
                 && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any));
 
     /// <summary>
-    /// Whether a member that is alone opens its peer port: those that are to become members learn there that a cluster
-    /// exists.
+    /// Whether a single member opens its peer port, where future members learn that a cluster exists.
     /// </summary>
     internal bool ExpectsMembers => InitialCluster.Contains(',') || !ListenPeerUrls.SequenceEqual(Local(2380));
 
     /// <summary>
-    /// Whether the members that a joining one names may be more than there are: a program that grows is told of all
-    /// that there will be. etcd wants them to be the same.
+    /// Whether a joining member may list members that do not exist yet, as an embedding program that is configured with
+    /// all future members does. etcd requires the lists to match.
     /// </summary>
     internal bool NamesFutureMembers { get; init; }
 
-    /// <summary>For errors.</summary>
+    /// <summary>The names of settings in error messages.</summary>
     internal SettingNames Names { get; init; } = SettingNames.Flags;
 
     internal bool ChecksHistoryAtStart =>
@@ -243,7 +242,7 @@ public sealed record StoreServerOptions
     /// <summary>An election timeout counts in whole heartbeats (etcd 3.5, embed/config.go: ElectionTicks).</summary>
     internal long ElectionTicks => ElectionMilliseconds / HeartbeatMilliseconds;
 
-    /// <summary>Every fault at once; empty when the server may start with these options.</summary>
+    /// <summary>All errors at once; empty if the server may start with these options.</summary>
     public IReadOnlyList<string> Validate() => [.. OptionRules.Check(this)];
 
     private static IReadOnlyList<EndpointUrl> Local(int port) =>

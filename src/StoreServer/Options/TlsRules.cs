@@ -13,7 +13,7 @@ internal static class TlsRules
             .Concat(TlsVersions.Check(options.TlsMinVersion, options.TlsMaxVersion))
             .Concat(CipherSuites(options));
 
-    /// <summary>Flags that are ignored because others come first.</summary>
+    /// <summary>Warnings about flags that are ignored because others take precedence.</summary>
     public static IEnumerable<string> Warn(StoreServerOptions options) =>
         Ignored("client", options.ClientSecurity, [.. options.ListenClientUrls, .. options.ListenClientHttpUrls])
             .Concat(Ignored("peer", options.PeerSecurity, options.ListenPeerUrls));
@@ -66,7 +66,7 @@ internal static class TlsRules
                 + $"hostname=\"{string.Join(',', tls.AllowedHostNames)}\")";
         }
 
-        // etcd forgets the other flags then, and lets everybody in.
+        // etcd ignores the other flags then, and lets everybody in.
         bool isChoosy = tls.ChecksClients || tls.AllowedCommonNames.Count > 0 || tls.AllowedHostNames.Count > 0;
         if (tls.MakesCertificate && isChoosy)
         {

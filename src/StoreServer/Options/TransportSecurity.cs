@@ -6,17 +6,19 @@ namespace Keelson.StoreServer.Options;
 /// </summary>
 public sealed record TransportSecurity
 {
-    /// <summary>What the server shows. Members show it too when they connect to others.</summary>
+    /// <summary>
+    /// The certificate that the server presents. Members also present it when they connect to others.
+    /// </summary>
     public string CertificateFile { get; init; } = "";
 
     public string KeyFile { get; init; } = "";
 
-    /// <summary>What a member shows instead when it connects to others.</summary>
+    /// <summary>The certificate that a member presents instead when it connects to others.</summary>
     public string ClientCertificateFile { get; init; } = "";
 
     public string ClientKeyFile { get; init; } = "";
 
-    /// <summary>Who may sign the other side's certificate; empty for the machine's authorities.</summary>
+    /// <summary>The CAs that may sign the other side's certificate; empty for the system's.</summary>
     public string TrustedAuthorityFile { get; init; } = "";
 
     public bool RequiresClientCertificate { get; init; }
@@ -33,13 +35,13 @@ public sealed record TransportSecurity
     /// <summary>Whether a member may connect from an address that its certificate does not name.</summary>
     public bool SkipsAddressCheck { get; init; }
 
-    /// <summary>Without a certificate, the server makes one, which nobody signed.</summary>
+    /// <summary>Without a certificate, the server creates a self-signed one.</summary>
     public bool IsAutomatic { get; init; }
 
     internal bool HasCertificate => CertificateFile.Length > 0 || KeyFile.Length > 0;
 
     internal bool MakesCertificate => IsAutomatic && !HasCertificate;
 
-    /// <summary>Naming authorities is enough, as in etcd.</summary>
+    /// <summary>A trusted CA file alone enables client certificate checks, as in etcd.</summary>
     internal bool ChecksClients => RequiresClientCertificate || TrustedAuthorityFile.Length > 0;
 }

@@ -20,7 +20,7 @@ internal static partial class YamlNumber
             return false;
         }
 
-        // A word that begins with a point keeps its underscores, and so is none.
+        // A word that begins with a dot keeps its underscores, and is then not a number.
         string plain = word[0] == '.' ? word : word.Replace("_", "", StringComparison.Ordinal);
         if (TryWhole(plain, out Int128 whole))
         {

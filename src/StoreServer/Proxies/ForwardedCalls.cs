@@ -64,7 +64,7 @@ internal sealed class ForwardedCalls(
         }
     }
 
-    /// <summary>Ends with the call, whose status the other direction has.</summary>
+    /// <summary>Ends with the call; the response direction reports the call's status.</summary>
     private async Task PassRequestsAsync(string path, IMessageReader requests, IClientStreamWriter<byte[]> member)
     {
         try

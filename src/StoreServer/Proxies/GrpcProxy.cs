@@ -43,7 +43,9 @@ public sealed class GrpcProxy : IAsyncDisposable
     /// <summary>With the port that was chosen.</summary>
     public EndPoint EndPoint => _servers[0].EndPoints[0];
 
-    /// <exception cref="IOException">An address is in use or a member's, or a certificate is invalid.</exception>
+    /// <exception cref="IOException">
+    /// An address is in use or belongs to a member, or a certificate is invalid.
+    /// </exception>
     public static async Task<GrpcProxy> StartAsync(GrpcProxyOptions options, ILogger logger)
     {
         await OwnAddress.RefuseAsync(options.Serving.ListenClientUrls[0].ToIPEndPoint()!, options.Members.Endpoints);

@@ -4,7 +4,7 @@ using Keelson.Etcd;
 namespace Keelson.StoreServer.Proxies;
 
 /// <summary>
-/// Puts a prefix before the keys of requests and takes it from those of answers (etcd 3.6, client/v3/namespace).
+/// Adds a prefix to the keys of requests and strips it from those of responses (etcd 3.6, client/v3/namespace).
 /// </summary>
 internal sealed class KeyNamespace(byte[] prefix)
 {
@@ -67,7 +67,7 @@ internal sealed class KeyNamespace(byte[] prefix)
 
     private void Enter(DeleteRangeRequest range) => (range.Key, range.RangeEnd) = Add(range.Key, range.RangeEnd);
 
-    /// <summary>A watch takes the empty key for the first one of all, which is outside the namespace.</summary>
+    /// <summary>A watch treats the empty key as the smallest key of all, which is outside the namespace.</summary>
     private void Enter(WatchCreateRequest watch) =>
         (watch.Key, watch.RangeEnd) = Add(watch.Key.IsEmpty ? ByteString.CopyFrom(0) : watch.Key, watch.RangeEnd);
 

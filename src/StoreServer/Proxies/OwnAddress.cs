@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace Keelson.StoreServer.Proxies;
 
-/// <summary>A proxy that leads to itself would use up all connections with the first client.</summary>
+/// <summary>
+/// Detects a proxy that forwards to itself, which would use up all connections with its first client.
+/// </summary>
 internal static class OwnAddress
 {
     /// <exception cref="IOException">One of the targets is the proxy.</exception>
@@ -35,7 +37,7 @@ internal static class OwnAddress
         }
         catch (SocketException)
         {
-            // The name may be known later.
+            // The name may resolve later.
             return [];
         }
     }

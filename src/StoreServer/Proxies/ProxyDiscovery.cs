@@ -16,16 +16,16 @@ public sealed record ProxyDiscovery(string Domain, string Name)
 {
     private static readonly TimeSpan ProofMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether a member counts without a certificate for the domain.</summary>
+    /// <summary>Whether a member is accepted without a certificate for the domain.</summary>
     public bool IsInsecure { get; init; }
 
-    /// <summary>Who signs those; null for the machine's authorities.</summary>
+    /// <summary>The CAs for those certificates; null for the system's.</summary>
     public string? AuthorityFile { get; init; }
 
     /// <inheritdoc cref="StoreServerOptions.DiscoveryNameServer"/>
     internal IPEndPoint? NameServer { get; init; }
 
-    /// <exception cref="IOException">There is none, or none that proves who it is.</exception>
+    /// <exception cref="IOException">No member was found, or none with a valid certificate.</exception>
     public async Task<IReadOnlyList<ProxyTarget>> FindAsync(ILogger logger, CancellationToken cancellationToken)
     {
         var options = new StoreServerOptions

@@ -23,7 +23,7 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
         _ => HttpResponseWriter.WriteTextAsync(context, StatusCodes.Status404NotFound, "404 page not found\n"),
     };
 
-    /// <summary>A member that asks for a user works, too.</summary>
+    /// <summary>A member that demands authentication counts as healthy too.</summary>
     private async Task WriteHealthAsync(HttpContext context)
     {
         RpcResult<RangeReply> read = await upstream.Client.RangeAsync(
@@ -40,7 +40,7 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
         await HttpResponseWriter.WriteAsync(context, "application/json", Encoding.UTF8.GetBytes(body.ToJsonString()));
     }
 
-    /// <summary>Those of the first member that answers.</summary>
+    /// <summary>Passes on the metrics of the first member that answers.</summary>
     private async Task PassMetricsAsync(HttpContext context)
     {
         using var client = new HttpClient(new SocketsHttpHandler

@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.Proxies;
 
-/// <summary>A member that a proxy leads to.</summary>
+/// <summary>A member that a proxy forwards to.</summary>
 /// <param name="Url">Where it serves clients.</param>
 public sealed record ProxyTarget(Uri Url)
 {

@@ -38,11 +38,13 @@ internal sealed class ReadOrder
         return answer;
     }
 
-    /// <summary>Every answer begins with its header, and this message has nothing else.</summary>
+    /// <summary>
+    /// Every response begins with its header, so it can be parsed as a CompactionResponse, which has nothing else.
+    /// </summary>
     private static long RevisionOf(byte[] answer) =>
         CompactionResponse.Parser.WithDiscardUnknownFields(true).ParseFrom(answer).Header?.Revision ?? 0;
 
-    /// <summary>Null for what may write, which must not happen twice.</summary>
+    /// <summary>Null for a request that may write, which must not be repeated.</summary>
     private static byte[]? ToLinearizable(string path, byte[] request)
     {
         if (path == KeyValues + "Range")

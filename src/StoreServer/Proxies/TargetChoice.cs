@@ -2,7 +2,7 @@ namespace Keelson.StoreServer.Proxies;
 
 /// <summary>Which member a gateway tries first, and which ones after it. Any thread.</summary>
 /// <param name="targets">All of them.</param>
-/// <param name="retryDelay">How long one that was not reached comes last.</param>
+/// <param name="retryDelay">How long an unreachable target is tried last.</param>
 /// <param name="time">The clock.</param>
 internal sealed class TargetChoice(IReadOnlyList<ProxyTarget> targets, TimeSpan retryDelay, TimeProvider time)
 {
@@ -11,7 +11,8 @@ internal sealed class TargetChoice(IReadOnlyList<ProxyTarget> targets, TimeSpan 
     private long _turn;
 
     /// <summary>
-    /// By priority, and in turns by weight. Those that failed are tried when no other answers: they may be back.
+    /// By priority, then in weighted round robin. Failed targets are tried when no other answers, since they may be
+    /// back.
     /// </summary>
     public IReadOnlyList<ProxyTarget> Order()
     {

@@ -37,8 +37,8 @@ public sealed class TcpGateway : IAsyncDisposable
 
     /// <param name="listen">Where clients connect.</param>
     /// <param name="targets">The members.</param>
-    /// <param name="retryDelay">How long one that was not reached is passed over.</param>
-    /// <param name="logger">Told of those.</param>
+    /// <param name="retryDelay">How long an unreachable target is skipped.</param>
+    /// <param name="logger">Logs unreachable targets.</param>
     /// <exception cref="IOException">The address cannot be listened on, or is among the targets.</exception>
     public static async Task<TcpGateway> StartAsync(
         IPEndPoint listen, IReadOnlyList<ProxyTarget> targets, TimeSpan retryDelay, ILogger logger)
@@ -61,7 +61,7 @@ public sealed class TcpGateway : IAsyncDisposable
         return gateway;
     }
 
-    /// <summary>Leads new connections to other targets; those that stand go on.</summary>
+    /// <summary>Sends new connections to other targets; existing ones continue.</summary>
     /// <exception cref="IOException">The gateway is among them.</exception>
     public async Task RetargetAsync(IReadOnlyList<ProxyTarget> targets)
     {
@@ -147,7 +147,7 @@ public sealed class TcpGateway : IAsyncDisposable
         return null;
     }
 
-    /// <summary>An orderly end is passed on and the other direction goes on; a fault ends both.</summary>
+    /// <summary>A half-close is passed on and the other direction continues; an error ends both.</summary>
     private static async Task CopyAsync(Socket from, Socket to, CancellationTokenSource broken)
     {
         var piece = new byte[PieceBytes];

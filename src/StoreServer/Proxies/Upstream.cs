@@ -10,12 +10,12 @@ namespace Keelson.StoreServer.Proxies;
 /// <summary>The members behind a proxy. Messages are bytes, so that fields which it does not know pass too.</summary>
 internal sealed class Upstream(EtcdChannelOptions options) : IDisposable
 {
-    /// <summary>For what the proxy asks of its own accord.</summary>
+    /// <summary>For the proxy's own calls.</summary>
     public static readonly EtcdCallOptions Own = new() { Timeout = TimeSpan.FromSeconds(5) };
 
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(static bytes => bytes, static bytes => bytes);
 
-    /// <summary>Who calls, and what the caller asks of the member.</summary>
+    /// <summary>The metadata that is forwarded: the caller's identity, and what it requires of the member.</summary>
     private static readonly string[] PassedMetadata = ["token", "authorization", "hasleader", "client-api-version"];
 
     private volatile EtcdChannel _channel = new(options);
@@ -53,7 +53,7 @@ internal sealed class Upstream(EtcdChannelOptions options) : IDisposable
         string path, EtcdCallOptions call, CancellationToken cancellationToken) => _channel.AsyncDuplexStreamingCall(
             MethodOf(path, MethodType.DuplexStreaming), null, call.ToCallOptions(cancellationToken));
 
-    /// <summary>Why a stream ended. Clients begin it again only after Unavailable.</summary>
+    /// <summary>The final status of a stream. Clients reopen one only after Unavailable.</summary>
     public static RpcStatus EndOf(RpcException exception) => CallStatus.Of(exception) switch
     {
         { Code: Rpc.StatusCode.Canceled } status => status with { Code = Rpc.StatusCode.Unavailable },
@@ -77,7 +77,7 @@ internal sealed class Upstream(EtcdChannelOptions options) : IDisposable
             ];
             if (urls.Length > 0 && !Endpoints.ToHashSet().SetEquals(urls))
             {
-                // Calls that are under way keep their connections until the next change.
+                // Calls in flight keep their connections until the next change.
                 _former?.Dispose();
                 (_former, _channel, Endpoints) = (_channel, new EtcdChannel(options with { Endpoints = urls }), urls);
                 logger.Synchronized(urls.Select(static url => url.Authority));

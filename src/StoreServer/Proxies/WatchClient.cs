@@ -9,10 +9,10 @@ namespace Keelson.StoreServer.Proxies;
 /// <summary>One client's stream of watches at a proxy. Its state is guarded by <see cref="WatchFeeds.Gate"/>.</summary>
 internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
 {
-    /// <summary>A client that lets more wait loses its stream. It resumes, then at its own pace.</summary>
+    /// <summary>A client with a larger backlog loses its stream. It then resumes at its own pace.</summary>
     private const long UnsentBytesMax = 32 << 20;
 
-    /// <summary>What an answer takes beside its bytes, roughly.</summary>
+    /// <summary>The approximate memory of a response in addition to its bytes.</summary>
     private const int AnswerOverheadBytes = 256;
 
     private static readonly RpcStatus TooSlow = new(
@@ -21,7 +21,7 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
     private readonly Channel<Unsent> _unsent = Channel.CreateUnbounded<Unsent>(new() { SingleReader = true });
     private readonly Dictionary<long, WatchFeed> _watches = [];
 
-    /// <summary>The watches whose progress the client has asked for, and that have not told it yet.</summary>
+    /// <summary>The watches whose progress the client has requested, and that have not reported it yet.</summary>
     private readonly HashSet<long> _awaited = [];
     private ResponseHeader? _progress;
     private long _sentRevision;
@@ -77,7 +77,7 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
 
     public void Send(WatchResponse answer) => _ = Send(answer.ToByteArray(), answer.WatchId);
 
-    /// <summary>What waits is still sent.</summary>
+    /// <summary>Ends the stream after the queued responses are sent.</summary>
     public void End(RpcStatus status)
     {
         lock (feeds.Gate)
@@ -88,7 +88,10 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
         }
     }
 
-    /// <summary>The bytes are shared with other clients. Of two ids in a message the last one counts.</summary>
+    /// <summary>
+    /// The bytes are shared with other clients, so the watch id is appended: in protobuf the last value of a field
+    /// wins.
+    /// </summary>
     private static void Write(Unsent answer, IBufferWriter<byte> output)
     {
         output.Write(answer.Message);
@@ -111,7 +114,7 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
         (RpcStatus Status, WatchRequest? Request) next;
         while ((next = await requests.ReadAsync(WatchRequest.Parser)).Request is { } request)
         {
-            // Clients tell the answers to creations apart by their order.
+            // Clients match responses to create requests by their order.
             await Handle(request);
         }
 
@@ -162,7 +165,7 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
         }
 
         long id = create.WatchId != 0 ? create.WatchId : _nextId++;
-        // An answer about all watches would not hold for this one.
+        // A pending progress response for the whole stream would not be true of this watch.
         _awaited.Clear();
         WatchFeed feed = _watches[id] = feeds.Find(create, caller);
         feed.Add(this, id);
@@ -196,8 +199,8 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
     }
 
     /// <summary>
-    /// The stream has come as far as its slowest watch. As at a member, there is no answer while that is behind what
-    /// others have sent.
+    /// The stream's progress is that of its slowest watch. As at a member, nothing is reported while that is behind
+    /// events already sent.
     /// </summary>
     private void TakeProgress(long id, ResponseHeader header)
     {

@@ -8,13 +8,13 @@ namespace Keelson.StoreServer.Proxies;
 
 /// <summary>One watch at a member, and the watches of clients that get its answers.</summary>
 /// <param name="feeds">Its lock guards everything but <see cref="RunAsync"/>.</param>
-/// <param name="name">Under which others find it; null if it is for one watch alone.</param>
+/// <param name="name">The key under which others can share it; null if it serves only one watch.</param>
 /// <param name="member">The stream that has only this watch.</param>
 internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStreamingCall<byte[], byte[]> member)
 {
     public const string Path = "/etcdserverpb.Watch/Watch";
 
-    /// <summary>Of an answer about the whole stream, and of a refusal.</summary>
+    /// <summary>The watch id in a response about the whole stream, and in a refusal.</summary>
     public const long NoWatch = -1;
 
     private static readonly byte[] ProgressRequest = new WatchRequest { ProgressRequest = new() }.ToByteArray();
@@ -49,7 +49,7 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
         }
     }
 
-    /// <summary>One question at a time: its answer goes to all.</summary>
+    /// <summary>Only one progress request is in flight at a time; its response goes to all clients.</summary>
     public void AskForProgress()
     {
         if (_asking.IsCompleted)
@@ -58,7 +58,7 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
         }
     }
 
-    /// <summary>When the member goes, the clients' streams end, and they resume where they were.</summary>
+    /// <summary>When the member is lost, the clients' streams end, and they resume where they were.</summary>
     public async Task RunAsync(byte[] request, KeyNamespace keys)
     {
         RpcStatus end = EtcdErrors.ServerStopped;
@@ -84,7 +84,7 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
         }
     }
 
-    /// <summary>A watch alone goes at its client's pace. A shared one waits for nobody.</summary>
+    /// <summary>An unshared feed goes at its client's pace. A shared one waits for no client.</summary>
     private Task Pass(byte[] bytes)
     {
         WatchResponse answer = WatchResponse.Parser.ParseFrom(bytes);
@@ -113,7 +113,7 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
 
         _isClosed = true;
         _created.TrySetResult();
-        // Not under the lock: whoever waits for the stream goes on at once.
+        // Dispose outside the lock, because code that awaits the stream continues synchronously.
         _ = Task.Run(member.Dispose);
     }
 }

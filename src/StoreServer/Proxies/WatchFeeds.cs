@@ -8,8 +8,8 @@ using Keelson.Rpc.Server;
 namespace Keelson.StoreServer.Proxies;
 
 /// <summary>
-/// Serves watches. Those of the same keys, options and user that begin now share one watch at a member, so that many
-/// clients cost it as much as one.
+/// Serves watches. Those with the same keys, options and user that start at the current revision share one watch at a
+/// member, so that many clients cost it as much as one.
 /// </summary>
 internal sealed class WatchFeeds : IStreamHandler
 {
@@ -43,7 +43,7 @@ internal sealed class WatchFeeds : IStreamHandler
     {
         var create = new WatchRequest { CreateRequest = new WatchCreateRequest(wanted) { WatchId = 0 } };
         byte[] request = _keys.Enter(WatchFeed.Path, create.ToByteArray());
-        // Nobody can join between two fragments.
+        // A fragmented watch is not shared, since a client cannot join between two fragments.
         string? name = wanted is { StartRevision: 0, Fragment: false }
             ? $"{Convert.ToBase64String(request)}\n{string.Join('\n', caller.Metadata)}"
             : null;

@@ -54,7 +54,7 @@ public sealed class EtcdDirectory : IDisposable
     /// <summary>What <see cref="ReadLog"/> has found.</summary>
     internal EtcdLog Log => _log!;
 
-    /// <summary>How far this member has come.</summary>
+    /// <summary>The position that this member has reached.</summary>
     internal EtcdPosition End => (ulong)Applied > Log.End.Index
         ? new EtcdPosition(Math.Max((ulong)Database.ReadTerm().Value, Log.End.Term), (ulong)Applied)
         : Log.End;
@@ -62,7 +62,9 @@ public sealed class EtcdDirectory : IDisposable
     internal bool HasV2Keys =>
         Log.SetsV2Keys || (_v2Snapshot is not null && EtcdV2Keys.AreIn(File.ReadAllBytes(_v2Snapshot)));
 
-    /// <summary>Makes a restore of <see cref="DatabasePath"/> add what only the log has, if that is there.</summary>
+    /// <summary>
+    /// Makes a restore of <see cref="DatabasePath"/> also replay the entries that only the log has, if there is a log.
+    /// </summary>
     /// <exception cref="IOException">The log does not continue the database.</exception>
     /// <exception cref="StoreDamageException">The log is damaged.</exception>
     public RestoreOptions Complete(RestoreOptions options)
@@ -73,7 +75,7 @@ public sealed class EtcdDirectory : IDisposable
             Replay = state =>
             {
                 Replay(state);
-                // As in a backup, they belong to the old cluster.
+                // As in a restored backup, alarms belong to the old cluster.
                 SetAlarms(state, AlarmRequest.Types.AlarmAction.Deactivate, [.. Alarms(), .. RaisedInLog()]);
             },
         };
@@ -136,8 +138,8 @@ public sealed class EtcdDirectory : IDisposable
     }
 
     /// <summary>
-    /// A database from the leader that had not yet taken the place of the own one (etcd 3.6, storage/backend.go:
-    /// RecoverSnapshotBackend).
+    /// Finds a database that was received from the leader but had not replaced the member's own yet (etcd 3.6,
+    /// storage/backend.go: RecoverSnapshotBackend).
     /// </summary>
     private string? FindReceived(string folder, string own)
     {

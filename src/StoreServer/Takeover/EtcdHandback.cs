@@ -59,7 +59,9 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         logger.HandedBack(Folder);
     }
 
-    /// <summary>The store goes on, and etcd must not start on what will be old.</summary>
+    /// <summary>
+    /// Undoes the handback when the store continues: etcd must not start on files that will be stale.
+    /// </summary>
     public void TakeBack(IDisk disk)
     {
         foreach (string path in (string[])[Folder, Folder + SnapshotRestore.PartialSuffix])
@@ -80,7 +82,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         disk.Delete(TakeoverMark.FileName);
     }
 
-    /// <summary>The files that were taken over are still their owner's to delete.</summary>
+    /// <summary>Moves etcd's earlier files aside; only their owner may delete them.</summary>
     private void SetEarlierAside()
     {
         string aside = $"{Folder}.before-{DateTime.UtcNow:yyyyMMdd-HHmmss}";

@@ -6,8 +6,8 @@ using Keelson.StoreServer.Membership;
 namespace Keelson.StoreServer.Takeover;
 
 /// <summary>
-/// Reads etcd's log for what its database lacks: that is written up to 100 ms later (etcd 3.6, storage/wal/wal.go:
-/// ReadAll).
+/// Reads etcd's log for the entries that its database lacks, since the database is written up to 100 ms later (etcd
+/// 3.6, storage/wal/wal.go: ReadAll).
 /// </summary>
 /// <param name="applied">The last entry that the database has.</param>
 /// <param name="savedV2">The last entry that the newest copy of the v2 keys has.</param>
@@ -26,7 +26,7 @@ internal sealed class EtcdLog(ulong applied, ulong savedV2)
     /// <summary>The last entry, whether or not this member knew it to be committed.</summary>
     public EtcdPosition End { get; private set; }
 
-    /// <summary>The entries behind the database, in order.</summary>
+    /// <summary>The entries after the database's last one, in order.</summary>
     public IReadOnlyList<EtcdEntry> Tail => _tail;
 
     /// <summary>Whether the tail leads from the database to the end.</summary>
@@ -78,7 +78,7 @@ internal sealed class EtcdLog(ulong applied, ulong savedV2)
         }
     }
 
-    /// <summary>Files are filled with zeros beforehand, so a sector that was not written has only those.</summary>
+    /// <summary>Log files are preallocated with zeros, so a sector that was not written is all zeros.</summary>
     private static bool IsTorn(ReadOnlySpan<byte> file, int start)
     {
         for (int end; start < file.Length; start = end)
@@ -140,7 +140,7 @@ internal sealed class EtcdLog(ulong applied, ulong savedV2)
         }
     }
 
-    /// <summary>One that is ahead of the log came from the leader, and takes the place of all entries.</summary>
+    /// <summary>A snapshot that is ahead of the log came from the leader, and replaces all entries.</summary>
     private void TakeSnapshot(EtcdPosition snapshot)
     {
         if (snapshot.IsAfter(End))

@@ -45,7 +45,9 @@ internal sealed class EtcdMembers
         PeerURLs = { json["peerURLs"]?.AsArray().Select(static url => (string)url!) ?? [] },
     };
 
-    /// <summary>The log has refused changes, too (etcd 3.6, cluster.go: ValidateConfigurationChange).</summary>
+    /// <summary>
+    /// The log also contains changes that etcd refused (etcd 3.6, cluster.go: ValidateConfigurationChange).
+    /// </summary>
     private void Apply(ReadOnlySpan<byte> change)
     {
         ulong type = ProtoField.Number(change, 2);

@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.Takeover;
 
-/// <summary>A place in etcd's log. The log that ends later has all that is committed in another one.</summary>
+/// <summary>A position in etcd's log. The log that ends later contains all committed entries of the other.</summary>
 internal readonly record struct EtcdPosition(ulong Term, ulong Index)
 {
     /// <summary>Raft, section 5.4.1.</summary>

@@ -24,7 +24,7 @@ internal sealed class EtcdReplay(IRestoredState state) : ILeaseKeys
     private const int LeaseRevoke = 9;
     private const int Header = 100;
 
-    /// <summary>What etcd raises shorter ones to with its default timers, when it applies them.</summary>
+    /// <summary>The TTL to which etcd, with its default timers, raises shorter leases when it applies them.</summary>
     private const long LeaseSecondsMin = 2;
 
     private AccessState _users = ReadUsers(state);

@@ -17,13 +17,13 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Takeover;
 
 /// <summary>
-/// Makes a store of a directory that etcd wrote, beside etcd's files, which stay as they are. The member and its
+/// Creates a store from a directory that etcd wrote, next to etcd's files, which are not changed. The member and its
 /// cluster keep their ids (decision 10).
 /// </summary>
 /// <param name="disk">The data directory, open.</param>
 /// <param name="directory">Its path.</param>
 /// <param name="options">The member's.</param>
-/// <param name="logger">Told what is done.</param>
+/// <param name="logger">Logs what is done.</param>
 internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOptions options, ILogger logger)
 {
     private string EtcdsFiles => Path.Combine(directory, EtcdDirectory.Folder);
@@ -122,7 +122,9 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         return options.ForceNewCluster ? [new Member(own) { IsLearner = false }] : members;
     }
 
-    /// <summary>The others begin without data and vote, and get both as a member that was added does.</summary>
+    /// <summary>
+    /// The other members start as learners without data, and catch up and become voters as added members do.
+    /// </summary>
     private RestoreResult Restore(
         EtcdDirectory etcd, MemberId self, IReadOnlyCollection<Member> members, CancellationToken stopping)
     {
@@ -141,7 +143,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         }
         catch
         {
-            // etcd may need the room.
+            // Free the disk space, which etcd may need.
             DeleteUnfinished();
             throw;
         }
@@ -158,7 +160,9 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         disk.Delete(TakeoverMark.FileName);
     }
 
-    /// <summary>Either of the two may have writes that the other lacks; their owner knows which count.</summary>
+    /// <summary>
+    /// If etcd has run since, it and the store may each have writes that the other lacks; only the owner can choose.
+    /// </summary>
     private void RequireUnchanged(TakeoverMark? mark)
     {
         if (!File.Exists(EtcdDirectory.DatabaseIn(directory)))
@@ -175,7 +179,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         }
     }
 
-    /// <summary>An empty store would be served to the clients of a full one.</summary>
+    /// <summary>Refuses etcd's log without its data: clients that expect the data would get an empty store.</summary>
     private void RequireNoLogOfEtcd()
     {
         if (EtcdDirectory.HasLog(options.LogDirectory) && !HasStore)

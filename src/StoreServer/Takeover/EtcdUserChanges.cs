@@ -6,7 +6,9 @@ using Keelson.StoreServer.Access;
 
 namespace Keelson.StoreServer.Takeover;
 
-/// <summary>What requests of etcd's log change of users and roles, by their fields in InternalRaftRequest.</summary>
+/// <summary>
+/// The changes that requests in etcd's log make to users and roles, by their fields in InternalRaftRequest.
+/// </summary>
 internal static class EtcdUserChanges
 {
     public const int FirstField = 1000;

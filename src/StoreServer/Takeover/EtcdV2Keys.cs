@@ -25,12 +25,12 @@ internal static class EtcdV2Keys
         }
         catch (JsonException)
         {
-            // etcd passes a damaged one over, too; newer ones write no tree at all.
+            // etcd skips a damaged snapshot too; newer versions write no tree at all.
             return false;
         }
     }
 
-    /// <summary>From before an object to the name of one of its properties.</summary>
+    /// <summary>Moves the reader from before an object to the name of one of its properties.</summary>
     private static bool Enter(ref Utf8JsonReader reader, string name)
     {
         bool isObject = reader.Read() && reader.TokenType == JsonTokenType.StartObject;

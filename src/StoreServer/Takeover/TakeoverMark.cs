@@ -3,7 +3,7 @@ using Keelson.Store.Host.Disk;
 
 namespace Keelson.StoreServer.Takeover;
 
-/// <summary>What etcd's files are to the store in the same directory (docs/formats/identity.md).</summary>
+/// <summary>Records how etcd's files relate to the store in the same directory (docs/formats/identity.md).</summary>
 /// <param name="Stage">One of the constants.</param>
 /// <param name="Applied">The last entry that etcd's database had then.</param>
 internal sealed record TakeoverMark(string Stage, long Applied)

@@ -15,8 +15,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Takeover;
 
 /// <summary>
-/// Finds the member of an etcd cluster whose data all go on with: the voter whose log ends last. It needs the answers
-/// of all voters, which do not change any more, so no two members can take themselves for it.
+/// Finds the member of an etcd cluster whose data all members continue with: the voter whose log ends last. It needs
+/// the responses of all voters, which no longer change, so no two members can both choose themselves.
 /// </summary>
 internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IReadOnlyCollection<Member> members)
     : IPeerEvents
@@ -24,7 +24,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>True if this member is the one; false once the cluster has begun with another one's data.</summary>
+    /// <summary>True if this member is chosen; false once the cluster has started with another one's data.</summary>
     /// <exception cref="IOException">The peer port is in use, or this member has run in it before.</exception>
     public async Task<bool> RunAsync(
         StoreServerOptions options, PeerTls tls, ILogger logger, CancellationToken stopping)
@@ -90,7 +90,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
     {
     }
 
-    /// <summary>Null while it is open.</summary>
+    /// <summary>Null while undecided.</summary>
     private bool? Decide(Answer[] answers)
     {
         if (answers.FirstOrDefault(static answer => answer.Cluster is not null)?.Cluster is { } begun)

@@ -8,7 +8,7 @@ internal sealed record KeysEvent(KeysAction Action, ShownNode Node)
     /// <summary>The node before; null when there was none.</summary>
     public ShownNode? Previous { get; init; }
 
-    /// <summary>Only the TTL was renewed: nobody who waits is told.</summary>
+    /// <summary>Only the TTL was renewed, so waiters are not notified.</summary>
     public bool IsRefresh { get; init; }
 
     /// <summary>The index of the tree when the request was answered.</summary>

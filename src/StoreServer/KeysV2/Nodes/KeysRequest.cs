@@ -7,7 +7,7 @@ internal sealed record KeysRequest(KeysMethod Method, string Path)
 {
     public ReadOnlyMemory<byte> Value { get; init; }
 
-    /// <summary>Null leaves the node without an end, also if it had one.</summary>
+    /// <summary>Null means that the node never expires, even if it had a TTL.</summary>
     public ulong? TtlSeconds { get; init; }
 
     /// <summary>Create a directory, or delete an empty one.</summary>
@@ -15,7 +15,7 @@ internal sealed record KeysRequest(KeysMethod Method, string Path)
 
     public bool IsRecursive { get; init; }
 
-    /// <summary>Renew the TTL, keep the value, and tell nobody.</summary>
+    /// <summary>Renew the TTL, keep the value, and notify no waiters.</summary>
     public bool IsRefresh { get; init; }
 
     /// <summary>Null: whether or not the node exists.</summary>
@@ -27,7 +27,7 @@ internal sealed record KeysRequest(KeysMethod Method, string Path)
     /// <summary>0: whatever the index is.</summary>
     public ulong PreviousIndex { get; init; }
 
-    /// <summary>Read what all members have agreed on, not what this one knows.</summary>
+    /// <summary>A linearizable read instead of a local one.</summary>
     public bool IsQuorum { get; init; }
 
     public bool IsWait { get; init; }

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
-/// <summary>What a request found or did, or the error that says why nothing.</summary>
+/// <summary>The result of a request, or its error.</summary>
 internal readonly record struct KeysResult(KeysEvent? Event, KeysError? Error)
 {
     [MemberNotNullWhen(true, nameof(Event))]

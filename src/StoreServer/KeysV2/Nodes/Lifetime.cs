@@ -33,7 +33,7 @@ internal readonly record struct Lifetime(long Deadline, long Expiration)
 
     public bool IsOver(KeysMoment now) => !IsEndless && Deadline <= now.ClusterMilliseconds;
 
-    /// <summary>The seconds that are left, a started one included.</summary>
+    /// <summary>The remaining seconds, rounded up.</summary>
     public long SecondsLeft(KeysMoment now) =>
         IsEndless ? 0 : (long)Math.Ceiling((Deadline - now.ClusterMilliseconds) / 1000.0);
 }

@@ -19,7 +19,7 @@ internal sealed record Node
     /// <summary>The index of the last write that changed it.</summary>
     public long Modified { get; init; }
 
-    /// <summary>The number under which a directory's nodes lie; 0 for a file.</summary>
+    /// <summary>The number under which a directory's children are stored; 0 for a file.</summary>
     public long Directory { get; init; }
 
     /// <summary>A file's value.</summary>

@@ -14,7 +14,7 @@ internal static class NodeExpiry
             ? TreeSettings.NumberIn(next.Key, TreeSettings.Deadlines.Length)
             : null;
 
-    /// <summary>Removes the nodes that are due, the first one first.</summary>
+    /// <summary>Removes the nodes that are due, in order of expiry.</summary>
     /// <param name="settings">What <paramref name="editor"/> changes.</param>
     /// <param name="editor">Changes the tree.</param>
     /// <param name="nodesMax">How many at most.</param>
@@ -25,7 +25,7 @@ internal static class NodeExpiry
             KeyValuePair<byte[], byte[]> due = settings.Next(TreeSettings.Deadlines)!.Value;
             string path = Encoding.UTF8.GetString(due.Value);
             long directory = TreeSettings.NumberIn(due.Key, TreeSettings.Deadlines.Length + DirectoryOffset);
-            // At no time, so that the node is still found.
+            // Read at time zero, so that the expired node is still found.
             NodePlace? place = new NodeTree(settings, default).Find(path).Place;
             if (place?.Parent == directory)
             {

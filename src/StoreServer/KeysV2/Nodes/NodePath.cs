@@ -30,7 +30,7 @@ internal static class NodePath
     public static string Join(string directory, string name) =>
         directory == Root ? Root + name : $"{directory}/{name}";
 
-    /// <summary>Directories do not list such names, nor do those who wait for changes below hear of them.</summary>
+    /// <summary>Directories do not list such names, and recursive waits do not report their changes.</summary>
     public static bool IsHidden(string name) => name.StartsWith('_');
 
     /// <summary>Whether a clean path lies somewhere below another.</summary>

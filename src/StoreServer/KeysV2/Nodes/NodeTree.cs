@@ -64,7 +64,7 @@ internal sealed class NodeTree(ISettings settings, KeysMoment now)
             : new KeysEvent(KeysAction.Get, Show(place, isListed: true, isRecursive)) { TreeIndex = Head.Index };
     }
 
-    /// <summary>A node without what it lists.</summary>
+    /// <summary>A node without its children.</summary>
     /// <param name="path">Its path.</param>
     /// <param name="node">What is stored.</param>
     /// <param name="ttl">The seconds that it has left.</param>

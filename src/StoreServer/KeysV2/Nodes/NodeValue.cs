@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
-/// <summary>Where a value lies. An empty one lies nowhere.</summary>
+/// <summary>Where a value is stored. An empty one is not stored.</summary>
 /// <param name="Id">The index of the write that brought it; 0 for an empty one.</param>
 /// <param name="Bytes">Its length.</param>
 internal readonly record struct NodeValue(long Id, long Bytes);

@@ -19,6 +19,6 @@ internal sealed record ShownNode(string Path)
 
     public long Created { get; init; }
 
-    /// <summary>What a directory lists; read while it is written.</summary>
+    /// <summary>A directory's children; read lazily while the response is written.</summary>
     public IEnumerable<ShownNode>? Nodes { get; init; }
 }

@@ -4,8 +4,8 @@ using Keelson.Store.Tree;
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
 /// <summary>
-/// Changes the tree in <see cref="PendingSettings"/>. Each change has an index and an event, and whatever it takes out
-/// of the tree is freed later: values when no event needs them any more, the nodes of a directory in small steps.
+/// Changes the tree in <see cref="PendingSettings"/>. Each change has an index and an event, and whatever it removes is
+/// freed later: values when no event needs them any more, the nodes of a directory in small steps.
 /// </summary>
 internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
 {
@@ -69,7 +69,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
         Free(place.Node.Value);
     }
 
-    /// <summary>Ends a change: its event gets the next index, and the oldest one goes.</summary>
+    /// <summary>Ends a change: its event gets the next index, and the oldest event is dropped.</summary>
     public KeysEvent Record(StoredEvent change)
     {
         _head = _head with { Index = NextIndex };
@@ -95,7 +95,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
 
             long directory = TreeSettings.NumberIn(next.Key, TreeSettings.Deleted.Length);
             var deleted = new NodePlace("", 0, "", new Node { Directory = directory });
-            // At no time, because nobody else removes those that have expired.
+            // Read at time zero, so that expired nodes are listed too: nothing else removes them.
             if (new NodeTree(settings, default).List(deleted).FirstOrDefault() is { } node)
             {
                 FreeDeleted(node);
@@ -138,7 +138,9 @@ internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
         }
     }
 
-    /// <summary>A value that left the tree goes with the last event that may show it, the next one.</summary>
+    /// <summary>
+    /// A removed value is freed together with the last event that can show it, which is the next one.
+    /// </summary>
     private void Free(NodeValue value)
     {
         if (value.Id != 0)

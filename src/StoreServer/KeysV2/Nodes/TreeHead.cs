@@ -3,7 +3,9 @@ using Keelson.Store.Mvcc;
 
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
-/// <summary>What every write changes, so that two writes from the same state cannot both happen.</summary>
+/// <summary>
+/// The record that every write changes, so that only one of two writes from the same state can succeed.
+/// </summary>
 /// <param name="Index">The index of the last event.</param>
 /// <param name="LastDirectory">The highest number that a directory has or had.</param>
 internal readonly record struct TreeHead(long Index, long LastDirectory)

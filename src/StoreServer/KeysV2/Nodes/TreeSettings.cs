@@ -4,8 +4,8 @@ using System.Text;
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
 /// <summary>
-/// Under which names of the replicated settings the tree lies. Numbers are big-endian, so that their order is that of
-/// the bytes.
+/// The names of the replicated settings that store the tree. Numbers are big-endian, so that they sort like their
+/// bytes.
 /// </summary>
 internal static class TreeSettings
 {
@@ -35,11 +35,13 @@ internal static class TreeSettings
         return name;
     }
 
-    /// <summary>When a node expires: the first one is due first.</summary>
+    /// <summary>A node's deadline; these settings sort in order of expiry.</summary>
     public static byte[] Deadline(long deadline, long directory, string name) =>
         [.. Of(Deadlines, deadline), .. Of([], directory), .. Encoding.UTF8.GetBytes(name)];
 
-    /// <summary>A value that the tree lost by an event: needed as long as that event can be replayed.</summary>
+    /// <summary>
+    /// A value that an event removed from the tree. It is needed as long as that event can be replayed.
+    /// </summary>
     public static byte[] ReplacedBy(long index, long value) => [.. Of(Replaced, index), .. Of([], value)];
 
     public static byte[] Of(ReadOnlySpan<byte> prefix, long number)
@@ -50,7 +52,7 @@ internal static class TreeSettings
         return name;
     }
 
-    /// <summary>The number behind a prefix.</summary>
+    /// <summary>The number after a prefix.</summary>
     public static long NumberIn(ReadOnlySpan<byte> name, int offset) =>
         BinaryPrimitives.ReadInt64BigEndian(name[offset..]);
 }

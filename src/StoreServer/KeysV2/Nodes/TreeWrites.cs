@@ -98,7 +98,7 @@ internal static class TreeWrites
             : Compare(editor, request, place) ?? Change(editor, request, KeysAction.CompareAndSwap, place);
     }
 
-    /// <summary>Changes a node that stays the same one: it keeps the index of its creation.</summary>
+    /// <summary>Updates a node in place, so it keeps its creation index.</summary>
     private static KeysResult Change(TreeEditor editor, KeysRequest request, KeysAction action, NodePlace place)
     {
         bool keepsValue = request.IsRefresh || place.Node.IsDirectory;
