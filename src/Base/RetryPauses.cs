@@ -1,8 +1,8 @@
 namespace Keelson.Base;
 
 /// <summary>
-/// How long a loop waits before it tries again, by the reason for which it does. Pauses that grow are a
-/// <see cref="GrowingPause"/>. One that etcd or Kubernetes prescribes stands where it is used, with its source.
+/// How long a loop waits before it retries, by reason. For backoff see <see cref="GrowingPause"/>. A pause that etcd or
+/// Kubernetes prescribes is defined where it is used, with its source.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RetryPauses
@@ -13,7 +13,7 @@ public static class RetryPauses
     /// </summary>
     public static TimeSpan UntilReady => TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Work in the background failed. A failure that repeats must not fill the log or a processor.</summary>
+    /// <summary>Background work failed. A repeating failure must not flood the log or occupy a processor.</summary>
     public static TimeSpan AfterFailure => TimeSpan.FromSeconds(1);
 
     /// <summary>A listener could not accept. Without free file descriptors it fails again at once.</summary>

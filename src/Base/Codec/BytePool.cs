@@ -5,7 +5,7 @@ namespace Keelson.Base.Codec;
 
 /// <summary>The runtime's shared pool of arrays. Each rented array has one owner, who returns it once.</summary>
 /// <remarks>
-/// Whoever uses an array after its return sees or sends another client's data, and seldom enough to pass tests. So in
+/// Code that uses an array after returning it sees or sends another client's data, rarely enough to pass tests. So in
 /// debug builds, and with the runtime option <c>Keelson.CheckBuffers</c>, which all test suites set, returned memory is
 /// overwritten and a second return throws.
 /// </remarks>
@@ -14,7 +14,7 @@ public static class BytePool
 {
     private const byte Poison = 0xDD;
 
-    /// <summary>Begins an array that was returned. The pool has none that is shorter.</summary>
+    /// <summary>Written at the start of a returned array. Every pooled array is long enough for it.</summary>
     private const ulong ReturnedMark = 0xDD8F_31C7_5A02_E6DD;
 
     private static readonly bool IsChecking =

@@ -11,7 +11,7 @@ public static class GoDuration
     private const string Invalid = "invalid";
     private const long NanosecondsPerTick = 100;
 
-    /// <summary>More make no number that fits.</summary>
+    /// <summary>A number with more digits cannot fit.</summary>
     private const int DigitsMax = 20;
 
     private static readonly SearchValues<char> NumberCharacters = SearchValues.Create("0123456789.");
@@ -31,7 +31,7 @@ public static class GoDuration
     /// <summary>Below 100 ns the duration is rounded to zero. False also when it exceeds Go's 290 years.</summary>
     public static bool TryParse(string text, out TimeSpan duration) => FaultOf(text, out duration) is null;
 
-    /// <summary>Null for a duration; else what Go says of it.</summary>
+    /// <summary>Null for a valid duration; otherwise Go's error message.</summary>
     public static string? FaultOf(string text, out TimeSpan duration)
     {
         ReadOnlySpan<char> rest = text.AsSpan();
@@ -55,7 +55,7 @@ public static class GoDuration
         return fault is null ? null : $"{fault} duration \"{text}\"";
     }
 
-    /// <summary>Takes a number with its unit.</summary>
+    /// <summary>Consumes a number with its unit.</summary>
     private static string? Take(ref ReadOnlySpan<char> rest, ref decimal total)
     {
         int digits = CountDigits(rest);

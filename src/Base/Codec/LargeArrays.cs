@@ -9,7 +9,7 @@ namespace Keelson.Base.Codec;
 /// </summary>
 internal static class LargeArrays
 {
-    /// <summary>Unused ones of a size at a time.</summary>
+    /// <summary>The maximum number of unused arrays kept per size.</summary>
     private const int KeptMax = 8;
 
     private static readonly ConcurrentQueue<WeakReference<byte[]>>[] Kept =

@@ -1,6 +1,6 @@
 namespace Keelson.Base.Codec;
 
-/// <summary>A message grew beyond what one array, and one gRPC message, can hold. It kills the answer only.</summary>
+/// <summary>A message grew beyond what one array, and one gRPC message, can hold. Only that response fails.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MessageTooLargeException(long bytes) : Exception($"a message of at least {bytes} bytes")
 {

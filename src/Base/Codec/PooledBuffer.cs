@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Keelson.Base.Codec;
 
-/// <summary>Growing bytes in pooled memory, for answers whose size is not known beforehand.</summary>
+/// <summary>A growable buffer in pooled memory, for responses whose size is not known in advance.</summary>
 /// <remarks>
 /// One owner. <see cref="Release"/> gives the memory back, after which no span taken from it may be used; a buffer that
 /// is simply dropped costs the pool an array and nothing else, so it is not disposable.
@@ -13,7 +13,7 @@ public class PooledBuffer : IBufferWriter<byte>
 {
     private const int FirstBytes = 512;
 
-    /// <summary>A message that was given up keeps no more than this, or what is written at once.</summary>
+    /// <summary>An overflowed buffer keeps at most this much memory, or the size of a single write.</summary>
     private const int ScratchBytesMax = 1 << 20;
 
     /// <summary>Longer arrays come from <see cref="LargeArrays"/>.</summary>
@@ -27,7 +27,7 @@ public class PooledBuffer : IBufferWriter<byte>
     public int Length { get; private set; }
 
     /// <summary>
-    /// The message passed its limit: what was written is gone, and what is still written goes nowhere.
+    /// Whether the message exceeded its limit: its content is gone, and further writes are discarded.
     /// </summary>
     public bool IsOverflown { get; private set; }
 
@@ -36,8 +36,8 @@ public class PooledBuffer : IBufferWriter<byte>
     public ReadOnlyMemory<byte> WrittenMemory => _bytes.AsMemory(0, Length);
 
     /// <summary>
-    /// From now until it is cleared the buffer gives its content up above so many bytes, where it would else throw when
-    /// no array can hold them: for writers that must not fail half-way.
+    /// Until it is cleared, the buffer discards its content above this size, instead of throwing when no array can hold
+    /// it. For writers that must not fail halfway.
     /// </summary>
     public void GiveUpAbove(int bytesMax)
     {
@@ -116,7 +116,7 @@ public class PooledBuffer : IBufferWriter<byte>
         Enlarge(wanted, bytesMax);
     }
 
-    /// <summary>What comes from now on is overwritten by what follows.</summary>
+    /// <summary>From now on, each write is overwritten by the next one.</summary>
     private void Overflow(int sizeHint)
     {
         IsOverflown = true;

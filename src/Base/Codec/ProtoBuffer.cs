@@ -79,7 +79,7 @@ public sealed class ProtoBuffer : PooledBuffer
         GetSpan(prefix);
         if (IsOverflown)
         {
-            // What the mark points to is gone.
+            // The buffer has overflowed, so the marked position is gone.
             return;
         }
 

@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace Keelson.Base.Identity;
 
-/// <summary>Reads what is one number to programs.</summary>
+/// <summary>Reads a type that programs treat as a single number.</summary>
 internal static class JsonNumber
 {
     /// <summary>
-    /// Also as an object with the number as its only property, which is what programs have stored that were built
-    /// before there were converters.
+    /// Also accepts an object with the number as its only property, which is what programs stored before the converters
+    /// existed.
     /// </summary>
     public static long Read(ref Utf8JsonReader reader)
     {

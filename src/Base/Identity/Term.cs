@@ -1,6 +1,6 @@
 namespace Keelson.Base.Identity;
 
-/// <summary>A Raft term; a store alone stays in term 1 and never votes.</summary>
+/// <summary>A Raft term; a standalone store stays in term 1 and never votes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Term(long Value) : IComparable<Term>
 {

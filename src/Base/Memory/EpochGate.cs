@@ -26,7 +26,7 @@ public sealed class EpochGate : IDisposable
 
     private readonly long[] _slots = new long[ReadersMax * SlotStride];
     private readonly Lock _retiredLock = new();
-    // With room from the start: an empty collection of structs waits for the runtime's compiler.
+    // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
     private readonly Queue<Retired> _retired = new(4);
     private long _epoch = 1;
     private long _retiredBytes;
@@ -34,7 +34,7 @@ public sealed class EpochGate : IDisposable
     /// <summary>Bytes retired and not yet freed.</summary>
     public long RetiredBytes => Volatile.Read(ref _retiredBytes);
 
-    /// <summary>True while any reader is inside. After blocking new readers, wait for false to be alone.</summary>
+    /// <summary>True while any reader is inside. For exclusive access, block new readers and wait for false.</summary>
     public bool HasReaders => OldestAnnounced() != long.MaxValue;
 
     /// <summary>Announces a reader. Dispose the pin on the same thread, soon.</summary>
@@ -121,8 +121,8 @@ public sealed class EpochGate : IDisposable
     }
 
     /// <summary>
-    /// Begins a new epoch; once <see cref="HasPassed"/> says so of the returned mark, every reader that was inside at
-    /// this moment has left. For what is not memory: a file that readers may still open.
+    /// Begins a new epoch. Once <see cref="HasPassed"/> is true for the returned mark, every reader that was inside at
+    /// this moment has left. For resources other than memory, such as a file that readers may still open.
     /// </summary>
     public long Mark() => Interlocked.Increment(ref _epoch);
 

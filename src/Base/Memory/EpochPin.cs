@@ -1,6 +1,8 @@
 namespace Keelson.Base.Memory;
 
-/// <summary>A reader's announcement to an <see cref="EpochGate"/>: what it saw stays until it is disposed.</summary>
+/// <summary>
+/// A reader's registration with an <see cref="EpochGate"/>: the memory it sees stays valid until the pin is disposed.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct EpochPin
 {

@@ -3,8 +3,8 @@ using Keelson.Base.Identity;
 namespace Keelson.Base.Memory;
 
 /// <summary>
-/// One item for each of some consecutive entries of a log: grows at its end, and is dropped from both. Adding, looking
-/// and dropping cost the same however many there are.
+/// One item per entry for a consecutive range of a log. It grows at its end and shrinks at both ends. The cost of
+/// adding, reading and dropping does not depend on its size.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogList<T>
@@ -14,7 +14,7 @@ public sealed class LogList<T>
 
     public int Count => _items.Count - _dropped;
 
-    /// <summary>The first one's entry; where the next one will be when there is none.</summary>
+    /// <summary>The index of the first item; if there is none, that of the next one.</summary>
     public LogIndex First { get; private set; } = new(1);
 
     public LogIndex Last => new(First.Value + Count - 1);
@@ -25,7 +25,7 @@ public sealed class LogList<T>
         return _items[(int)(index.Value - First.Value) + _dropped];
     }
 
-    /// <summary>Adds the item of the entry behind the last one.</summary>
+    /// <summary>Adds the item for the entry after the last one.</summary>
     public void Add(T item) => _items.Add(item);
 
     public void DropLast()
@@ -40,7 +40,7 @@ public sealed class LogList<T>
         _items[_dropped] = default!;
         _dropped++;
         First = First.Next;
-        // Moving the rest costs as much as what was dropped.
+        // Amortized: the items that are moved are no more than those that were dropped.
         if (_dropped > _items.Count / 2)
         {
             _items.RemoveRange(0, _dropped);

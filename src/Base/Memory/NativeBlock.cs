@@ -39,8 +39,8 @@ public readonly unsafe partial struct NativeBlock : IEquatable<NativeBlock>
     }
 
     /// <summary>
-    /// The same for memory that will soon be written whole. One system call maps its pages, where the first write to
-    /// each would otherwise interrupt the program.
+    /// The same for memory that will soon be written completely. One system call maps its pages, which avoids a page
+    /// fault for each.
     /// </summary>
     public static NativeBlock AllocateMapped(int length)
     {
@@ -64,7 +64,9 @@ public readonly unsafe partial struct NativeBlock : IEquatable<NativeBlock>
         return new NativeBlock((byte*)NativeMemory.AlignedAlloc((nuint)length, (nuint)alignment), length);
     }
 
-    /// <summary>A block whose parts were stored apart; the pair must come from a live block.</summary>
+    /// <summary>
+    /// Rebuilds a block from an address and a length that were stored separately; both must come from a live block.
+    /// </summary>
     public static NativeBlock FromAddress(nint address, int length) => new((byte*)address, length);
 
     /// <summary>Frees the memory: also right for aligned blocks (on Linux both come from one allocator).</summary>

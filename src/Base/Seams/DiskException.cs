@@ -1,6 +1,8 @@
 namespace Keelson.Base.Seams;
 
-/// <summary>A disk call failed. From a write or sync it kills the node; from a read, what was being read.</summary>
+/// <summary>
+/// A disk call failed. A failed write or sync stops the node; a failed read fails only the operation that read.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public class DiskException(DiskError error, string message, Exception? inner = null) : Exception(message, inner)
 {

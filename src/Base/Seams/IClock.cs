@@ -1,6 +1,6 @@
 namespace Keelson.Base.Seams;
 
-/// <summary>The only way in for time.</summary>
+/// <summary>The only source of time.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IClock
 {

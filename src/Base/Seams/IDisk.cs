@@ -12,8 +12,8 @@ public interface IDisk
     long FreeBytes { get; }
 
     /// <summary>
-    /// What the device writes at least, a power of two from 512 to 4,096: durable writes of whole sectors at sector
-    /// boundaries are the cheapest.
+    /// The device's smallest write, a power of two from 512 to 4,096: durable writes of whole, aligned sectors are the
+    /// cheapest.
     /// </summary>
     int SectorBytes { get; }
 

@@ -1,6 +1,6 @@
 namespace Keelson.Base.Seams;
 
-/// <summary>The only way in for randomness. Not cryptographic by contract.</summary>
+/// <summary>The only source of randomness. Not guaranteed to be cryptographic.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IRandom
 {

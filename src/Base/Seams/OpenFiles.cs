@@ -1,14 +1,14 @@
 namespace Keelson.Base.Seams;
 
 /// <summary>
-/// Segment files open for reading: at most <paramref name="openMax"/> plus those being read right now; of the others
-/// the one that was not read for longest is closed.
+/// Segment files open for reading: at most <paramref name="openMax"/> plus those being read right now. Of the idle
+/// ones, the least recently used is closed.
 /// </summary>
 /// <remarks>
 /// Promises: a file is closed only when nobody reads it. Any thread; files are opened outside the lock, so that readers
 /// of open ones do not wait.
 /// </remarks>
-/// <typeparam name="TSegment">What the caller knows a file by.</typeparam>
+/// <typeparam name="TSegment">The type by which the caller identifies a file.</typeparam>
 /// <param name="openMax">Files kept open.</param>
 /// <param name="numberOf">The segment's number, different for each file.</param>
 /// <param name="open">Opens its file.</param>
