@@ -79,14 +79,16 @@ public static class CallStatus
     };
 
     /// <summary>
-    /// A server that expects TLS ends plain connections. One that refuses a client's certificate, or wants one, ends
-    /// the connection after the handshake, of which .NET only knows that the stream is gone.
+    /// A server that expects TLS closes plain connections. One that refuses or requires a client certificate closes the
+    /// connection after the handshake, and .NET reports only that the stream is gone.
     /// </summary>
     private static bool WasClosed(Exception exception) =>
         exception.GetBaseException() is ObjectDisposedException
         || exception.Message.Contains("did not complete the HTTP/2 handshake", StringComparison.Ordinal);
 
-    /// <summary>Other faults of a handshake say what is wrong with a certificate.</summary>
+    /// <summary>
+    /// Whether the server does not speak TLS. Other handshake errors say what is wrong with a certificate.
+    /// </summary>
     private static bool IsPlainText(Exception fault) =>
         fault is IOException || fault.Message.StartsWith("Cannot determine the frame size", StringComparison.Ordinal);
 }

@@ -60,8 +60,8 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
     }
 
     /// <summary>
-    /// For streams, which a learner refuses before it answers anything. Returns whether to begin anew, which then
-    /// reaches the next server.
+    /// For streams, which a learner refuses before its first response. Returns whether to retry, which then reaches the
+    /// next server.
     /// </summary>
     internal async ValueTask<bool> MovesOnAsync(
         RetryRule rule, RpcStatus refusal, int tries, CancellationToken cancellationToken) =>
@@ -99,7 +99,7 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
 
     public void Dispose() => Array.ForEach(_endpoints, static endpoint => endpoint.Dispose());
 
-    /// <summary>Between two attempts; false if the caller gave up.</summary>
+    /// <summary>Pauses between two attempts; false if the caller cancelled.</summary>
     private async ValueTask<bool> PauseAsync(int tries, CancellationToken cancellationToken)
     {
         try

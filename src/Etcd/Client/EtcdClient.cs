@@ -76,7 +76,7 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
         EtcdMethod<TCommand, TReply> method, TCommand command, CancellationToken cancellationToken) =>
         _channel.CallAsync(method.Definition, command, method.IsRead ? _read : _write, cancellationToken);
 
-    /// <summary>At one server.</summary>
+    /// <summary>Runs the watch on a single server.</summary>
     private async IAsyncEnumerable<WatchReply> WatchOneAsync(
         WatchCommand command, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -100,7 +100,7 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
         finally
         {
             await ended.CancelAsync();
-            // Ends a message that cannot be sent.
+            // Aborts a send that is blocked.
             call.Dispose();
             await asking;
         }

@@ -88,7 +88,7 @@ internal sealed class EtcdEndpoint : IDisposable
             : stream;
     }
 
-    /// <summary>The handler takes such a stream as it is, and encrypts others itself.</summary>
+    /// <summary>The handler uses a TLS stream as it is, and encrypts other streams itself.</summary>
     private static async ValueTask<Stream> SecureAsync(
         Stream stream, SslClientAuthenticationOptions tls, string host, CancellationToken cancellationToken)
     {

@@ -4,11 +4,11 @@ using System.Net.Http.Headers;
 namespace Keelson.Etcd.Client;
 
 /// <summary>
-/// Records failed connections to a server, and calls that it leaves unanswered, so that others are made elsewhere.
+/// Records failed connections to a server and calls that it leaves unanswered, so that later calls go elsewhere.
 /// </summary>
 /// <remarks>
-/// A process that stands still, or a machine behind a cut network, accepts calls as before: each would wait for its
-/// timeout. Such a server is passed over until it answers a probe.
+/// A frozen process, or a machine behind a network partition, still accepts calls, and each would wait for its timeout.
+/// Such a server is skipped until it answers a probe.
 /// </remarks>
 internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChannelOptions options)
     : DelegatingHandler(transport)
@@ -26,7 +26,7 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
     public bool IsPassedOver =>
         Volatile.Read(ref _penaltyEndTimestamp) > options.Time.GetTimestamp() || IsSilent;
 
-    /// <summary>The first call since its last answer was made too long ago.</summary>
+    /// <summary>Whether the oldest call since the server's last response has waited too long.</summary>
     private bool IsSilent => Volatile.Read(ref _askedTimestamp) is not 0 and var asked
         && options.Time.GetElapsedTime(asked) > SilenceMax;
 
@@ -65,7 +65,7 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
         base.Dispose(disposing);
     }
 
-    /// <summary>A call that was given up does not tell whether the server answers: asks until it does.</summary>
+    /// <summary>A cancelled call does not show whether the server responds, so this probes until it does.</summary>
     private async Task ProbeAsync(Uri address)
     {
         if (Interlocked.Increment(ref _givenUp) > 1)
@@ -76,7 +76,7 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
         bool isOver = false;
         while (!isOver && !_disposed.IsCancellationRequested)
         {
-            // Most calls are given up for other reasons, and others are answered meanwhile.
+            // Wait first: most calls are cancelled for other reasons, and other calls are answered meanwhile.
             await Task.Delay(ProbePause, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             int known = Volatile.Read(ref _givenUp);
             if (Volatile.Read(ref _askedTimestamp) == 0
@@ -88,7 +88,7 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
         }
     }
 
-    /// <summary>Any answer will do, also that there is no such method.</summary>
+    /// <summary>Any response will do, even that the method does not exist.</summary>
     private async Task<bool> IsAnsweredAsync(Uri method)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, method)

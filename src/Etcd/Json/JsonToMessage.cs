@@ -13,7 +13,7 @@ namespace Keelson.Etcd.Json;
 /// </summary>
 public static class JsonToMessage
 {
-    /// <summary>Stands for the number of a field: no message of etcd's calls has more than one oneof.</summary>
+    /// <summary>Used in place of a field number for the oneof: no message of etcd's calls has more than one.</summary>
     private const int OneOf = 0;
 
     /// <exception cref="FormatException">A value does not suit its field.</exception>
@@ -91,7 +91,7 @@ public static class JsonToMessage
             case FieldType.String or FieldType.Bytes:
                 throw Mismatch(value, field, "a string");
             default:
-                // Also zero: in a oneof it says which member is set.
+                // Zero is written too: in a oneof it says which member is set.
                 message.Varint(field.Number, ReadNumber(value, field));
                 break;
         }

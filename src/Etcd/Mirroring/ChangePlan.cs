@@ -9,7 +9,8 @@ internal static class ChangePlan
     /// <param name="keys">Which keys are copied, and their names at the target.</param>
     /// <param name="operationsMax">The largest transaction that the target accepts.</param>
     /// <param name="keepsRevisions">
-    /// One transaction for each revision, so that the target counts as the source does. Otherwise several share one.
+    /// One transaction per revision, so that the target's revisions match the source's. Otherwise several revisions
+    /// share one.
     /// </param>
     public static IEnumerable<MirrorStep> Make(
         IReadOnlyList<WatchEvent> events, MirrorKeys keys, int operationsMax, bool keepsRevisions)

@@ -8,7 +8,7 @@ namespace Keelson.Etcd.Mirroring;
 /// </summary>
 public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, MirrorOptions options)
 {
-    /// <summary>How long to wait for changes before looking after leases and the end.</summary>
+    /// <summary>How long to wait for changes before checking the leases and whether to finish.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
     private readonly MirroredLeases _leases = new(source, target, options);
@@ -44,7 +44,7 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
         return Progress();
     }
 
-    /// <summary>Finds out where to go on. Returns whether existing keys are copied already.</summary>
+    /// <summary>Finds out where to resume. Returns whether the existing keys are already copied.</summary>
     private async Task<bool> BeginAsync(CancellationToken cancellationToken)
     {
         using RangeReply now = await AskSourceAsync(cancellationToken);
@@ -73,8 +73,8 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
     }
 
     /// <summary>
-    /// Programs before stored one position for all places to which the same keys went. It is this mirror's if the
-    /// target has as many keys as the source had then.
+    /// Older programs stored one position for all destinations of the same keys. It is this mirror's if the target has
+    /// as many keys as the source had then.
     /// </summary>
     private async Task FindOlderPositionAsync(ClusterId cluster, CancellationToken cancellationToken)
     {
@@ -215,7 +215,7 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
             await foreach (StoredValue value in KeyPages.ReadAsync(
                 source, KeyBounds.Single(key), default, "source", cancellationToken))
             {
-                // A later change is still to come, and brings the key itself.
+                // A later change of the key is still to come, and will write it.
                 if (value.ModRevision <= _reached)
                 {
                     await WriteAsync([ChangePlan.Put(value, options.Keys)], null, cancellationToken);
@@ -243,13 +243,14 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
         }
     }
 
-    /// <summary>Without an end, a store that is mirrored onto itself would repeat its last change.</summary>
+    /// <summary>Refuses to mirror a store onto itself, which would repeat its last change forever.</summary>
     private async ValueTask RequireOtherAsync(CancellationToken cancellationToken)
     {
         bool mayReturn = options.Keys.TargetPrefix.Span.StartsWith(options.Keys.Prefix.Span);
         if (mayReturn && !_isOther && await _target.IsAtAsync(source, cancellationToken))
         {
-            // The source of a mirror may be a mirror itself and have such a position, but it does not get the next one.
+            // The source may be a mirror's target itself and have such a position, but then it does not see this new
+            // write.
             await _target.WriteAsync([], _target.Position, cancellationToken);
             if (await _target.IsAtAsync(source, cancellationToken))
             {

@@ -13,7 +13,7 @@ internal static class KeyPages
 
     /// <param name="store">The server.</param>
     /// <param name="keys">Which keys.</param>
-    /// <param name="revision">The revision to read; 0 for that of the moment of each page.</param>
+    /// <param name="revision">The revision to read; 0 reads each page at the then current one.</param>
     /// <param name="name">What to call the server in errors.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     /// <exception cref="MirrorException">The server refused.</exception>

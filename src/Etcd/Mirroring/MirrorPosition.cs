@@ -15,7 +15,7 @@ internal sealed record MirrorPosition(Revision Revision, bool IsCopied)
     private const string Copied = "copied";
     private const string Copying = "copying";
 
-    /// <summary>Keys with this prefix are never copied: they tell of other mirrors.</summary>
+    /// <summary>Keys with this prefix are never copied: they are the positions of other mirrors.</summary>
     private static readonly byte[] Folder = Encoding.UTF8.GetBytes("keelson/mirror/");
 
     /// <summary>The positions of all mirrors that write to a store.</summary>

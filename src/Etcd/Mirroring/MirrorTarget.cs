@@ -3,14 +3,14 @@ using Keelson.Base.Identity;
 namespace Keelson.Etcd.Mirroring;
 
 /// <summary>
-/// Writes to the target. Each transaction requires the position that the last one left, so that none happens twice: not
-/// after a lost answer, and not beside a second mirror.
+/// Writes to the target. Each transaction is conditional on the position that the previous one stored, so that none is
+/// applied twice, whether after a lost response or by a second mirror.
 /// </summary>
 internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> positionKey)
 {
     private const string Name = "target";
 
-    /// <summary>As it is stored; null if it is not.</summary>
+    /// <summary>The position as it is stored; null if there is none.</summary>
     private ReadOnlyMemory<byte>? _stored;
 
     /// <summary>Null if no mirror has begun.</summary>
@@ -41,7 +41,7 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
     /// <summary>How many keys there are, positions aside.</summary>
     public async ValueTask<long> CountAsync(KeyBounds keys, CancellationToken cancellationToken)
     {
-        // Positions are few, and in the way only if all keys are asked for.
+        // There are few positions, and they are in the range only if it covers all keys.
         var command = new RangeCommand(keys) { Limit = 100, KeysOnly = true };
         using RangeReply reply = await AskAsync(command, cancellationToken);
         return reply.Count - reply.Values.Count(static value => MirrorPosition.IsKey(value.Key));

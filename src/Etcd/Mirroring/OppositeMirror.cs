@@ -3,21 +3,20 @@ using Keelson.Base.Identity;
 namespace Keelson.Etcd.Mirroring;
 
 /// <summary>
-/// Notices another mirror that copies from the target to the source. Each would get the other's changes and write them
-/// back, for ever, and undo later ones with that.
+/// Detects another mirror that copies from the target to the source. The two would echo each other's changes forever,
+/// and so undo later ones.
 /// </summary>
 /// <remarks>
-/// A mirror stores its position in the transaction that completes the revision which the position names. So a change
-/// came from the target if there is a position beside it, and the target made the same change at the revision that this
-/// one names.
+/// A mirror stores its position in the transaction that completes the position's revision. So a change came from the
+/// target if a position was written with it, and the target made the same change at that position's revision.
 /// </remarks>
 internal sealed class OppositeMirror(IKeyValueStore source, IKeyValueStore target, MirrorKeys keys)
 {
-    /// <summary>Mirrors that have ended before this revision of the source are none of these.</summary>
+    /// <summary>Mirrors that ended before this revision of the source are ignored.</summary>
     public Revision Since { get; set; }
 
     /// <summary>Call it with changes of the source before they are written.</summary>
-    /// <exception cref="MirrorException">There is one.</exception>
+    /// <exception cref="MirrorException">There is such a mirror.</exception>
     public async ValueTask RequireNoneAsync(IReadOnlyList<WatchEvent> changes, CancellationToken cancellationToken)
     {
         if (changes.Count == 0 || changes[^1].Current.ModRevision <= Since)
@@ -25,7 +24,7 @@ internal sealed class OppositeMirror(IKeyValueStore source, IKeyValueStore targe
             return;
         }
 
-        // A user who may not see the positions has no answer, and neither has who comes after a compaction.
+        // This fails if the user may not read the positions, or if the revision was compacted.
         RpcResult<RangeReply> result = await source.RangeAsync(
             new RangeCommand(MirrorPosition.All) { Revision = changes[^1].Current.ModRevision }, cancellationToken);
         using RangeReply? positions = result.Value;

@@ -1,6 +1,6 @@
 namespace Keelson.Etcd.Mirroring;
 
-/// <summary>Reads a watch, and gives up waiting now and then so that the caller can do other things.</summary>
+/// <summary>Reads a watch with a timeout, so that the caller can do other work in between.</summary>
 internal sealed class WatchReader : IAsyncDisposable
 {
     private readonly TimeProvider _time;
