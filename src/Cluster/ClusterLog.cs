@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cluster;
 
-/// <summary>What only a member inside a program has to say.</summary>
+/// <summary>Log messages that only an embedded member has.</summary>
 internal static partial class ClusterLog
 {
     public const string Category = "Keelson.Cluster";

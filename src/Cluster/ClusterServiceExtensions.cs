@@ -8,7 +8,7 @@ namespace Keelson.Cluster;
 public static class ClusterServiceExtensions
 {
     /// <summary>
-    /// Adds a store that this program holds together with others. The host waits for a majority of them before it
+    /// Adds a store that is replicated between this program and others. The host waits for a majority of them before it
     /// starts anything else, so a program that serves has its data. The store is available as
     /// <see cref="IKeelsonStore"/>, and the member as <see cref="ClusterStore"/>.
     /// </summary>

@@ -14,9 +14,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Cluster;
 
 /// <summary>
-/// A store that several programs hold together. Each program is a member: it keeps all data in a directory of its own,
-/// and a write is complete when most members have it on their disks. No other server runs. While most members live and
-/// reach each other, the store lives.
+/// A store that is replicated between several programs. Each program is a member: it keeps all data in a directory of
+/// its own, and a write is complete when a majority has it on disk. No separate server is needed. The store is
+/// available while a majority of the members run and reach each other.
 /// </summary>
 /// <example><code>
 /// await using var cluster = await ClusterStore.StartAsync(new ClusterStoreOptions
@@ -50,14 +50,14 @@ public sealed class ClusterStore : IAsyncDisposable
     }
 
     /// <summary>
-    /// The store. It reads from this member, at once, and sees all that this program has written; what other programs
-    /// write comes a moment later. Call <see cref="SynchronizeAsync"/> first to see that, too. Without a majority reads
-    /// go on, and writes end with <see cref="StoreError.TimedOut"/>: they may still happen.
+    /// The store. Reads are local and immediate, and see all of this program's writes; those of other programs arrive a
+    /// moment later. Call <see cref="SynchronizeAsync"/> first to see them too. Without a majority reads continue, and
+    /// writes end with <see cref="StoreError.TimedOut"/>: they may still take effect.
     /// </summary>
     public IKeelsonStore Store => _store;
 
     /// <summary>
-    /// Whether this member orders the writes of all. That changes by itself; for work that one program does for all,
+    /// Whether this member is the Raft leader, which may change at any time. For work that only one program should do,
     /// see <see cref="KeelsonStoreExtensions.RunAsLeaderAsync"/>.
     /// </summary>
     public bool IsLeader => _node.IsLeader;
@@ -66,7 +66,8 @@ public sealed class ClusterStore : IAsyncDisposable
     public Task Stopped => Task.WhenAny(_node.Failed, _node.Removed);
 
     /// <summary>
-    /// Starts this program's member. Completes when most members of the cluster run, and this one knows what they do.
+    /// Starts this program's member. Completes when a majority of the cluster runs and this member has caught up with
+    /// it.
     /// </summary>
     /// <param name="options">Who the members are.</param>
     /// <param name="cancellationToken">Ends the wait for the others.</param>
@@ -128,8 +129,8 @@ public sealed class ClusterStore : IAsyncDisposable
     }
 
     /// <summary>
-    /// Removes a member for ever: one that is lost, or is no longer wanted. If it runs, it stops. Another one may come
-    /// to its address.
+    /// Permanently removes a member that is lost or no longer wanted. If it is running, it stops. Another member may
+    /// take its address.
     /// </summary>
     /// <param name="address">Where the others reach it.</param>
     /// <param name="cancellationToken">Ends the wait; it may still be removed.</param>
@@ -162,8 +163,8 @@ public sealed class ClusterStore : IAsyncDisposable
             : NullLogger.Instance;
 
     /// <summary>
-    /// A program that was alone does not become one of three because its options say so: they count when a cluster
-    /// begins. The two others refuse to start if they reach this one, and begin another cluster if they do not.
+    /// Listing more members does not grow an existing cluster: the options apply only when a cluster is formed. The
+    /// added members refuse to start if they reach this one, and form another cluster if they do not.
     /// </summary>
     private static void WarnOfStrangers(StoreNode node, ClusterStoreOptions options)
     {
@@ -188,7 +189,8 @@ public sealed class ClusterStore : IAsyncDisposable
     }
 
     /// <summary>
-    /// A member counts only after five seconds without a break. A program that has just started others waits for that.
+    /// A member counts as healthy only after five seconds of connection. A program that has just started other members
+    /// waits for that.
     /// </summary>
     private async Task ChangeAsync(PeerRequestKind kind, IMessage request, CancellationToken cancellationToken)
     {

@@ -13,8 +13,8 @@ public sealed record ClusterStoreOptions
 
     /// <summary>
     /// The addresses at which the members reach each other, by name: <c>http://10.0.0.1:2380</c>. All members are
-    /// started with the same ones. Three survive the loss of one, five that of two. They count when a cluster begins:
-    /// afterwards <see cref="ClusterStore.AddMemberAsync"/> admits others.
+    /// started with the same ones. Three survive the loss of one, five that of two. They apply only when a cluster is
+    /// formed: afterwards <see cref="ClusterStore.AddMemberAsync"/> admits others.
     /// </summary>
     public required IReadOnlyDictionary<string, Uri> Members { get; init; }
 
@@ -31,8 +31,8 @@ public sealed record ClusterStoreOptions
     public ClusterCertificates? Certificates { get; init; }
 
     /// <summary>
-    /// Whether the member only joins a cluster that exists, after <see cref="ClusterStore.AddMemberAsync"/>. Without
-    /// this it does so, too, but begins a new one if no other member answers.
+    /// Whether the member only joins an existing cluster, after <see cref="ClusterStore.AddMemberAsync"/>. Without this
+    /// it joins too, but forms a new cluster if no other member answers.
     /// </summary>
     public bool IsJoining { get; init; }
 
@@ -42,6 +42,6 @@ public sealed record ClusterStoreOptions
     /// </summary>
     public TimeSpan? HistoryRetention { get; init; }
 
-    /// <summary>Gets what the member has to say; null for nobody.</summary>
+    /// <summary>Creates the member's logger; null for no logs.</summary>
     public ILoggerFactory? LoggerFactory { get; init; }
 }

@@ -5,14 +5,14 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Cluster;
 
 /// <summary>
-/// Puts the facts behind each message. The member's messages are etcd's and hold none, and the loggers of programs
-/// write only the message. What it says of itself as a server is said of the program's member.
+/// Appends the structured fields to each message: the member's messages are etcd's and contain no values, and the
+/// loggers of programs write only the message. Messages about the server are reworded for an embedded member.
 /// </summary>
 internal sealed class FactsLogger(ILogger inner) : ILogger
 {
     private const string TemplateKey = "{OriginalFormat}";
 
-    /// <summary>By the numbers of the server's messages.</summary>
+    /// <summary>Replacement texts, by the event ids of the server's messages.</summary>
     private static readonly Dictionary<int, string> OfAMember = new()
     {
         [2] = "starting this program's member",

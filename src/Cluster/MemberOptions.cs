@@ -2,7 +2,7 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.Cluster;
 
-/// <summary>Translates the options into those of the server, whose member this is.</summary>
+/// <summary>Translates the options into those of the server that runs the member.</summary>
 internal static class MemberOptions
 {
     private static readonly SettingNames Names = new(
@@ -39,7 +39,7 @@ internal static class MemberOptions
             NamesFutureMembers = true,
             Names = Names,
         };
-        // An embedded member needs no clients; a server would be of no use without.
+        // An embedded member needs no client URLs, but a server's validation requires them.
         StoreServerOptions serving = clients.Length > 0
             ? member
             : member with { ListenClientUrls = member.ListenPeerUrls, ClientSecurity = member.PeerSecurity };
@@ -47,7 +47,7 @@ internal static class MemberOptions
         return faults.Length == 0 ? member : throw new ArgumentException(string.Join('\n', faults), nameof(options));
     }
 
-    /// <summary>What the server would complain of in the words of its flags.</summary>
+    /// <summary>Makes the checks that the server would otherwise report in terms of its flags.</summary>
     /// <exception cref="ArgumentException">Some options do not fit together.</exception>
     private static void Check(ClusterStoreOptions options, Uri own)
     {

@@ -4,7 +4,7 @@ using Keelson.Store;
 namespace Keelson.Cluster;
 
 /// <summary>
-/// The store of a host's member. Services get it when they are made, which is before the host starts the member: a
+/// The store of a host's member. Services receive it when they are constructed, before the host starts the member: a
 /// worker takes it in its constructor, as data protection does.
 /// </summary>
 internal sealed class MemberStore(ClusterService service) : IKeelsonStore
