@@ -5,8 +5,8 @@ namespace Keelson.Extensions;
 /// <summary>Writes to the store for one call of the cache.</summary>
 /// <param name="Store">The store.</param>
 /// <param name="Waits">
-/// Whether the calling thread waits for the call. It then writes itself: many may wait on all threads of the pool,
-/// which has none left for what they wait for.
+/// Whether the caller blocks on the call. Its thread then does the write itself, because blocked callers may occupy the
+/// whole thread pool and leave no thread for the write.
 /// </param>
 /// <param name="Cancellation">Ends the wait.</param>
 internal readonly record struct CacheCaller(IKeelsonStore Store, bool Waits, CancellationToken Cancellation)

@@ -17,8 +17,8 @@ internal readonly record struct CacheExpiry(long Deadline, long Absolute, long S
     public const int Length = 3 * sizeof(long);
 
     /// <summary>
-    /// Reading would have to move the deadline each time, which is a write. A deadline that is later by this part of
-    /// the sliding time needs to move only after that part has passed.
+    /// Moving the deadline on every read would cost a write each time. It is set later by this fraction of the sliding
+    /// time, so that it needs to move only after that fraction has passed.
     /// </summary>
     private const int SlackPart = 10;
 

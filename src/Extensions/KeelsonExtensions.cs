@@ -66,10 +66,10 @@ public static class KeelsonExtensions
     /// Adds a health check that goes through the store's log without changing anything. A store that is full is
     /// degraded: it reads and deletes. One that has stopped, or does not answer in time, is unhealthy.
     /// </summary>
-    /// <param name="builder">The health checks, beside a store.</param>
+    /// <param name="builder">The health checks; the container must have a store.</param>
     /// <param name="name">The name of the check.</param>
     /// <param name="tags">For selecting checks.</param>
-    /// <param name="timeout">After which time no answer is a bad answer; null for ten seconds.</param>
+    /// <param name="timeout">The time after which the check fails without an answer; null for ten seconds.</param>
     public static IHealthChecksBuilder AddKeelsonStoreCheck(
         this IHealthChecksBuilder builder,
         string name = "keelson",
@@ -95,11 +95,11 @@ public static class KeelsonExtensions
 
     /// <summary>
     /// Keeps the keys of data protection in the store, so that cookies and tokens stay valid when the program starts
-    /// again, and in all its instances that share the store. Those that lie in different folders read each other's only
-    /// with the same <see cref="DataProtectionBuilderExtensions.SetApplicationName"/>. The keys are as safe as the
+    /// again, and in all its instances that share the store. Instances in different folders can read each other's data
+    /// only with the same <see cref="DataProtectionBuilderExtensions.SetApplicationName"/>. The keys are as safe as the
     /// store's directory, unless the builder also encrypts them.
     /// </summary>
-    /// <param name="builder">Data protection, beside a store.</param>
+    /// <param name="builder">Data protection; the container must have a store.</param>
     /// <param name="prefix">What the names of the keys begin with.</param>
     public static IDataProtectionBuilder PersistKeysToKeelsonStore(
         this IDataProtectionBuilder builder, string prefix = "data-protection/")
@@ -110,8 +110,8 @@ public static class KeelsonExtensions
     }
 
     /// <summary>
-    /// The store that the program has added itself. A container closes what a factory returns, and this one is not its
-    /// own.
+    /// The store instance that the program has registered itself. A container disposes of what a factory returns, and
+    /// it does not own this one.
     /// </summary>
     private static IKeelsonStore? FindOpened(IServiceCollection services) =>
         services.LastOrDefault(static each => each.ServiceType == typeof(KeyValueStore) && !each.IsKeyedService)

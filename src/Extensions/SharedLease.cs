@@ -3,7 +3,7 @@ using Keelson.Store;
 
 namespace Keelson.Extensions;
 
-/// <summary>A lease that is granted when the first one needs it, once for all who share it.</summary>
+/// <summary>A lease that is granted on first use, once for all who share it.</summary>
 internal sealed class SharedLease
 {
     private readonly Lock _gate = new();
@@ -40,7 +40,7 @@ internal sealed class SharedLease
     {
         lock (_gate)
         {
-            // An earlier refusal is not that of the next caller.
+            // A failed grant is retried, so that the next caller does not get its error.
             if (_grant is null or { IsCompleted: true, IsCompletedSuccessfully: false })
             {
                 _grant = caller.GrantLeaseAsync(timeToLive).AsTask();

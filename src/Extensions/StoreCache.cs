@@ -14,12 +14,12 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
 {
     private readonly CacheLeases _leases = new();
 
-    /// <summary>Entries whose deadline is being moved: one of many readers is enough for that.</summary>
+    /// <summary>Entries whose deadline is being moved, so that only one of many readers does it.</summary>
     private readonly ConcurrentDictionary<string, bool> _touched = new();
 
     /// <summary>
-    /// The last deadline was not moved in time: a replicated store without a majority reads, but waits in vain for
-    /// seconds when it writes. Until that is over one deadline at a time is tried, and no reader waits for it.
+    /// Whether the last move of a deadline timed out: a replicated store without a majority still reads, but its writes
+    /// wait for seconds and fail. Until that is over, one move at a time is tried, and no reader waits for it.
     /// </summary>
     private volatile bool _isCutOff;
 

@@ -23,11 +23,11 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
 
     private Revision Read()
     {
-        // A program may load the settings while a change does: the later read must win.
+        // The program and a change may reload the settings at the same time; the later read must win.
         lock (_reading)
         {
             RangeResult found = store.Range(KeyRange.Prefix(prefix));
-            // Readers keep the dictionary that they have.
+            // Build a new dictionary, since readers may still use the old one.
             var data = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
             foreach (KeyValue setting in found.KeyValues)
             {
@@ -39,7 +39,9 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
         }
     }
 
-    /// <summary>Reads the settings again whenever one changes, until the store is closed or nobody cares.</summary>
+    /// <summary>
+    /// Reloads the settings whenever one changes, until the store is closed or this provider is disposed.
+    /// </summary>
     private async Task FollowAsync(Revision revision)
     {
         // The thread that builds the configuration may be a user interface's, and is not needed for what follows.
@@ -77,8 +79,8 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
         }
         catch (Exception exception) when (!IsOver(exception))
         {
-            // A store that is replicated may be unable to answer for a while, and so may a disk. The first one stops
-            // without a cause when it takes over the state of another member.
+            // A replicated store or a disk may be unavailable for a while. A replicated store also stops without a
+            // cause when it installs a snapshot from another member.
             await Task.Delay(RetryPauses.AfterFailure, _disposed.Token);
         }
 
@@ -97,8 +99,8 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
     }
 
     /// <summary>
-    /// Whoever hears of the change may throw, as options do that find a wrong setting, and must hear of the one that
-    /// mends it. As with settings in files, the exception is that of a task which nobody awaits.
+    /// A change listener may throw, as options do for an invalid setting, and must still be notified of the change that
+    /// fixes it. As with file configuration, the exception ends up in a task that nobody awaits.
     /// </summary>
     private Task TellAsync()
     {

@@ -8,8 +8,8 @@ internal sealed class StoreHealthCheck(IKeelsonStore store) : IHealthCheck
 {
     private static readonly Bytes Key = "health";
 
-    // No revision is below 0. The put is there for the sake of the disk's reserve: only requests that store are
-    // refused.
+    // The condition never holds, since no revision is below 0. The put tests the disk reserve, which refuses only
+    // requests that store data.
     private static readonly Transaction Probe = new()
     {
         When = [Condition.Create(Key, Comparison.Less, 0)],

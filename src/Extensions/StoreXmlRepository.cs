@@ -4,14 +4,14 @@ using Microsoft.AspNetCore.DataProtection.Repositories;
 
 namespace Keelson.Extensions;
 
-/// <summary>XML elements of data protection, one below each key.</summary>
+/// <summary>XML elements of data protection, one per key.</summary>
 internal sealed class StoreXmlRepository(IKeelsonStore store, string prefix) : IDeletableXmlRepository
 {
     public IReadOnlyCollection<XElement> GetAllElements() => [.. Read().Select(static found => found.Element)];
 
     public void StoreElement(XElement element, string friendlyName)
     {
-        // A name is a wish. Elements without one must not replace each other.
+        // The friendly name is optional. Elements without one must not replace each other.
         string name = string.IsNullOrEmpty(friendlyName) ? $"{Guid.NewGuid()}" : friendlyName;
         string text = element.ToString(SaveOptions.DisableFormatting);
         store.Put(prefix + name, text);
