@@ -10,6 +10,7 @@ using Keelson.Store;
 using Keelson.Store.Host;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
+using Keelson.Store.Host.Threads;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
 using Keelson.StoreServer.Access;
@@ -217,7 +218,10 @@ public sealed class StoreNode : IAsyncDisposable
                     _keys?.Follow(state);
                 },
             },
-            Open = () => new EngineDependencies(LogDirectory.Open(directory), new SystemClock(), new SystemRandom()),
+            Open = () => new EngineDependencies(LogDirectory.Open(directory), new SystemClock(), new SystemRandom())
+            {
+                Threads = EngineThreads.Serving(new SocketThreads()),
+            },
             Send = _cluster.Send,
             Installed = state => _logger.InstalledState(id, state.AppliedIndex.Value, state.Revision.Value),
             Refused = reason => _logger.RefusedState(id, reason),

@@ -71,6 +71,60 @@ public sealed class PolledStreamTests
         Assert.That(await read.WaitAsync(TimeLimit), Is.Zero);
     }
 
+    /// <summary>Both arrive as one event, and the read of the bytes does not fill its buffer.</summary>
+    [Test]
+    public async Task Read_AfterTheLastBytesCameWithTheEnd_Ends([Values] bool hasWaited)
+    {
+        using Pair pair = await Pair.ConnectAsync();
+        if (hasWaited)
+        {
+            await ThreadAfterReadAsync(pair);
+        }
+
+        await pair.Client.SendAsync(new byte[3]);
+        pair.Client.Shutdown(SocketShutdown.Send);
+        Assert.That(await pair.Stream.ReadAsync(new byte[8]).AsTask().WaitAsync(TimeLimit), Is.EqualTo(3));
+        Assert.That(await pair.Stream.ReadAsync(new byte[8]).AsTask().WaitAsync(TimeLimit), Is.Zero);
+        Assert.That(await pair.Stream.ReadAsync(new byte[8]).AsTask().WaitAsync(TimeLimit), Is.Zero);
+    }
+
+    [Test]
+    public async Task Reads_OfBytesThatArriveMeanwhile_MissNone([Values] bool continuesAtOnce)
+    {
+        const int Sends = 20_000;
+        using Pair pair = await Pair.ConnectAsync();
+        pair.Stream.ContinuesAtOnce = continuesAtOnce;
+        var reading = Task.Run(async () =>
+        {
+            var buffer = new byte[10];
+            for (int left = 3 * Sends; left > 0;)
+            {
+                left -= await pair.Stream.ReadAsync(buffer);
+            }
+        });
+        for (int send = 0; send < Sends; send++)
+        {
+            await pair.Client.SendAsync(new byte[3]);
+        }
+
+        await reading.WaitAsync(TimeLimit);
+    }
+
+    [Test]
+    public async Task TryDefer_ByWorkThatBlocks_LeavesThreadsForTheSockets()
+    {
+        var poller = new SocketPoller(threads: 3);
+        using Pair first = await Pair.ConnectAsync(poller);
+        using Pair second = await Pair.ConnectAsync(poller);
+        using var work = new BlockingWork();
+        Assert.That(PolledStream.TryDefer(work), Is.False, "this thread reads no sockets");
+
+        Assert.That(await Task.Run(() => DeferAfterReadAsync(first, work)), Is.True);
+        await work.Begun.WaitAsync(TimeLimit);
+        Assert.That(await Task.Run(() => DeferAfterReadAsync(first, work)), Is.False, "a reserved thread reads");
+        Assert.That(await Task.Run(() => DeferAfterReadAsync(second, work)), Is.False);
+    }
+
     [Test]
     public async Task Read_WhenTheSocketIsClosedHere_Fails([Values] bool isAborted)
     {
@@ -130,6 +184,38 @@ public sealed class PolledStreamTests
     {
         await read;
         return Thread.CurrentThread.Name;
+    }
+
+    private static async Task<bool> DeferAfterReadAsync(Pair pair, IThreadPoolWorkItem work)
+    {
+        var deferred = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        async Task ReadAsync()
+        {
+            await pair.Stream.ReadExactlyAsync(new byte[1]);
+            deferred.SetResult(PolledStream.TryDefer(work));
+        }
+
+        pair.Stream.ContinuesAtOnce = true;
+        _ = ReadAsync();
+        await pair.Client.SendAsync(new byte[1]);
+        return await deferred.Task.WaitAsync(TimeLimit);
+    }
+
+    /// <summary>Blocks its thread until it is disposed.</summary>
+    private sealed class BlockingWork : IThreadPoolWorkItem, IDisposable
+    {
+        private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private volatile bool _isDisposed;
+
+        public Task Begun => _begun.Task;
+
+        public void Execute()
+        {
+            _begun.SetResult();
+            SpinWait.SpinUntil(() => _isDisposed);
+        }
+
+        public void Dispose() => _isDisposed = true;
     }
 
     private sealed record Pair(PolledStream Stream, Socket Client) : IDisposable

@@ -5,6 +5,8 @@ namespace Keelson.Rpc.Tests;
 internal sealed class StreamFunction(
     Func<RpcCall, IMessageReader, IMessageWriter, ValueTask<RpcStatus>> answer) : IStreamHandler
 {
+    public bool IsBrief { get; init; }
+
     public ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses) =>
         answer(call, requests, responses);
 }

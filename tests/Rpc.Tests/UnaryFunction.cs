@@ -5,6 +5,8 @@ namespace Keelson.Rpc.Tests;
 internal sealed class UnaryFunction(
     Func<RpcCall, ReadOnlyMemory<byte>, IBufferWriter<byte>, ValueTask<RpcStatus>> answer) : IUnaryHandler
 {
+    public bool IsBrief { get; init; }
+
     public ValueTask<RpcStatus> HandleAsync(RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) =>
         answer(call, request, response);
 }

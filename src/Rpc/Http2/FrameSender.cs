@@ -31,7 +31,8 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
     private const int UnreadBytesMax = 256 << 10;
 
     /// <summary>
-    /// So often the thread sends that began it, which may have others waiting. What is written meanwhile is the pool's.
+    /// The thread that starts sending makes at most this many writes, since others may wait for it. Later ones run on
+    /// the thread pool.
     /// </summary>
     private const int WritesHereMax = 4;
 
@@ -45,12 +46,17 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
     private long _window = FirstWindow;
     private int _streamWindow = FirstWindow;
     private GatheredSend _send;
+    private int _unanswered;
+    private int _postponedBytes;
     private bool _isSending;
     private bool _isHeld;
     private bool _isBroken;
 
     /// <summary>Called when the last open stream has ended, before another one can be added.</summary>
     public required Action Emptied { get; init; }
+
+    /// <summary>Whether its responses wait for the end of a <see cref="SendGroup"/>.</summary>
+    public bool JoinsGroups { get; init; }
 
     /// <summary>Whether the client asks for answers without reading them.</summary>
     public bool IsFlooded { get; private set; }
@@ -84,6 +90,16 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
         {
             stream.Window = _streamWindow;
             _streams.Add(stream.Id, stream);
+        }
+    }
+
+    /// <summary>The stream's response will begin soon, so an acknowledgement may wait for it.</summary>
+    public void ExpectAnswer(Http2Stream stream)
+    {
+        lock (_lock)
+        {
+            stream.IsAnswerExpected = !stream.IsClosed;
+            _unanswered += stream.IsAnswerExpected ? 1 : 0;
         }
     }
 
@@ -127,7 +143,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
             isOnly = _streams.Count == 0;
         }
 
-        if (isStarting)
+        if (isStarting && !(JoinsGroups && SendGroup.TryAdd(this)))
         {
             _send.Start(this, isOnly);
         }
@@ -182,6 +198,33 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
         lock (_lock)
         {
             FrameEncoder.Write(_ready, type, flags, stream, payload);
+        }
+
+        Flush();
+    }
+
+    /// <summary>
+    /// Acknowledges a ping. While a response is expected, the first acknowledgement waits to leave with it: Go's gRPC
+    /// clients ping after nearly every response, to size their windows (grpc-go, transport/bdp_estimator.go).
+    /// </summary>
+    public void Acknowledge(ReadOnlySpan<byte> ping)
+    {
+        lock (_lock)
+        {
+            bool isFirst = _ready.Length == 0;
+            FrameEncoder.Write(_ready, FrameType.Ping, FrameFlags.Acknowledgement, 0, ping);
+            _postponedBytes = isFirst ? _ready.Length : 0;
+        }
+
+        Flush();
+    }
+
+    /// <summary>Sends an acknowledgement that still waits.</summary>
+    public void StopPostponing()
+    {
+        lock (_lock)
+        {
+            _postponedBytes = 0;
         }
 
         Flush();
@@ -245,19 +288,24 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
     /// <summary>Keeps frames back while a read's calls are answered, so that they leave together.</summary>
     public void Hold() => Volatile.Write(ref _isHeld, true);
 
-    public void Release()
+    /// <summary>Returns whether an acknowledgement still waits; <see cref="StopPostponing"/> must follow then.</summary>
+    public bool Release()
     {
         Volatile.Write(ref _isHeld, false);
         bool isStarting;
+        bool isPostponing;
         lock (_lock)
         {
             isStarting = TryStart();
+            isPostponing = !_isSending && _ready.Length > 0;
         }
 
         if (isStarting)
         {
             _ = SendAllAsync();
         }
+
+        return isPostponing;
     }
 
     /// <summary>Completes when everything was sent, or the connection is broken.</summary>
@@ -289,14 +337,15 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
             isStarting = TryStart();
         }
 
-        if (isStarting)
+        if (isStarting && !(JoinsGroups && SendGroup.TryAdd(this)))
         {
             _send.Start(this);
         }
     }
 
     private bool TryStart() =>
-        _ready.Length > 0 && !_isSending && !Volatile.Read(ref _isHeld) && !_isBroken && (_isSending = true);
+        _ready.Length > (_unanswered > 0 ? _postponedBytes : 0)
+        && !_isSending && !Volatile.Read(ref _isHeld) && !_isBroken && (_isSending = true);
 
     private async Task SendAllAsync()
     {
@@ -330,6 +379,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
             if (_ready.Length > 0 && !_isBroken)
             {
                 (_sending, _ready) = (_ready, _sending);
+                _postponedBytes = 0;
                 TakeWaiting();
                 return true;
             }
@@ -429,6 +479,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
     private void WriteHead(Http2Stream stream)
     {
         stream.HasStarted = true;
+        StopExpecting(stream);
         if (!stream.IsGrpc)
         {
             // A server with a clock says the time (RFC 9110, section 6.6.1); those of gRPC do not.
@@ -463,8 +514,15 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
         Close(stream, isReset: false);
     }
 
+    private void StopExpecting(Http2Stream stream)
+    {
+        _unanswered -= stream.IsAnswerExpected ? 1 : 0;
+        stream.IsAnswerExpected = false;
+    }
+
     private void Close(Http2Stream stream, bool isReset)
     {
+        StopExpecting(stream);
         stream.IsClosed = true;
         stream.IsReset = isReset;
         _streams.Remove(stream.Id);

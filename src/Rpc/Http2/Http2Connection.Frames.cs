@@ -86,7 +86,7 @@ internal sealed partial class Http2Connection
 
         Require(!stream.Body.IsComplete, Http2Error.StreamClosed);
         Require(stream.Received.TryReceive(payload.Length), Http2Error.FlowControl);
-        bool isTaken = stream.Body.Append(data, frame.IsEndOfStream);
+        bool isTaken = stream.Body.Append(data, frame.IsEndOfStream, stream.IsReadHere);
         int unread = isTaken ? payload.Length - data.Length : payload.Length;
         if (unread > 0)
         {
@@ -232,7 +232,7 @@ internal sealed partial class Http2Connection
     {
         Require(frame.Stream != 0);
         Require(payload.Length == sizeof(int), Http2Error.FrameSize);
-        Sender.Remove(frame.Stream)?.Abort();
+        Sender.Remove(frame.Stream)?.AbortHere();
     }
 
     private void TakeSettings(FrameHeader frame, ReadOnlySpan<byte> payload)
@@ -281,7 +281,7 @@ internal sealed partial class Http2Connection
         Require(payload.Length == sizeof(long), Http2Error.FrameSize);
         if (!frame.IsAcknowledgement)
         {
-            Sender.Write(FrameType.Ping, FrameFlags.Acknowledgement, 0, payload);
+            Sender.Acknowledge(payload);
         }
     }
 

@@ -47,6 +47,7 @@ internal sealed partial class Http2Connection
         Sender = new FrameSender(transport, options.ResponseHeaderEncoding ?? Encoding.Latin1)
         {
             Emptied = CloseIfIdle,
+            JoinsGroups = options is RpcServerOptions,
         };
         _trailers = new RequestHead { BytesMax = options.HeaderBytesMax };
         _received = new ReceiveWindow(options.ConnectionWindowBytes);
@@ -146,6 +147,7 @@ internal sealed partial class Http2Connection
 
     private async Task ReadFramesAsync(SilenceTimer silence)
     {
+        await using var acknowledgements = new AcknowledgementTimer(Sender, Options.Time);
         do
         {
             Sender.Hold();
@@ -160,7 +162,10 @@ internal sealed partial class Http2Connection
             }
             finally
             {
-                Sender.Release();
+                if (Sender.Release())
+                {
+                    acknowledgements.Start();
+                }
             }
 
             Require(!Sender.IsFlooded, Http2Error.EnhanceYourCalm);
@@ -176,6 +181,8 @@ internal sealed partial class Http2Connection
         {
             if (stream.IsBrief)
             {
+                stream.IsReadHere = true;
+                Sender.ExpectAnswer(stream);
                 stream.Execute();
             }
             else

@@ -11,7 +11,7 @@ internal sealed class Http2Stream<TContext>(Http2Connection connection, IHttpApp
     public TContext? HostContext { get; set; }
 
     public override bool IsBrief =>
-        application is IBriefApplication brief && Body.IsComplete && brief.IsBrief(Head.Target);
+        application is IBriefApplication brief && brief.IsBrief(Head.Target, Body.IsComplete);
 
     public override void Execute()
     {

@@ -49,7 +49,13 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
     /// <summary>How much the client may send.</summary>
     public ReceiveWindow Received { get; }
 
-    // The sender's, under its lock.
+    /// <summary>Whether the call is brief, and so continues on the connection's thread when data arrives.</summary>
+    public bool IsReadHere { get; set; }
+
+    // The following belong to the sender, under its lock.
+
+    /// <summary>Whether the call is brief and its response has not begun.</summary>
+    public bool IsAnswerExpected { get; set; }
 
     /// <summary>How many bytes the client accepts on this stream.</summary>
     public long Window { get; set; }
@@ -84,7 +90,7 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
         Trailers.Clear();
         StatusCode = 200;
         Received.Clear();
-        IsDelayed = IsQueued = HasStarted = IsEnding = HasEnded = IsClosed = IsReset = false;
+        IsDelayed = IsQueued = HasStarted = IsEnding = HasEnded = IsClosed = IsReset = IsReadHere = false;
         ClearFeatures();
     }
 
@@ -99,5 +105,15 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
     {
         Body.Abort();
         CancelAborted();
+    }
+
+    /// <summary>The same on the connection's thread. A brief call that waits for data ends at once.</summary>
+    public void AbortHere()
+    {
+        Body.Abort(IsReadHere);
+        if (!Body.IsClosed)
+        {
+            CancelAborted();
+        }
     }
 }

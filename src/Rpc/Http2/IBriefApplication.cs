@@ -6,5 +6,7 @@ namespace Keelson.Rpc.Http2;
 internal interface IBriefApplication
 {
     /// <summary>Whether the request to this path never blocks its thread, and never computes for long.</summary>
-    bool IsBrief(string target);
+    /// <param name="target">The path.</param>
+    /// <param name="isComplete">Whether the whole body has arrived.</param>
+    bool IsBrief(string target, bool isComplete);
 }

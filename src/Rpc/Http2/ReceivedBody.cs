@@ -15,7 +15,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
     private const int KeptBytesMax = 1024;
 
     private readonly Lock _lock = new();
-    private ManualResetValueTaskSourceCore<ReadResult> _arrival = new() { RunContinuationsAsynchronously = true };
+    private ManualResetValueTaskSourceCore<ReadResult> _arrival;
     private CancellationTokenRegistration _cancellation;
     private CancellationToken _token;
     private byte[] _bytes = [];
@@ -26,13 +26,15 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
     private bool _isLent;
     private bool _isWaiting;
     private bool _isCancelled;
-    private bool _isClosed;
 
     /// <summary>Whether the client has sent all.</summary>
     public bool IsComplete { get; private set; }
 
     /// <summary>Whether the client or the server has ended the stream before that.</summary>
     public bool IsAborted { get; private set; }
+
+    /// <summary>Whether the call has ended.</summary>
+    public bool IsClosed { get; private set; }
 
     /// <summary>Called with the number of bytes that were read; any thread.</summary>
     public required Action<int> Examined { get; init; }
@@ -42,15 +44,19 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
     {
         _cancellation = default;
         _start = _end = _examined = 0;
-        _isLent = _isWaiting = _isCancelled = _isClosed = IsComplete = IsAborted = false;
+        _isLent = _isWaiting = _isCancelled = IsClosed = IsComplete = IsAborted = false;
     }
 
     /// <summary>False if nobody will read the bytes.</summary>
-    public bool Append(ReadOnlySpan<byte> bytes, bool isLast)
+    /// <param name="bytes">What has arrived.</param>
+    /// <param name="isLast">Whether the client has sent all.</param>
+    /// <param name="resumesHere">Whether a waiting reader continues on this thread, before this returns.</param>
+    public bool Append(ReadOnlySpan<byte> bytes, bool isLast, bool resumesHere = false)
     {
+        bool isDue;
         lock (_lock)
         {
-            if (_isClosed || IsAborted)
+            if (IsClosed || IsAborted)
             {
                 return false;
             }
@@ -59,9 +65,11 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
             bytes.CopyTo(_bytes.AsSpan(_end));
             _end += bytes.Length;
             IsComplete |= isLast;
-            Wake();
-            return true;
+            isDue = TryEndWait();
         }
+
+        Resume(isDue, resumesHere);
+        return true;
     }
 
     /// <summary>
@@ -72,7 +80,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
         lock (_lock)
         {
             int unread = _end - _start - _examined;
-            _isClosed = true;
+            IsClosed = true;
             _start = _end = _examined = 0;
             Replace(_bytes.Length > KeptBytesMax ? [] : _bytes);
             return unread;
@@ -80,13 +88,16 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
     }
 
     /// <summary>Ends the body: reads complete as if it were complete, and callers look at the call's token.</summary>
-    public void Abort()
+    public void Abort(bool resumesHere = false)
     {
+        bool isDue;
         lock (_lock)
         {
             IsAborted = true;
-            Wake();
+            isDue = TryEndWait();
         }
+
+        Resume(isDue, resumesHere);
     }
 
     public override bool TryRead(out ReadResult result)
@@ -146,11 +157,14 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
 
     public override void CancelPendingRead()
     {
+        bool isDue;
         lock (_lock)
         {
             _isCancelled = true;
-            Wake();
+            isDue = TryEndWait();
         }
+
+        Resume(isDue, isHere: false);
     }
 
     public override void Complete(Exception? exception = null)
@@ -186,11 +200,18 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
             new ReadOnlySequence<byte>(_bytes, _start, _end - _start), isCancelled, IsComplete || IsAborted);
     }
 
-    private void Wake()
+    private bool TryEndWait()
     {
-        if (_isWaiting && IsReady)
+        bool isDue = _isWaiting && IsReady;
+        _isWaiting &= !isDue;
+        return isDue;
+    }
+
+    private void Resume(bool isDue, bool isHere)
+    {
+        if (isDue)
         {
-            _isWaiting = false;
+            _arrival.RunContinuationsAsynchronously = !isHere;
             _arrival.SetResult(default);
         }
     }
@@ -202,6 +223,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
             if (_isWaiting)
             {
                 _isWaiting = false;
+                _arrival.RunContinuationsAsynchronously = true;
                 _arrival.SetException(new OperationCanceledException(_token));
             }
         }

@@ -29,8 +29,8 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
         _running = running;
     }
 
-    public bool IsBrief(string target) =>
-        _router.TryFind(target, out RpcRoute? route) && route.Unary is { IsBrief: true };
+    public bool IsBrief(string target, bool isComplete) => _router.TryFind(target, out RpcRoute? route)
+        && (route.Stream?.IsBrief ?? (isComplete && route.Unary!.IsBrief));
 
     public RpcExchange CreateContext(IFeatureCollection contextFeatures)
     {

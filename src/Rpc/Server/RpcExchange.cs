@@ -23,6 +23,7 @@ internal sealed class RpcExchange : RpcCall
     private readonly TimeProvider _time;
     private IFeatureCollection? _features;
     private IHttpRequestFeature? _request;
+    private CallFeatures? _call;
     private CancellationTokenSource? _ownSource;
     private CancellationTokenRegistration _abortRegistration;
     private TimeSpan? _timeout;
@@ -42,6 +43,9 @@ internal sealed class RpcExchange : RpcCall
     public IFeatureCollection Features => _features!;
 
     public IHttpRequestFeature Request => _request!;
+
+    /// <summary>For gRPC calls only. Those come over HTTP/2, where this object stays with its stream.</summary>
+    public CallFeatures Call => _call ??= new CallFeatures(_features!);
 
     /// <summary>The memory of the connection, with which this object stays; null for other transports.</summary>
     public ConnectionMemory? Memory { get; private set; }
@@ -97,7 +101,7 @@ internal sealed class RpcExchange : RpcCall
     /// <summary>Whether the client has ended the stream, which ends its input like a complete one.</summary>
     public bool IsAborted => _features is Http2Stream { Body.IsAborted: true };
 
-    private CancellationToken Aborted => _features!.Get<IHttpRequestLifetimeFeature>()!.RequestAborted;
+    private CancellationToken Aborted => Call.Lifetime.RequestAborted;
 
     public override string? GetMetadata(string key) =>
         _request!.Headers.TryGetValue(key, out StringValues values) && values.Count > 0 ? values[0] : null;
@@ -105,7 +109,7 @@ internal sealed class RpcExchange : RpcCall
     public void Start(IFeatureCollection features)
     {
         _features = features;
-        _request = features.GetRequiredFeature<IHttpRequestFeature>();
+        _request = features as Http2Stream ?? features.GetRequiredFeature<IHttpRequestFeature>();
         Memory ??= features.Get<IMemoryPoolFeature>() as ConnectionMemory;
         _startTimestamp = features is Http2Stream stream ? stream.BegunAt : _time.GetTimestamp();
     }
@@ -126,11 +130,8 @@ internal sealed class RpcExchange : RpcCall
             _timeout = timeout;
         }
 
-        Input.Start(
-            _features!.GetRequiredFeature<IRequestBodyPipeFeature>().Reader,
-            GetMetadata("grpc-encoding"),
-            messageBytesMax);
-        Output.Start(_features!.GetRequiredFeature<IHttpResponseBodyFeature>().Writer);
+        Input.Start(Call.RequestBody.Reader, GetMetadata("grpc-encoding"), messageBytesMax);
+        Output.Start(Call.ResponseBody.Writer);
         return TimeLeft == TimeSpan.Zero ? RpcStatus.DeadlineExceeded : RpcStatus.OK;
     }
 

@@ -21,9 +21,9 @@ internal static class RpcResponse
         IFeatureCollection features = exchange.Features;
         if (status.IsOK)
         {
-            features.GetRequiredFeature<IHttpResponseFeature>().Headers.ContentType = ContentType;
+            exchange.Call.Response.Headers.ContentType = ContentType;
             exchange.Output.End();
-            features.GetRequiredFeature<IHttpResponseTrailersFeature>().Trailers.GrpcStatus = "0";
+            exchange.Call.Trailers.Trailers.GrpcStatus = "0";
             return;
         }
 
@@ -41,15 +41,14 @@ internal static class RpcResponse
     public static void EndStream(RpcExchange exchange, RpcStatus status, bool isParked)
     {
         IFeatureCollection features = exchange.Features;
-        var response = features.GetRequiredFeature<IHttpResponseFeature>();
         if (isParked)
         {
             // Trailers would wait behind a message that the client does not read.
             features.GetRequiredFeature<IHttpResetFeature>().Reset(CancelError);
         }
-        else if (response.HasStarted)
+        else if (exchange.Call.Response.HasStarted)
         {
-            Write(features.GetRequiredFeature<IHttpResponseTrailersFeature>().Trailers, status);
+            Write(exchange.Call.Trailers.Trailers, status);
         }
         else
         {

@@ -68,8 +68,7 @@ internal sealed class RpcStream : IMessageReader, IMessageWriter
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<bool> SendAsync()
     {
-        IFeatureCollection features = _exchange.Features;
-        var response = features.GetRequiredFeature<IHttpResponseFeature>();
+        IHttpResponseFeature response = _exchange.Call.Response;
         if (!response.HasStarted)
         {
             response.Headers.ContentType = RpcResponse.ContentType;
@@ -80,8 +79,7 @@ internal sealed class RpcStream : IMessageReader, IMessageWriter
         bool hasLeft = false;
         try
         {
-            hasLeft = (await features.GetRequiredFeature<IHttpResponseBodyFeature>().Writer.FlushAsync(_token))
-                .IsCompleted;
+            hasLeft = (await _exchange.Call.ResponseBody.Writer.FlushAsync(_token)).IsCompleted;
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException)
         {

@@ -1,6 +1,6 @@
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Authentication;
+using Keelson.Rpc.Server.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -20,8 +20,9 @@ internal static class TlsConnection
         ServedProtocols protocols)
     {
         HttpServerOptions options = protocols.Options;
-        Socket socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
-        await using var stream = new SslStream(new NetworkStream(socket), leaveInnerStreamOpen: false);
+        var own = (SocketConnection)connection.Features.GetRequiredFeature<IConnectionSocketFeature>();
+        PolledStream encrypted = own.OpenStream();
+        await using var stream = new SslStream(encrypted, leaveInnerStreamOpen: false);
         try
         {
             await AuthenticateAsync(stream, tls(), options.HeadersTimeout);
@@ -41,7 +42,9 @@ internal static class TlsConnection
         connection.Features.Set<ISecuredConnectionFeature>(feature);
         connection.Features.Set<ITlsConnectionFeature>(feature);
         connection.Features.Set<ITlsApplicationProtocolFeature>(feature);
-        await (stream.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2
+        // Only now: a handshake computes for too long to run on a thread that reads sockets.
+        encrypted.ContinuesAtOnce = stream.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2;
+        await (encrypted.ContinuesAtOnce
             ? protocols.Http2(connection, stream, default)
             : Http1Connection.RunAsync(connection, stream, default, protocols.Http1));
     }

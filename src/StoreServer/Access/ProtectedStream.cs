@@ -9,6 +9,8 @@ namespace Keelson.StoreServer.Access;
 /// </summary>
 internal sealed class ProtectedStream(AccessGuard guard, AccessRule rule, IStreamHandler handler) : IStreamHandler
 {
+    public bool IsBrief => handler.IsBrief;
+
     public ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses) =>
         !guard.Judges(call) ? handler.HandleAsync(call, requests, responses)
         : rule.IsForMessages ? JudgeMessagesAsync(new JudgedCall(call), requests, responses)

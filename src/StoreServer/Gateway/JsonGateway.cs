@@ -59,7 +59,10 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
         using var call = new GatewayCall(context, route.Path);
         RpcStatus status = gate.Enter(route, call);
         CallSchema schema = ApiSchema.Etcd.Of(route.Path);
-        var requests = new JsonRequests(context.Request.BodyReader, schema.Request, messageBytesMax);
+        var requests = new JsonRequests(context.Request.BodyReader, schema.Request, messageBytesMax)
+        {
+            Cancellation = call.CancellationToken,
+        };
         if (!status.IsOK)
         {
             await EndAsync(context, status);

@@ -17,13 +17,16 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
     /// <summary>Why there are no more messages, unless the body simply ended.</summary>
     public RpcStatus Fault { get; private set; } = RpcStatus.OK;
 
+    /// <summary>Ends a read that waits, with an exception.</summary>
+    public CancellationToken Cancellation { get; init; }
+
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync()
     {
         var boundary = default(JsonBoundary);
         long examined = 0;
         while (Fault.IsOK)
         {
-            ReadResult read = await body.ReadAsync();
+            ReadResult read = await body.ReadAsync(Cancellation);
             ReadOnlySequence<byte> buffer = read.Buffer;
             long end = FindEnd(buffer.Slice(examined), ref boundary);
             ReadOnlySequence<byte> value = end >= 0 ? buffer.Slice(0, examined + end) : buffer;

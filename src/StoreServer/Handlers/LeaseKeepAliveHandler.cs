@@ -13,12 +13,25 @@ namespace Keelson.StoreServer.Handlers;
 /// </summary>
 internal sealed class LeaseKeepAliveHandler(ServedStore store) : IStreamHandler
 {
+    public bool IsBrief => true;
+
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
     {
-        var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using CancellationTokenRegistration stopping = store.Stopping.Register(() => stopped.TrySetResult());
-        while (await ReadAsync(requests, stopped.Task) is { } request)
+        while (true)
         {
+            ValueTask<ReadOnlyMemory<byte>?> next = requests.ReadAsync();
+            ReadOnlyMemory<byte>? read;
+            // A stop ends a stream that waits, but lets a renewal finish.
+            using (next.IsCompleted ? default : store.Stopping.UnsafeRegister(EndAtStop, call))
+            {
+                read = await next;
+            }
+
+            if (read is not { } request)
+            {
+                return store.Stopping.IsCancellationRequested ? EtcdErrors.ServerStopped : RpcStatus.OK;
+            }
+
             if (!LeaseKeepAliveRequestReader.TryRead(request.Span, out _))
             {
                 return RpcStatus.MalformedRequest;
@@ -35,20 +48,7 @@ internal sealed class LeaseKeepAliveHandler(ServedStore store) : IStreamHandler
                 return call.CancellationStatus;
             }
         }
-
-        return stopped.Task.IsCompleted ? EtcdErrors.ServerStopped : RpcStatus.OK;
     }
 
-    /// <summary>Null at the end of the stream or of the server; the call's end also ends a read that waits.</summary>
-    private static async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(IMessageReader requests, Task stopped)
-    {
-        ValueTask<ReadOnlyMemory<byte>?> next = requests.ReadAsync();
-        if (next.IsCompletedSuccessfully)
-        {
-            return next.Result;
-        }
-
-        Task<ReadOnlyMemory<byte>?> read = next.AsTask();
-        return await Task.WhenAny(read, stopped) == read ? await read : null;
-    }
+    private static void EndAtStop(object? call) => ((RpcCall)call!).Cancel(EtcdErrors.ServerStopped);
 }

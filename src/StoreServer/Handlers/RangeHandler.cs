@@ -46,7 +46,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
     private async ValueTask<RpcStatus> ReadLaterAsync(
         RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
     {
-        StoreError error = await store.ReadAsync();
+        StoreError error = await store.Replica.ReadAsync(isBrief: call.OnlyAnswers);
         return error != StoreError.None
             ? ErrorStatus.Of(error)
             : await ReadNow(call, Parse(call, request.Span), request, response);

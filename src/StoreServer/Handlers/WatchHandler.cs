@@ -20,6 +20,7 @@ internal sealed class WatchHandler(ServedStore store, ReadGates gates) : IStream
         try
         {
             subscription = store.Engine.Watches.Open();
+            subscription.IsBrief = call.OnlyAnswers;
         }
         catch (StoreException exception)
         {

@@ -7,6 +7,8 @@ namespace Keelson.StoreServer.Metrics;
 /// <summary>Traces a stream with one span, from the first message to the end.</summary>
 internal sealed class TracedStream(CallTracer tracer, IStreamHandler handler) : IStreamHandler
 {
+    public bool IsBrief => handler.IsBrief;
+
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
     {
         Span? span = tracer.Begin(call);

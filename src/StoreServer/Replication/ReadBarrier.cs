@@ -68,24 +68,28 @@ internal sealed class ReadBarrier
         _isAwaited ? _clock.LocalMilliseconds + RetryMilliseconds : IBatchOrder.NeverDue;
 
     /// <summary>Completes when this member has applied all that was acknowledged anywhere by now. Any thread.</summary>
-    public Task<StoreError> WaitAsync()
+    /// <param name="isBrief">
+    /// Whether the caller only reads briefly and sends a response. Such callers share the thread that completes them.
+    /// </param>
+    public Task<StoreError> WaitAsync(bool isBrief = false)
     {
-        bool isFirst;
-        ReadGroup group;
+        bool mayAsk;
+        Task<StoreError> done;
         lock (_lock)
         {
-            isFirst = _arriving is null;
             _arriving ??= new ReadGroup(++_lastToken) { SinceMilliseconds = _clock.LocalMilliseconds };
             _isAwaited = true;
-            group = _arriving;
+            done = _arriving.Join(isBrief);
+            // Otherwise the end of the request in flight wakes the loop.
+            mayAsk = _asked.Count < AskedMax;
         }
 
-        if (isFirst)
+        if (mayAsk)
         {
             _wake();
         }
 
-        return group.Done;
+        return done;
     }
 
     /// <summary>Collects the tokens for which to ask the leader now. Commit loop.</summary>
@@ -203,6 +207,6 @@ internal sealed class ReadBarrier
     private void Complete(ReadGroup group, StoreError error)
     {
         group.Error = error;
-        _threads.Queue(group);
+        _threads.QueueSoon(group);
     }
 }

@@ -3,17 +3,17 @@ using Keelson.Store;
 
 namespace Keelson.StoreServer.Replication;
 
-/// <summary>Reads that wait together for one word of the leader: how far to apply first.</summary>
-/// <param name="Token">Its name.</param>
+/// <summary>Reads that share one read index request.</summary>
+/// <param name="Token">Identifies the request.</param>
 internal sealed record ReadGroup(long Token) : IThreadPoolWorkItem
 {
-    // The reads run one after the other on the completing thread: they only read published state.
-    private readonly TaskCompletionSource<StoreError> _done = new();
+    private readonly TaskCompletionSource<StoreError> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // A task each: of several continuations of one task, the runtime runs only the first on the completing thread.
+    private readonly List<TaskCompletionSource<StoreError>> _brief = [];
 
     /// <summary>This member's time at which the first read of the group came.</summary>
     public required long SinceMilliseconds { get; init; }
-
-    public Task<StoreError> Done => _done.Task;
 
     /// <summary>When the leader was last asked.</summary>
     public long AskedMilliseconds { get; set; }
@@ -24,5 +24,24 @@ internal sealed record ReadGroup(long Token) : IThreadPoolWorkItem
     /// <summary>What became of it; set before it is executed.</summary>
     public StoreError Error { get; set; }
 
-    public void Execute() => _done.TrySetResult(Error);
+    /// <summary>Adds a read; only before the request is sent.</summary>
+    public Task<StoreError> Join(bool isBrief)
+    {
+        if (!isBrief)
+        {
+            return _done.Task;
+        }
+
+        _brief.Add(new TaskCompletionSource<StoreError>());
+        return _brief[^1].Task;
+    }
+
+    public void Execute()
+    {
+        _done.TrySetResult(Error);
+        foreach (TaskCompletionSource<StoreError> read in _brief)
+        {
+            read.TrySetResult(Error);
+        }
+    }
 }

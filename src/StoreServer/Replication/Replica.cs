@@ -20,7 +20,7 @@ internal sealed class Replica
     private readonly ReplicaOptions _options;
     private readonly ClusterClock _clock;
     private readonly Action _wake;
-    private readonly Action _stepHere;
+    private readonly Action _stepSoon;
     private volatile ReplicaStatus _status;
     private volatile bool _isOutvoted;
     private volatile bool _isClosed;
@@ -37,7 +37,7 @@ internal sealed class Replica
         _options = options;
         _clock = context.Clock;
         _wake = context.Wake;
-        _stepHere = context.StepHere;
+        _stepSoon = context.StepSoon;
         _leaderSince = _clock.LocalMilliseconds;
         _status = status;
         StoreState state = context.Parts.State;
@@ -45,7 +45,7 @@ internal sealed class Replica
         _appliedTerm = state.AppliedTerm.Value;
         _appliedIndex = state.AppliedIndex.Value;
         Changes = new ConfigurationChanges(WakeForRequest);
-        Reads = new ReadBarrier(context.Threads, context.Clock, WakeForRequest, state.AppliedIndex)
+        Reads = new ReadBarrier(context.Threads, context.Clock, WakeForRead, state.AppliedIndex)
         {
             NumbersAfter = (long)(context.Random.Next() >> 2),
             RetryMilliseconds = options.HeartbeatMilliseconds,
@@ -111,7 +111,7 @@ internal sealed class Replica
     public bool Receive(Message message)
     {
         bool taken = Inbox.TryAdd(message);
-        _stepHere();
+        _stepSoon();
         return taken;
     }
 
@@ -130,10 +130,11 @@ internal sealed class Replica
     }
 
     /// <summary>Completes when this member's published state holds all that was acknowledged anywhere by now.</summary>
-    public ValueTask<StoreError> ReadAsync() =>
+    /// <param name="isBrief">See <see cref="ReadBarrier.WaitAsync"/>.</param>
+    public ValueTask<StoreError> ReadAsync(bool isBrief = false) =>
         _isOutvoted ? new ValueTask<StoreError>(StoreError.Corrupt)
         : IsCurrent ? new ValueTask<StoreError>(StoreError.None)
-        : new ValueTask<StoreError>(Reads.WaitAsync());
+        : new ValueTask<StoreError>(Reads.WaitAsync(isBrief));
 
     /// <summary>
     /// Transfers leadership to a voter, or to the most up-to-date one when <paramref name="target"/> is 0. Returns
@@ -231,6 +232,18 @@ internal sealed class Replica
     private void WakeForRequest()
     {
         _wake();
+        CloseAgainIfClosed();
+    }
+
+    private void WakeForRead()
+    {
+        _stepSoon();
+        CloseAgainIfClosed();
+    }
+
+    /// <summary>No loop is left to fail a request that came after the close.</summary>
+    private void CloseAgainIfClosed()
+    {
         if (_isClosed)
         {
             Close();

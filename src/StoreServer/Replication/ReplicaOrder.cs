@@ -93,6 +93,8 @@ internal sealed class ReplicaOrder : IBatchOrder
 
     public bool IsIdle => !_hasOthers && _log.IsIdle;
 
+    public bool MayBlock => !_hasOthers;
+
     public bool KeepsTime => _core.Role == RaftRole.Leader;
 
     public long DueMilliseconds => Math.Min(
@@ -359,7 +361,7 @@ internal sealed class ReplicaOrder : IBatchOrder
                 Take(ready);
             }
 
-            _log.Flush(mayWait: !_hasOthers);
+            _log.Flush(mayWait: MayBlock);
             again = TakeDurable() || ready is not null;
         }
 

@@ -54,6 +54,8 @@ internal sealed class VoterRoutes(Router router, ServedStore store)
 
     private sealed class StreamHandler(ClusterMember cluster, IStreamHandler handler) : IStreamHandler
     {
+        public bool IsBrief => handler.IsBrief;
+
         public ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses) =>
             cluster.IsLearner
                 ? new ValueTask<RpcStatus>(LearnerRefusal.Of(call))

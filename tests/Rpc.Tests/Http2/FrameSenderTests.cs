@@ -1,5 +1,9 @@
 using System.Text;
 using Keelson.Rpc.Http2;
+using Keelson.Rpc.Server;
+using Keelson.Rpc.Server.Connections;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace Keelson.Rpc.Tests.Http2;
 
@@ -20,6 +24,55 @@ public sealed class FrameSenderTests
         await sender.DrainAsync();
         Assert.That(transport.Threads, Has.Count.EqualTo(Frames));
         Assert.That(transport.Threads.Count(thread => thread == caller), Is.LessThan(Frames / 2));
+    }
+
+    [Test]
+    public void Write_InAGroup_LeavesInOneWriteAtItsEnd()
+    {
+        using var transport = new BusyTransport();
+        var sender = new FrameSender(transport, Encoding.Latin1) { Emptied = static () => { }, JoinsGroups = true };
+        using (SendGroup.Open())
+        {
+            sender.WriteNumber(FrameType.WindowUpdate, 0, 1);
+            using (SendGroup.Open())
+            {
+                sender.WriteNumber(FrameType.WindowUpdate, 0, 2);
+            }
+
+            Assert.That(transport.Threads, Is.Empty);
+        }
+
+        Assert.That(transport.Threads, Is.EqualTo([Thread.CurrentThread]));
+    }
+
+    [Test]
+    public async Task Acknowledge_WhileAResponseIsExpected_LeavesWithIt()
+    {
+        using var transport = new BusyTransport();
+        var options = new HttpServerOptions { Listen = [] };
+        using var blocks = new BlockPool(0, options.UnsentAnswers);
+        using var memory = new ConnectionMemory(blocks, observer: null);
+        await using var context = new DefaultConnectionContext();
+        context.Features.Set<IMemoryPoolFeature>(memory);
+        var connection = new Http2Connection(context, transport, options, static _ => null!);
+        var stream = new Http2Stream<object>(connection, null!);
+        stream.Prepare(1);
+        FrameSender sender = connection.Sender;
+        sender.Add(stream);
+
+        sender.Hold();
+        sender.Acknowledge(new byte[8]);
+        sender.ExpectAnswer(stream);
+        Assert.That(sender.Release(), Is.True);
+        Assert.That(transport.Threads, Is.Empty);
+
+        sender.Send(stream, isLast: true);
+        Assert.That(transport.Threads, Has.Count.EqualTo(1));
+
+        sender.Hold();
+        sender.Acknowledge(new byte[8]);
+        Assert.That(sender.Release(), Is.False, "no response is expected any more");
+        Assert.That(transport.Threads, Has.Count.EqualTo(2));
     }
 
     /// <summary>Takes everything at once, and during each write there is another frame.</summary>

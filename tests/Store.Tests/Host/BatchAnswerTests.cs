@@ -9,13 +9,14 @@ namespace Keelson.Store.Tests.Host;
 public sealed class BatchAnswerTests
 {
     [Test]
-    public async Task Answer_OfOneCallerWhoOnlyAnswers_IsGivenHere() =>
-        Assert.That(await AreAnsweredHereAsync(ContinuesOn.ApplyThread), Is.True);
+    public async Task Answer_OfCallersWhoOnlyAnswer_IsGivenHere([Values(1, 64)] int callers) =>
+        Assert.That(await AreAnsweredHereAsync([.. Enumerable.Repeat(ContinuesOn.ApplyThread, callers)]), Is.True);
 
     [Test]
     public async Task Answer_OfOthers_LeavesThisThreadFree()
     {
-        Assert.That(await AreAnsweredHereAsync(ContinuesOn.ApplyThread, ContinuesOn.ApplyThread), Is.False);
+        Assert.That(await AreAnsweredHereAsync([.. Enumerable.Repeat(ContinuesOn.ApplyThread, 65)]), Is.False);
+        Assert.That(await AreAnsweredHereAsync(ContinuesOn.ApplyThread, ContinuesOn.BatchThread), Is.False);
         Assert.That(await AreAnsweredHereAsync(ContinuesOn.BatchThread), Is.False);
         Assert.That(await AreAnsweredHereAsync(ContinuesOn.OwnThread), Is.False);
     }

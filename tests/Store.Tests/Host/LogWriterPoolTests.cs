@@ -112,6 +112,26 @@ public sealed class LogWriterPoolTests
         Assert.That(pool.Perform(write), Is.Null);
     }
 
+    [Test]
+    public async Task Submit_ByAThreadThatReadASocket_IsWrittenThereBeforeThePoolCloses()
+    {
+        using LogAppender appender = OpenLog(1);
+        var network = new HeldWork();
+        var pool = new LogWriterPool(_disk, (write, failure) => _completions.Add((write, failure)))
+        {
+            Network = network,
+        };
+        LogWrite write = StageOne(appender, 1);
+        pool.Submit(write);
+        var closing = Task.Run(pool.Dispose);
+        await Task.WhenAny(closing, Task.Delay(50));
+        Assert.That((closing.IsCompleted, _completions.Count), Is.EqualTo((false, 0)));
+
+        network.Run();
+        Assert.That(_completions, Is.EqualTo([(write, (Exception?)null)]));
+        await closing;
+    }
+
     private LogWrite StageOne(LogAppender appender, long index)
     {
         while (!appender.HasRoom(LogPayload.Of(index, 10).Length))

@@ -48,6 +48,28 @@ public sealed class LoopThreadTests
     }
 
     [Test]
+    public async Task StepSoon_ByAThreadThatStaysBusy_DelaysNoWakeUp()
+    {
+        var network = new HeldWork();
+        int steps = 0;
+        TimeSpan Step()
+        {
+            Interlocked.Increment(ref steps);
+            return Timeout.InfiniteTimeSpan;
+        }
+
+        using var loop = new LoopThread("test", Step, static error => Assert.Fail(error.Message)) { Network = network };
+        loop.StepSoon();
+        Assert.That(steps, Is.Zero);
+        network.Run();
+        Assert.That(steps, Is.EqualTo(1));
+
+        loop.StepSoon();
+        loop.Start();
+        await TestWait.UntilAsync(() => Volatile.Read(ref steps) == 2, "the loop waits for the busy thread");
+    }
+
+    [Test]
     public async Task StepHere_ThatWantsAnother_LeavesItToTheLoop()
     {
         int steps = 0;

@@ -14,6 +14,8 @@ public sealed class ProposalQueueTests
         var queue = new ProposalQueue(waitingBytesMax: 1000);
         Assert.That(queue.WakeFrom(0), Is.True, "the queue is empty, so the loop sleeps");
         Assert.That(AddAndReportWake(queue, bytes: 10), Is.True);
+        Assert.That(AddAndReportWake(queue, bytes: 10), Is.True, "the first caller may still be busy");
+        queue.TryFill(new Batch(observer: null));
         Assert.That(AddAndReportWake(queue, bytes: 10), Is.False, "the loop is awake already");
         Assert.That(queue.WakeFrom(0), Is.False, "a request waits, so the loop does not sleep");
     }

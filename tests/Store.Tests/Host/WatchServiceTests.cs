@@ -104,6 +104,37 @@ public sealed class WatchServiceTests : IDisposable
         Assert.That(ReadAll(second), Is.EqualTo(2));
     }
 
+    /// <summary>More of them than the hub's thread runs itself.</summary>
+    [Test]
+    public async Task Step_WithBriefConsumers_ResumesEachAndOneOnItsOwnThread()
+    {
+        WatchSubscription[] subscriptions = [.. Enumerable.Range(0, 65).Select(_ => OpenAll())];
+        List<Task<Thread>> resumed = [];
+        await Task.Run(async () =>
+        {
+            foreach (WatchSubscription subscription in subscriptions)
+            {
+                subscription.IsBrief = true;
+                await subscription.WaitAsync(default);
+                ReadAll(subscription);
+                resumed.Add(ThreadAfterWaitAsync(subscription));
+            }
+        });
+
+        Put("value");
+        var hub = new Thread(() => _service.Step());
+        hub.Start();
+        Assert.That(await Task.WhenAll(resumed).WaitAsync(TimeSpan.FromSeconds(20)), Has.One.SameAs(hub));
+        hub.Join();
+        Assert.That(subscriptions.Select(ReadAll), Is.All.EqualTo(1));
+    }
+
+    private static async Task<Thread> ThreadAfterWaitAsync(WatchSubscription subscription)
+    {
+        await subscription.WaitAsync(default);
+        return Thread.CurrentThread;
+    }
+
     private WatchSubscription OpenAll()
     {
         WatchSubscription subscription = _service.Open();

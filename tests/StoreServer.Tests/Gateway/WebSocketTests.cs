@@ -44,6 +44,22 @@ internal sealed class WebSocketTests
         Assert.That(socket.CloseStatus, Is.EqualTo(WebSocketCloseStatus.NormalClosure));
     }
 
+    [Test]
+    public async Task KeepAlive_ThatWaitsForARequest_IsEndedByAStop()
+    {
+        await using TestNode node = await TestNode.StartAsync();
+        using var socket = new ClientWebSocket();
+        await socket.ConnectAsync(new Uri($"ws://{node.Uri.Authority}/v3/lease/keepalive"), Limit());
+        await SendAsync(socket, """{"ID":"1"}""");
+        await ReceiveAsync(socket);
+
+        Task stopping = node.Node.StopAsync("test");
+        Assert.That(await ReceiveAsync(socket), Does.Contain("server stopped"));
+        await ReceiveAsync(socket);
+        socket.Abort();
+        await stopping;
+    }
+
     [TestCase("/v3/kv/range")]
     [TestCase("/v3/nosuch")]
     [TestCase("/health")]

@@ -26,7 +26,8 @@ public sealed class ReadBarrierTests
         List<long> questions = [];
         Task<StoreError> first = barrier.WaitAsync();
         barrier.TakeQuestions(questions);
-        Task<StoreError>[] others = [barrier.WaitAsync(), barrier.WaitAsync()];
+        Task<StoreError>[] others = [barrier.WaitAsync(), barrier.WaitAsync(isBrief: true)];
+        Assert.That(wakes, Is.EqualTo(1), "the loop could do nothing for them yet");
         barrier.TakeQuestions(questions);
         Assert.That(questions, Has.Count.EqualTo(1), "later reads wait for the first request");
 

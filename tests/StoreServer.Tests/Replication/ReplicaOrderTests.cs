@@ -44,7 +44,7 @@ public sealed class ReplicaOrderTests
                 Random = new SeededRandom(3),
                 Clock = new ClusterClock(new SystemClock(), 0),
                 Wake = static () => { },
-                StepHere = static () => { },
+                StepSoon = static () => { },
             });
         order.Poll();
         do

@@ -60,6 +60,20 @@ internal sealed class StoppingTests
     }
 
     [Test]
+    public async Task KeepAlive_ThatWaitsForARequest_IsEndedByTheStop()
+    {
+        await using ByteStream stream =
+            _node.Channel.OpenStream("/etcdserverpb.Lease/LeaseKeepAlive", EtcdCallOptions.None);
+        await stream.SendAsync(new LeaseKeepAliveRequest { ID = 1 });
+        await stream.ReadAsync();
+
+        Task stopping = _node.Node.StopAsync("test");
+        await stream.ReadAsync();
+        Assert.That(stream.Status, Is.EqualTo(EtcdErrors.ServerStopped));
+        await stopping;
+    }
+
+    [Test]
     public Task Calls_WhileTheNodeStops_AreAnsweredOrUnavailable() =>
         StopDuringCallsAsync(() => PutAsync(ByteString.Empty));
 

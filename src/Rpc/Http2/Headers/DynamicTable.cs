@@ -9,6 +9,7 @@ internal sealed class DynamicTable
     /// <summary>The limit without a setting (RFC 9113, section 6.5.2).</summary>
     public const int BytesMax = 4096;
 
+    /// <summary>A power of two, so that positions wrap around without a division.</summary>
     private const int FirstCapacity = 16;
 
     private HeaderField[] _fields = [];
@@ -18,7 +19,7 @@ internal sealed class DynamicTable
 
     public int Count { get; private set; }
 
-    public HeaderField Get(int index) => _fields[(_newest + index) % _fields.Length];
+    public HeaderField Get(int index) => _fields[(_newest + index) & (_fields.Length - 1)];
 
     /// <summary>Changes the limit; false if it is above the one that the server has announced.</summary>
     public bool TryResize(int limit)

@@ -8,8 +8,6 @@ internal sealed class RequestHead
 {
     private const int CountMax = 100;
 
-    private static readonly SearchValues<char> Forbidden = SearchValues.Create("\0\r\n");
-
     private int _bytes;
 
     public string Method { get; private set; } = "";
@@ -48,47 +46,33 @@ internal sealed class RequestHead
             throw new Http2Exception(Http2Error.Protocol, "the request has too many headers");
         }
 
-        if (field.Name.StartsWith(':'))
+        switch (field.Role)
         {
-            AddPseudoHeader(field);
-            return;
-        }
-
-        IsMalformed |= !IsAllowed(field);
-        Headers.Add(field.Name, field.Value);
-    }
-
-    private static bool IsAllowed(HeaderField field) => field.Name switch
-    {
-        "connection" or "keep-alive" or "proxy-connection" or "transfer-encoding" or "upgrade" or "" => false,
-        "te" => field.Value == "trailers",
-        _ => !field.Value.AsSpan().ContainsAny(Forbidden) && !field.Name.AsSpan().ContainsAnyInRange('A', 'Z'),
-    };
-
-    private void AddPseudoHeader(HeaderField field)
-    {
-        IsMalformed |= Headers.Count > 0 || field.Value.AsSpan().ContainsAny(Forbidden);
-        switch (field.Name)
-        {
-            case ":method":
-                IsMalformed |= Method.Length > 0;
-                Method = field.Value;
+            case HeaderRole.Regular:
+                Headers.Add(field.Name, field.Value);
                 break;
-            case ":scheme":
-                IsMalformed |= Scheme.Length > 0;
-                Scheme = field.Value;
+            case HeaderRole.Method:
+                Method = TakePseudoHeader(Method, field);
                 break;
-            case ":path":
-                IsMalformed |= Target.Length > 0;
-                Target = field.Value;
+            case HeaderRole.Scheme:
+                Scheme = TakePseudoHeader(Scheme, field);
                 break;
-            case ":authority":
-                IsMalformed |= Authority.Length > 0;
-                Authority = field.Value;
+            case HeaderRole.Path:
+                Target = TakePseudoHeader(Target, field);
+                break;
+            case HeaderRole.Authority:
+                Authority = TakePseudoHeader(Authority, field);
                 break;
             default:
                 IsMalformed = true;
                 break;
         }
+    }
+
+    /// <summary>Each may come once, and only before the other headers.</summary>
+    private string TakePseudoHeader(string before, HeaderField field)
+    {
+        IsMalformed |= before.Length > 0 || Headers.Count > 0;
+        return field.Value;
     }
 }

@@ -4,15 +4,19 @@ using System.Threading.Tasks.Sources;
 namespace Keelson.Rpc.Server.Connections;
 
 /// <summary>
-/// A socket as a stream, whose reader may go on at once on the thread that has waited for the bytes
+/// A socket as a stream, whose reader may continue on the thread that waited for the bytes
 /// (<see cref="SocketPoller"/>). One read at a time.
 /// </summary>
+/// <remarks>
+/// A read that does not fill its buffer has emptied the socket (epoll(7), "Questions and answers"), so the next one
+/// waits without asking the kernel first.
+/// </remarks>
 public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 {
     private const string ClosedHere = "the connection was closed";
 
     /// <summary>
-    /// After so many reads that found something the other sockets have their turn: a few clients that always send would
+    /// After this many reads without a wait the other sockets get their turn: a few clients that always send would
     /// otherwise keep all threads.
     /// </summary>
     private const int ReadsInTurnMax = 16;
@@ -23,9 +27,11 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     private CancellationTokenRegistration _cancellation;
     private CancellationToken _token;
     private Memory<byte> _target;
-    private bool _isKnown;
+    private bool _isWatched;
     private int _isWaiting;
+    private int _mayBeReadable = 1;
     private int _readsInTurn;
+    private volatile bool _isEnding;
     private volatile bool _hasEnded;
 
     /// <param name="socket">A connected socket.</param>
@@ -46,13 +52,19 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     }
 
     /// <summary>
-    /// Whether the reader goes on on the thread that waits for sockets. It must never block, nor compute for long.
+    /// Whether the reader continues on the thread that waits for sockets. It must never block, nor compute for long.
     /// </summary>
     public bool ContinuesAtOnce
     {
         get => !_arrival.RunContinuationsAsynchronously;
         set => _arrival.RunContinuationsAsynchronously = !value;
     }
+
+    /// <summary>
+    /// Runs work on this thread once its reader waits again, which saves waking another thread. The work may block and
+    /// must not throw. False if this is no thread of a poller, if it has other work, or if too few would be left.
+    /// </summary>
+    public static bool TryDefer(IThreadPoolWorkItem work) => SocketPoller.TryDefer(work);
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
@@ -61,7 +73,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     {
         cancellationToken.ThrowIfCancellationRequested();
         bool isOver = ContinuesAtOnce && ++_readsInTurn > ReadsInTurnMax;
-        if (!isOver && !buffer.IsEmpty && TryReceive(buffer.Span, out int count))
+        if (!isOver && TryReceive(buffer.Span, out int count))
         {
             return new ValueTask<int>(count);
         }
@@ -100,9 +112,17 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _arrival.OnCompleted(continuation, state, token, flags);
 
-    /// <summary>The socket has something to read, or has ended.</summary>
-    internal void Continue()
+    /// <summary>Something has arrived on the socket.</summary>
+    /// <param name="isEnding">Its end or an error, which may lie behind bytes and is not reported again.</param>
+    internal void Notify(bool isEnding)
     {
+        if (isEnding)
+        {
+            _isEnding = true;
+        }
+
+        // Full fences here and in Await: this sees the waiting reader, or the reader sees the flag.
+        Interlocked.Exchange(ref _mayBeReadable, 1);
         if (Interlocked.Exchange(ref _isWaiting, 0) == 0)
         {
             return;
@@ -145,9 +165,13 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
         Interlocked.Exchange(ref _isWaiting, 1);
         try
         {
-            bool isFirst = !_isKnown;
-            _isKnown = true;
-            _poller.Await(Socket.SafeHandle, _tag, isFirst);
+            // If bytes may be there already, their event is gone: watching again creates a new one.
+            bool isFirst = !_isWatched;
+            if (isFirst || Volatile.Read(ref _mayBeReadable) == 1 || _isEnding)
+            {
+                _isWatched = true;
+                _poller.Watch(Socket.SafeHandle, _tag, isFirst);
+            }
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)
         {
@@ -173,10 +197,31 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 
     private bool TryReceive(Span<byte> target, out int count)
     {
+        count = 0;
+        if (Interlocked.Exchange(ref _mayBeReadable, 0) == 0 && !_isEnding)
+        {
+            return false;
+        }
+
+        bool isReceived = TryReceiveNow(target, out count);
+        if (isReceived && (count == target.Length || count == 0))
+        {
+            Volatile.Write(ref _mayBeReadable, 1);
+        }
+
+        return isReceived;
+    }
+
+    /// <summary>Without a buffer, this only finds out whether a read would succeed.</summary>
+    private bool TryReceiveNow(Span<byte> target, out int count)
+    {
         SocketError error;
         try
         {
-            count = Socket.Receive(target, SocketFlags.None, out error);
+            int found = target.IsEmpty
+                ? Socket.Receive(stackalloc byte[1], SocketFlags.Peek, out error)
+                : Socket.Receive(target, SocketFlags.None, out error);
+            count = Math.Min(found, target.Length);
         }
         catch (ObjectDisposedException exception)
         {

@@ -37,7 +37,7 @@ internal sealed class SocketConnection : ConnectionContext, IConnectionSocketFea
 
     public override IDuplexPipe Transport { get; set; } = null!;
 
-    /// <summary>The bytes as they are, for connections without TLS. Called once.</summary>
+    /// <summary>The socket as a stream. Called once.</summary>
     public PolledStream OpenStream() => _stream = new PolledStream(Socket);
 
     /// <summary>

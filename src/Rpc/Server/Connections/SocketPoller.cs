@@ -5,20 +5,25 @@ using System.Runtime.InteropServices;
 namespace Keelson.Rpc.Server.Connections;
 
 /// <summary>
-/// Threads that wait for sockets with something to read, and read it themselves. The runtime has one thread that waits,
-/// which wakes one of the pool, which wakes another one in case there is more to do: three changes of threads for a
-/// request, which cost more than a short request does.
+/// Threads that wait for readable sockets and read them themselves. The runtime's socket thread wakes a pool thread,
+/// which wakes another in case there is more work: three thread switches, which cost more than a short request.
 /// </summary>
 /// <remarks>
-/// epoll(7) wakes a single thread for a socket, and the socket rests until its stream waits again (EPOLLONESHOT).
+/// Sockets are registered once, edge-triggered (epoll(7)). A thread takes one event at a time, so that a slow reader
+/// delays no other socket.
 /// </remarks>
 internal sealed partial class SocketPoller
 {
     private const int Add = 1;
     private const int Modify = 3;
-    private const uint ReadableOnce = 0x1 | 0x2000 | (1u << 30);
+    private const uint Readable = 0x1;
+    private const uint PeerClosed = 0x2000;
+    private const uint EdgeTriggered = 1u << 31;
     private const int CloseOnExec = 0x80000;
     private const string Library = "libc";
+
+    /// <summary>This many threads never take deferred work, which may block: sockets are always read.</summary>
+    private const int ReservedThreads = 2;
 
     /// <summary>struct epoll_event is packed on x86-64 only (Linux, include/uapi/linux/eventpoll.h).</summary>
     private static readonly int TagOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
@@ -28,9 +33,13 @@ internal sealed partial class SocketPoller
     private static SocketPoller? _ofMembers;
     private static object? _creating;
 
+    [ThreadStatic]
+    private static PollerThread? _current;
+
     private readonly ConcurrentDictionary<long, PolledStream> _streams = new();
     private readonly int _poll = Create(CloseOnExec);
     private long _lastTag;
+    private int _spareThreads;
 
     /// <exception cref="IOException">The process has no file descriptor left.</exception>
     public SocketPoller(int threads)
@@ -40,6 +49,7 @@ internal sealed partial class SocketPoller
             throw new IOException($"epoll_create1: error {Marshal.GetLastPInvokeError()}");
         }
 
+        _spareThreads = threads - ReservedThreads;
         for (int number = 0; number < threads; number++)
         {
             new Thread(Run) { Name = "keelson sockets", IsBackground = true }.UnsafeStart();
@@ -52,9 +62,12 @@ internal sealed partial class SocketPoller
 
     /// <summary>For other members, whose messages must not wait for clients: they would elect another leader.</summary>
     public static SocketPoller Members => LazyInitializer.EnsureInitialized(
-        ref _ofMembers, ref _creating, static () => new SocketPoller(threads: 2));
+        ref _ofMembers, ref _creating, static () => new SocketPoller(threads: 4));
 
-    /// <summary>Returns the name under which the stream may wait.</summary>
+    /// <inheritdoc cref="PolledStream.TryDefer"/>
+    public static bool TryDefer(IThreadPoolWorkItem work) => _current?.TryDefer(work) ?? false;
+
+    /// <summary>Returns the tag that identifies the stream in events.</summary>
     public long Register(PolledStream stream)
     {
         long tag = Interlocked.Increment(ref _lastTag);
@@ -64,14 +77,14 @@ internal sealed partial class SocketPoller
 
     public void Forget(long tag) => _streams.TryRemove(tag, out _);
 
-    /// <summary>Continues the stream once its socket has something to read, or has ended.</summary>
+    /// <summary>Reports to the stream if its socket is readable now, and whenever more arrives.</summary>
     /// <param name="socket">The socket.</param>
-    /// <param name="tag">The stream's name.</param>
-    /// <param name="isFirst">Whether the socket has never been waited for.</param>
-    public void Await(SafeHandle socket, long tag, bool isFirst)
+    /// <param name="tag">From <see cref="Register"/>.</param>
+    /// <param name="isFirst">Whether the socket is not watched yet.</param>
+    public void Watch(SafeHandle socket, long tag, bool isFirst)
     {
         Span<byte> wanted = stackalloc byte[16];
-        BinaryPrimitives.WriteUInt32LittleEndian(wanted, ReadableOnce);
+        BinaryPrimitives.WriteUInt32LittleEndian(wanted, Readable | PeerClosed | EdgeTriggered);
         BinaryPrimitives.WriteInt64LittleEndian(wanted[TagOffset..], tag);
         if (Control(_poll, isFirst ? Add : Modify, socket, ref wanted[0]) != 0)
         {
@@ -82,13 +95,16 @@ internal sealed partial class SocketPoller
     private void Run()
     {
         Span<byte> found = stackalloc byte[16];
+        PollerThread thread = _current = new PollerThread(this);
         while (true)
         {
             // A signal ends the wait early, with an error.
             if (Wait(_poll, ref found[0], 1, -1) == 1
                 && _streams.TryGetValue(BinaryPrimitives.ReadInt64LittleEndian(found[TagOffset..]), out var stream))
             {
-                stream.Continue();
+                // Every other flag reports an end or an error.
+                stream.Notify(isEnding: BinaryPrimitives.ReadUInt32LittleEndian(found) != Readable);
+                thread.RunDeferred();
             }
         }
     }
@@ -104,4 +120,48 @@ internal sealed partial class SocketPoller
     [LibraryImport(Library, EntryPoint = "epoll_wait")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Wait(int poll, ref byte found, int foundMax, int milliseconds);
+
+    /// <summary>The work that one thread does between a read and its next wait.</summary>
+    private sealed class PollerThread(SocketPoller poller)
+    {
+        private IThreadPoolWorkItem? _deferred;
+        private bool _isSpare;
+
+        public bool TryDefer(IThreadPoolWorkItem work)
+        {
+            if (_deferred is null && (_isSpare || TryBecomeSpare()))
+            {
+                _deferred = work;
+            }
+
+            return _deferred == work;
+        }
+
+        /// <summary>Deferred work may defer more.</summary>
+        public void RunDeferred()
+        {
+            while (_deferred is { } work)
+            {
+                _deferred = null;
+                work.Execute();
+            }
+
+            if (_isSpare)
+            {
+                _isSpare = false;
+                Interlocked.Increment(ref poller._spareThreads);
+            }
+        }
+
+        private bool TryBecomeSpare()
+        {
+            _isSpare = Interlocked.Decrement(ref poller._spareThreads) >= 0;
+            if (!_isSpare)
+            {
+                Interlocked.Increment(ref poller._spareThreads);
+            }
+
+            return _isSpare;
+        }
+    }
 }

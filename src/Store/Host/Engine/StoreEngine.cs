@@ -108,7 +108,7 @@ internal sealed class StoreEngine : IAsyncDisposable
             Random = _random,
             Clock = _clock,
             Wake = WakeCommit,
-            StepHere = () => _commitThread!.StepHere(),
+            StepSoon = () => _commitThread!.StepSoon(),
         });
         Throttle = new ProposalThrottle(_limits.Backlog);
         var sweep = new ProposalExpiry(_proposals, _queue, _clock);
@@ -263,7 +263,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
         else if (wakes)
         {
-            _commitThread.Wake();
+            _commitThread.StepSoon();
         }
 
         return task;
@@ -526,7 +526,15 @@ internal sealed class StoreEngine : IAsyncDisposable
     private void OnWritten(LogWrite write, Exception? exception)
     {
         Written(write, exception);
-        _commitThread.Wake();
+        // Inside a program a step goes on to run callers' code, which a log writer must not.
+        if (_options.Tuning.RestsWhenIdle)
+        {
+            _commitThread.Wake();
+        }
+        else
+        {
+            _commitThread.StepHere();
+        }
     }
 
     private void WriteHere(LogWrite write)

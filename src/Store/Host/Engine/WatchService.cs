@@ -22,6 +22,7 @@ internal sealed class WatchService
     private readonly IClock _clock;
     private readonly long _progressMilliseconds;
     private readonly Dictionary<WatchStreamId, WatchSubscription> _subscriptions = [];
+    private ReadyStreams _ready = new();
     private ILoop? _thread;
     private IEngineThreads _threads = EngineThreads.Instance;
 
@@ -146,9 +147,10 @@ internal sealed class WatchService
             using EpochPin pin = _epochs.Enter();
             more = Advance(hub);
             NotifyProgress(hub);
-            SignalReady(hub);
+            SignalReady(hub, isInStep: true);
         }
 
+        _threads.Gather(_ready);
         return more ? TimeSpan.Zero : UntilProgress();
     }
 
@@ -176,7 +178,7 @@ internal sealed class WatchService
             PublishLatest(hub);
             using EpochPin pin = _epochs.Enter();
             result = call(hub);
-            SignalReady(hub);
+            SignalReady(hub, isInStep: false);
         }
 
         return result;
@@ -260,14 +262,25 @@ internal sealed class WatchService
         return TimeSpan.FromMilliseconds(wait);
     }
 
-    private void SignalReady(WatchHub hub)
+    /// <summary>A step runs brief consumers itself, after it has released the lock.</summary>
+    private void SignalReady(WatchHub hub, bool isInStep)
     {
         while (hub.TryTakeReady(out WatchStreamId id))
         {
-            if (_subscriptions.TryGetValue(id, out WatchSubscription? subscription))
+            WatchSubscription? subscription = _subscriptions.GetValueOrDefault(id);
+            if (!isInStep || subscription is not { IsBrief: true })
             {
-                subscription.Signal(_threads);
+                subscription?.Signal(_threads);
+                continue;
             }
+
+            if (_ready.IsFull)
+            {
+                _threads.Queue(_ready);
+                _ready = new ReadyStreams();
+            }
+
+            _ready.Add(subscription);
         }
     }
 }

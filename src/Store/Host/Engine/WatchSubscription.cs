@@ -12,6 +12,9 @@ internal sealed class WatchSubscription(WatchService service, WatchStreamId id) 
 {
     private readonly AsyncSignal _ready = new();
 
+    /// <summary>Whether the consumer only writes responses and never blocks: it may run on the hub's thread.</summary>
+    public bool IsBrief { get; set; }
+
     /// <summary>False while the consumer lags so far behind that it should not create more watches.</summary>
     public bool HasRoom => service.Call(id, hub => hub.HasRoom(id));
 

@@ -97,6 +97,12 @@ internal sealed class ApplyLoop
     /// <summary>Wakes the loop, for example because trimming may continue.</summary>
     public void Wake() => _thread?.Wake();
 
+    /// <inheritdoc cref="ILoop.StepHere"/>
+    public void StepHere() => _thread?.StepHere();
+
+    /// <inheritdoc cref="ILoop.StepSoon"/>
+    public void StepSoon() => _thread?.StepSoon();
+
     /// <summary>Announces a proposed batch.</summary>
     public void Expect(Batch batch)
     {
@@ -110,23 +116,13 @@ internal sealed class ApplyLoop
     /// </summary>
     public bool CanTake => Volatile.Read(ref _queued) < ExpectedBatchesMax;
 
-    /// <param name="batch">A committed batch.</param>
-    /// <param name="mayApply">Whether the calling thread has the time to apply it.</param>
-    public void Enqueue(Batch batch, bool mayApply = false)
+    /// <summary>Adds a committed batch. The caller then wakes the loop.</summary>
+    public void Enqueue(Batch batch)
     {
         lock (_lock)
         {
             _waiting.Enqueue(batch);
             _queued = _waiting.Count;
-        }
-
-        if (mayApply)
-        {
-            _thread?.StepHere();
-        }
-        else
-        {
-            _thread?.Wake();
         }
     }
 

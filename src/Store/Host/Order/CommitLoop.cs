@@ -110,7 +110,19 @@ internal sealed class CommitLoop(
         order.Poll();
         while (apply.CanTake && order.TryTakeCommitted(out Batch? committed))
         {
-            apply.Enqueue(committed, mayApply: order.IsIdle && queue.WaitingBytes == 0);
+            apply.Enqueue(committed);
+            if (order.IsIdle && queue.WaitingBytes == 0)
+            {
+                apply.StepHere();
+            }
+            else if (order.MayBlock)
+            {
+                apply.Wake();
+            }
+            else
+            {
+                apply.StepSoon();
+            }
         }
     }
 

@@ -24,6 +24,9 @@ internal interface IBatchOrder
     /// </summary>
     bool IsIdle { get; }
 
+    /// <summary>Whether a step of the commit loop may write the log itself, and so wait for the disk.</summary>
+    bool MayBlock => true;
+
     /// <summary>Whether this member advances cluster time when there are no writes.</summary>
     bool KeepsTime { get; }
 

@@ -22,6 +22,6 @@ internal sealed record OrderContext(
     /// <summary>Wakes the commit loop. Any thread.</summary>
     public required Action Wake { get; init; }
 
-    /// <summary>The same on a thread that may make the loop's next step itself. Any thread.</summary>
-    public required Action StepHere { get; init; }
+    /// <summary>The same, but a thread that reads a socket may run the step itself. Any thread.</summary>
+    public required Action StepSoon { get; init; }
 }

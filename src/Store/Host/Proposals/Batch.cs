@@ -13,9 +13,12 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
     : IRequestOutcomes, IThreadPoolWorkItem
 {
     /// <summary>
-    /// To copy and send a larger response takes longer than another thread needs to wake, and others wait for apply.
+    /// Larger or more responses go to the thread pool: waking it costs little beside them, and the next batch can be
+    /// applied meanwhile.
     /// </summary>
     private const int BriefResponseBytesMax = 64 << 10;
+
+    private const int BriefResponsesMax = 64;
 
     private readonly List<(Proposal Proposal, LateResponse Late)> _late = [];
     private Action<Batch>? _answered;
@@ -86,8 +89,23 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
         _late.Clear();
     }
 
-    private bool IsAnsweredBriefly => Proposals is
-        [{ ContinuesOn: ContinuesOn.ApplyThread, Response: null or { Length: <= BriefResponseBytesMax } }];
+    private bool IsAnsweredBriefly
+    {
+        get
+        {
+            long bytes = 0;
+            foreach (Proposal proposal in Proposals)
+            {
+                bytes += proposal.Response?.Length ?? 0;
+                if (proposal.ContinuesOn != ContinuesOn.ApplyThread)
+                {
+                    return false;
+                }
+            }
+
+            return Proposals.Count <= BriefResponsesMax && bytes <= BriefResponseBytesMax;
+        }
+    }
 
     /// <summary>Completes all callers. The batch's state must be published.</summary>
     private void Complete()
@@ -130,7 +148,7 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
         _answered = answered;
         if (IsAnsweredBriefly || Proposals.TrueForAll(static proposal => proposal.HasThread))
         {
-            Execute();
+            threads.Gather(this);
             return;
         }
 

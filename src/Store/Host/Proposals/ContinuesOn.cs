@@ -10,8 +10,8 @@ internal enum ContinuesOn
     BatchThread,
 
     /// <summary>
-    /// On the thread that has applied it, if it is alone in its batch: it only sends an answer, which costs less than
-    /// to wake another thread unless it is long.
+    /// On the thread that applied it, if its batch is small and has only such callers. It only sends a response, which
+    /// costs less than waking another thread.
     /// </summary>
     ApplyThread,
 

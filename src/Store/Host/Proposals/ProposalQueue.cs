@@ -20,7 +20,7 @@ internal sealed class ProposalQueue(long waitingBytesMax)
 
     /// <summary>
     /// Adds a proposal, or returns why it was rejected. <paramref name="wakes"/> is true when the caller must wake the
-    /// commit loop, which only the first one has to.
+    /// commit loop. That holds for each caller until the loop takes the proposals, since a caller may wake it late.
     /// </summary>
     public StoreError TryAdd(Proposal proposal, out bool wakes)
     {
@@ -40,7 +40,6 @@ internal sealed class ProposalQueue(long waitingBytesMax)
             _waiting.Enqueue(proposal);
             _waitingBytes += proposal.Request.Length;
             wakes = _waitingBytes >= _wakeFromBytes;
-            _wakeFromBytes = wakes ? long.MaxValue : _wakeFromBytes;
             return StoreError.None;
         }
     }
@@ -63,6 +62,8 @@ internal sealed class ProposalQueue(long waitingBytesMax)
     {
         lock (_lock)
         {
+            // The loop is awake, and calls WakeFrom before it sleeps.
+            _wakeFromBytes = long.MaxValue;
             while (_waiting.TryPeek(out Proposal? proposal) && batch.Writer.HasRoom(proposal.Request.Length))
             {
                 _waiting.Dequeue();

@@ -18,9 +18,10 @@ namespace Keelson.Store.Host.Threads;
 /// </code>
 /// Which thread runs a step depends on where the store lives:
 /// <code>
-///                     a server (Instance)           inside a program (Resting)
+///                     a server (Serving)            inside a program (Resting)
 ///  a loop is          a LoopThread                  a RestingLoop
-///  short steps        the loop's own thread         the thread pool, through PooledSteps
+///  short steps        the loop's own thread, or     the thread pool, through PooledSteps
+///                     the one that read a socket
 ///  long steps         the loop's own thread         LoopWorkers, shared by all stores of the process
 ///   (answers, maintenance)
 ///  log writes         LogWriterPool, on threads of LoopWorkers
@@ -28,7 +29,8 @@ namespace Keelson.Store.Host.Threads;
 /// </code>
 /// The rest of this folder serves two purposes. <b>Fewer thread switches</b>, each of which costs more than most steps:
 /// a thread that brings work may run the step itself (<see cref="ILoop.StepHere"/>), write the log itself
-/// (<see cref="ILogWriters.TryPerform"/>) and then run the caller's continuation (<see cref="NextOnThread"/>).
+/// (<see cref="ILogWriters.TryPerform"/>) and then run the caller's continuation (<see cref="NextOnThread"/>). A server's
+/// socket threads do the same once they have handled a read (<see cref="INetworkThreads"/>).
 /// <b>Progress while callers block</b> every thread of the pool: a blocking call announces itself to
 /// <see cref="PooledSteps"/>, and <see cref="PoolWatch"/> notices those that do not; steps then move to
 /// <see cref="LoopWorkers"/>.
@@ -38,31 +40,60 @@ internal sealed class EngineThreads : IEngineThreads
     private static readonly TimeSpan WritersLinger = TimeSpan.FromMilliseconds(10);
 
     private readonly bool _rests;
+    private readonly INetworkThreads? _network;
 
-    private EngineThreads(bool rests)
+    private EngineThreads(bool rests, INetworkThreads? network = null)
     {
         _rests = rests;
+        _network = network;
     }
 
-    /// <summary>For servers: each loop keeps its thread.</summary>
+    /// <summary>Each loop keeps its thread.</summary>
     public static EngineThreads Instance { get; } = new(rests: false);
 
     /// <summary>For programs with stores inside: an idle store has no threads.</summary>
     public static EngineThreads Resting { get; } = new(rests: true);
 
+    /// <summary>For servers: each loop keeps its thread, and threads that read sockets run steps too.</summary>
+    public static EngineThreads Serving(INetworkThreads network) => new(rests: false, network);
+
     public ILoop CreateLoop(string name, Func<TimeSpan> step, Action<Exception> failed) =>
-        _rests ? new RestingLoop(step, failed) : new LoopThread(name, step, failed);
+        _rests ? new RestingLoop(step, failed) : new LoopThread(name, step, failed) { Network = _network };
 
     public ILoop CreateLongLoop(string name, Func<TimeSpan> step, Action<Exception> failed) =>
         _rests ? new RestingLoop(step, failed, isLong: true) : new LoopThread(name, step, failed);
 
     public ILogWriters CreateLogWriters(
         IDisk disk, Action<LogWrite, Exception?> completed, IStoreObserver? observer) =>
-        new LogWriterPool(disk, completed, observer: observer, lingering: _rests ? WritersLinger : null);
+        new LogWriterPool(disk, completed, observer: observer, lingering: _rests ? WritersLinger : null)
+        {
+            Network = _network,
+        };
 
     public bool AreShort => _rests && PoolWatch.IsStuck;
 
-    public void Queue(IThreadPoolWorkItem work) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+    public void Queue(IThreadPoolWorkItem work) =>
+        ThreadPool.UnsafeQueueUserWorkItem(Gathered(work), preferLocal: false);
+
+    public void QueueSoon(IThreadPoolWorkItem work)
+    {
+        if (_network?.TryDefer(Gathered(work)) != true)
+        {
+            Queue(work);
+        }
+    }
+
+    public void Gather(IThreadPoolWorkItem work)
+    {
+        if (_network is null)
+        {
+            work.Execute();
+        }
+        else
+        {
+            _network.Gather(work);
+        }
+    }
 
     public void QueueNext(IThreadPoolWorkItem work)
     {
@@ -77,4 +108,12 @@ internal sealed class EngineThreads : IEngineThreads
     }
 
     public Task Run(Action work) => _rests ? LoopWorkers.RunWaiting(work) : Task.Run(work);
+
+    private IThreadPoolWorkItem Gathered(IThreadPoolWorkItem work) =>
+        _network is null ? work : new GatheredWork(_network, work);
+
+    private sealed class GatheredWork(INetworkThreads network, IThreadPoolWorkItem work) : IThreadPoolWorkItem
+    {
+        public void Execute() => network.Gather(work);
+    }
 }

@@ -32,10 +32,16 @@ internal interface IEngineThreads
     /// </summary>
     bool AreShort => false;
 
-    /// <summary>Runs a short work item on another thread: completions of callers.</summary>
+    /// <summary>Like <see cref="Gather"/>, on another thread: completions of callers.</summary>
     void Queue(IThreadPoolWorkItem work);
 
-    /// <summary>The same for work that may block: a caller's code. This thread may run it after its steps.</summary>
+    /// <summary>The same, but a thread that reads a socket may run it when it has finished.</summary>
+    void QueueSoon(IThreadPoolWorkItem work) => Queue(work);
+
+    /// <summary>Runs a short work item on this thread. The responses that it writes are sent together.</summary>
+    void Gather(IThreadPoolWorkItem work) => work.Execute();
+
+    /// <summary>Queues work that may block: a caller's code. This thread may run it after its steps.</summary>
     void QueueNext(IThreadPoolWorkItem work) => Queue(work);
 
     /// <summary>Runs work that blocks until the loops end: a stop.</summary>

@@ -17,4 +17,9 @@ internal interface ILoop : IDisposable
     /// which saves a change of threads.
     /// </summary>
     void StepHere() => Wake();
+
+    /// <summary>
+    /// The same for a thread that is still busy: if it reads a socket, it may run the step when it has finished.
+    /// </summary>
+    void StepSoon() => Wake();
 }

@@ -6,20 +6,23 @@ using Keelson.Store.Log;
 namespace Keelson.Store.Host.Threads;
 
 /// <summary>
-/// Threads that only perform durable log writes, so that no other work delays them. They are started when they are
-/// needed and end when they are not.
+/// Threads for durable log writes, so that no other work delays those. They are started when they are needed and end
+/// when they are not. A thread that submits a write and is about to become idle performs it itself.
 /// </summary>
 /// <remarks>
-/// Each submitted write is completed exactly once, on a writer thread, with null or its error. After the first error no
-/// more writes are made: later ones complete with the same error. The queue never holds more than an appender may have
-/// in flight.
+/// Each submitted write is completed exactly once, with null or its error. After the first error no more writes are
+/// made: later ones complete with the same error. The queue never holds more than an appender may have in flight.
 /// </remarks>
-internal sealed class LogWriterPool : ILogWriters
+internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
 {
     /// <summary>Files kept open though nobody writes to them: the newest ones.</summary>
     private const int IdleFilesMax = 2;
 
     private static int _isPerforming;
+
+    /// <summary>The pool whose write this thread is reporting, until it submits another: it performs that next.</summary>
+    [ThreadStatic]
+    private static LogWriterPool? _completing;
 
     private readonly Lock _lock = new();
     private readonly IDisk _disk;
@@ -33,11 +36,12 @@ internal sealed class LogWriterPool : ILogWriters
     private readonly List<Writer> _idle = [];
     private Exception? _failure;
     private bool _stopping;
+    private volatile bool _isDeferred;
 
     /// <param name="disk">Where the segments are.</param>
-    /// <param name="completed">Called on a writer thread; must be quick and not throw.</param>
+    /// <param name="completed">Called on the thread that wrote; must be quick and not throw.</param>
     /// <param name="threads">Writes at a time.</param>
-    /// <param name="observer">Told of each write; null when nobody asks.</param>
+    /// <param name="observer">Notified of each write; optional.</param>
     /// <param name="lingering">A thread without writes for so long ends; null for ten seconds.</param>
     public LogWriterPool(
         IDisk disk,
@@ -53,6 +57,9 @@ internal sealed class LogWriterPool : ILogWriters
         _threads = threads;
         _lingering = lingering ?? TimeSpan.FromSeconds(10);
     }
+
+    /// <summary>Lends threads that have just read a socket; optional.</summary>
+    public INetworkThreads? Network { get; init; }
 
     /// <summary>
     /// Performs a write on the calling thread and returns null or its error. It saves two thread switches for a caller
@@ -109,7 +116,15 @@ internal sealed class LogWriterPool : ILogWriters
             Invariant.Require(!_stopping);
             Invariant.Require(_waiting.Count < LogOptions.WritesInFlightMax);
             _waiting.Enqueue(write);
-            if (_idle is [.., var idle])
+            if (_completing == this)
+            {
+                _completing = null;
+            }
+            else if (!_isDeferred && Network?.TryDefer(this) == true)
+            {
+                _isDeferred = true;
+            }
+            else if (_idle is [.., var idle])
             {
                 _idle.RemoveAt(_idle.Count - 1);
                 idle.Signal.Set();
@@ -121,6 +136,23 @@ internal sealed class LogWriterPool : ILogWriters
                 LoopWorkers.Run(() => Run(writer));
             }
         }
+    }
+
+    /// <summary>Performs the deferred write, unless a writer thread has taken it.</summary>
+    void IThreadPoolWorkItem.Execute()
+    {
+        LogWrite? write;
+        lock (_lock)
+        {
+            _waiting.TryDequeue(out write);
+        }
+
+        if (write is not null)
+        {
+            _completed(write, Perform(write));
+        }
+
+        _isDeferred = false;
     }
 
     /// <summary>Performs what is queued, then ends the threads and closes the files.</summary>
@@ -135,6 +167,7 @@ internal sealed class LogWriterPool : ILogWriters
 
         writers.ForEach(static writer => writer.Signal.Set());
         writers.ForEach(static writer => writer.Ended.WaitUntilSet());
+        SpinWait.SpinUntil(() => !_isDeferred);
         foreach (SegmentFile file in _files.Values)
         {
             file.File.Dispose();
@@ -147,7 +180,10 @@ internal sealed class LogWriterPool : ILogWriters
     {
         while (Take(writer) is { } write)
         {
-            _completed(write, Perform(write));
+            Exception? failure = Perform(write);
+            _completing = this;
+            _completed(write, failure);
+            _completing = null;
         }
 
         writer.Ended.Set();

@@ -11,7 +11,7 @@ namespace Keelson.Store.Host.Threads;
 /// The thread that finds the loop resting when it wakes it is responsible for the next step: it runs the step itself,
 /// or signals the loop's thread.
 /// </remarks>
-internal sealed class LoopThread : ILoop
+internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
 {
     private const int Resting = 0;
 
@@ -50,6 +50,9 @@ internal sealed class LoopThread : ILoop
         _thread = new Thread(Run) { Name = name, IsBackground = true };
     }
 
+    /// <summary>Lends threads to <see cref="StepSoon"/>; optional.</summary>
+    public INetworkThreads? Network { get; init; }
+
     public void Start()
     {
         Wake();
@@ -76,6 +79,17 @@ internal sealed class LoopThread : ILoop
             }
         }
     }
+
+    /// <remarks>The loop keeps resting meanwhile, so a busy thread delays nobody else's work.</remarks>
+    public void StepSoon()
+    {
+        if (Volatile.Read(ref _state) != Resting || Network?.TryDefer(this) != true)
+        {
+            Wake();
+        }
+    }
+
+    void IThreadPoolWorkItem.Execute() => StepHere();
 
     /// <summary>Ends the loop after the current step and waits for it.</summary>
     public void Dispose()
