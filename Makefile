@@ -1,6 +1,6 @@
 # What people and scripts call. `make` alone lists the targets; the work is in eng/.
 .DEFAULT_GOAL := help
-.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos chaos-masters masters bench-masters overload mutants cluster bench bench-full bench-cluster bench-raft bench-micro bench-scheduler bench-network bench-sets bench-definitions bench-embedded bench-api package compare-kinds
+.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos chaos-masters masters bench-masters overload mutants cluster bench bench-full bench-go bench-cluster bench-raft bench-micro bench-scheduler bench-network bench-sets bench-definitions bench-embedded bench-api package compare-kinds
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -55,6 +55,9 @@ bench: ## side by side with etcd: put, get and transaction at 4 connections x 16
 
 bench-full: ## side by side with etcd: everything that there is; ONLY=word for some parts; hours
 	@eng/bench.sh full "$(or $(ROUNDS),5)" "$(or $(SECONDS),5)" "$(ONLY)"
+
+bench-go: ## side by side with etcd, sending what its Go client sends; system calls and wake-ups per operation
+	@eng/bench.sh go "$(or $(ROUNDS),5)" "$(or $(SECONDS),5)" "$(ONLY)"
 
 bench-cluster: ## three members beside three of etcd: puts, follower reads, failover, hand-over, catch-up
 	@eng/bench.sh cluster "$(or $(ROUNDS),5)" "$(or $(SECONDS),5)" "$(ONLY)"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Side by side with a real etcd, or with another Raft library, interleaved in one run.
-# usage: eng/bench.sh quick|full|cluster|raft [rounds] [seconds of each] [word: only parts whose options have it]
+# usage: eng/bench.sh quick|full|go|cluster|raft [rounds] [seconds of each] [word: only parts whose options have it]
 source "$(dirname "$0")/environment.sh"
 
 if [ "${1:-}" != raft ]; then
@@ -48,6 +48,17 @@ clusters() {
     load catch-up --rounds "$rounds"
 }
 
+# With the frames that etcd's Go client sends.
+as_go_client() {
+    local workload
+    for workload in put get get-serializable watch lease-once; do
+        compare "$workload" 4x16 --client go
+    done
+    compare put 1x1 --client go
+    compare put 4x16 --client go --members 3 --through everyone
+    compare get 4x16 --client go --members 3 --through everyone
+}
+
 # Beside DotNext.Net.Cluster under the same front: entries of 300 bytes, one and 64 at a time. Both run on the .NET
 # runtime, so that it is no comparison of compilers, and without code that counts for the JIT's profile.
 raft() {
@@ -86,11 +97,13 @@ case "${1:-quick}" in
         for scenario in memory restart compaction versions deletion lease-end long-transaction long-comparison; do
             load "$scenario" --rounds "$rounds" --seconds "$seconds"
         done
+        as_go_client
         clusters
         ;;
+    go) as_go_client ;;
     cluster) clusters ;;
     raft) raft ;;
-    *) fail "usage: eng/bench.sh quick|full|cluster|raft [rounds] [seconds] [word]" ;;
+    *) fail "usage: eng/bench.sh quick|full|go|cluster|raft [rounds] [seconds] [word]" ;;
 esac
 [ "${#failed[@]}" = 0 ] || fail "${#failed[@]} parts failed:$(printf '\n    %s' "${failed[@]}")"
 say "benchmarks done; the lines are in bench/results"

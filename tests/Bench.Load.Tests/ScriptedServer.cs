@@ -26,6 +26,12 @@ internal sealed class ScriptedServer : IDisposable
 
     public IPEndPoint EndPoint => (IPEndPoint)_listener.LocalEndpoint;
 
+    /// <summary>Pings of the client; none is acknowledged. Read it after <see cref="Dispose"/>.</summary>
+    public int Pings { get; private set; }
+
+    /// <summary>A message without bytes, which ends the stream.</summary>
+    public static byte[] EmptyReply(int stream) => Frame(FrameType.Data, FrameFlags.EndStream, stream, new byte[5]);
+
     /// <summary>A response with HTTP status 200 and these fields, in one frame or split into three.</summary>
     public static byte[] Headers(int stream, bool inPieces, params (string Name, string Value)[] fields)
     {
@@ -82,7 +88,8 @@ internal sealed class ScriptedServer : IDisposable
                 stream.ReadExactly(bytes);
                 FrameHeader.TryRead(bytes, out FrameHeader header);
                 stream.ReadExactly(new byte[header.Length]);
-                if (header.EndsStream)
+                Pings += header.Type == FrameType.Ping ? 1 : 0;
+                if (header.EndsStream && header.Stream != 0)
                 {
                     stream.Write(_answer(header.Stream));
                 }

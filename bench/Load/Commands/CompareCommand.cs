@@ -47,6 +47,7 @@ internal static class CompareCommand
         {
             Members = Members(values),
             Through = values.Through,
+            Client = values.Client,
         };
         if (!reuse && result.Members == 1 && !values.IsUntraced)
         {
@@ -94,7 +95,10 @@ internal static class CompareCommand
     private static Measurement Measured(ClusterProcess server, Values values, WorkloadPlan plan)
     {
         Target target = server.Target(values.Through);
-        SessionOptions options = Session.WarmUp(target, plan, values.Session);
+        SessionOptions options = Session.WarmUp(target, plan, values.Session) with
+        {
+            CountsSystemCalls = !values.IsUntraced,
+        };
         Measurement measurement = Session.Measure(target, plan.Make(), options);
         Screen.Round(server.Name, measurement);
         return measurement;

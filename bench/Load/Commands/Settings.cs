@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Keelson.Bench.Load.Driving;
 using Keelson.Bench.Load.Servers;
+using Keelson.Bench.Load.Transport;
 
 namespace Keelson.Bench.Load.Commands;
 
@@ -34,6 +35,11 @@ internal sealed class Settings
         Description = "the members of a cluster that clients connect to",
     };
 
+    private readonly Option<ClientKind> _client = new("--client")
+    {
+        Description = "lean: only calls, in few writes; go: the frames of etcd's Go client",
+    };
+
     private readonly Option<int> _missed = new("--missed")
     {
         Description = "puts that a follower misses before it catches up (0: 300,000)",
@@ -41,7 +47,7 @@ internal sealed class Settings
 
     private readonly Option<bool> _untraced = new("--untraced")
     {
-        Description = "leave out the extra round in which strace counts durable writes",
+        Description = "do not count durable writes with strace, nor system calls with perf",
     };
 
     private readonly Option<double> _rate = new("--rate") { Description = "calls per second (0: saturate)" };
@@ -51,7 +57,7 @@ internal sealed class Settings
         Option[] all =
         [
             _a, _b, _dataRoot, _results, _keyBytes, _valueBytes, _keys, _shape, _rounds, _seconds, _warmUp,
-            _warmUpOperations, _rate, _members, _through, _missed, _untraced,
+            _warmUpOperations, _rate, _members, _through, _client, _missed, _untraced,
         ];
         foreach (Option option in all)
         {
@@ -81,6 +87,7 @@ internal sealed class Settings
             Rate = line.GetValue(_rate),
             Members = line.GetValue(_members),
             Through = line.GetValue(_through),
+            Client = line.GetValue(_client),
             Missed = line.GetValue(_missed),
             IsUntraced = line.GetValue(_untraced),
         };

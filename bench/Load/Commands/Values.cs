@@ -1,5 +1,6 @@
 using Keelson.Bench.Load.Driving;
 using Keelson.Bench.Load.Servers;
+using Keelson.Bench.Load.Transport;
 using Keelson.Bench.Load.Workloads;
 
 namespace Keelson.Bench.Load.Commands;
@@ -23,6 +24,8 @@ internal sealed record Values
 
     public required Shape Shape { get; init; }
 
+    public required ClientKind Client { get; init; }
+
     public required int Rounds { get; init; }
 
     public required double Seconds { get; init; }
@@ -41,7 +44,7 @@ internal sealed record Values
     /// <summary>0 leaves it to the command.</summary>
     public required int Missed { get; init; }
 
-    /// <summary>No extra round in which strace counts durable writes.</summary>
+    /// <summary>No counting of durable writes by strace, nor of system calls by perf.</summary>
     public required bool IsUntraced { get; init; }
 
     public int MembersOfCluster => Members > 0 ? Members : 3;
@@ -51,6 +54,7 @@ internal sealed record Values
     public SessionOptions Session => new()
     {
         Shape = Shape,
+        Client = Client,
         Rate = Rate,
         Seconds = Seconds,
         WarmUpSeconds = WarmUpSeconds,

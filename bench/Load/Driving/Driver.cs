@@ -230,7 +230,7 @@ internal sealed class Driver : IStreamHandler, IDisposable
         for (int index = 0; index < _options.Shape.Connections; index++)
         {
             IReadOnlyList<IPEndPoint> servers = _options.Target.EndPoints;
-            GrpcConnection connection = new(servers[index % servers.Count], this);
+            GrpcConnection connection = new(servers[index % servers.Count], this, _options.Client);
             _connections.Add(connection);
             _wantsOutput.Add(false);
             _poller.Watch(connection.Socket, index);

@@ -1,3 +1,5 @@
+using Keelson.Bench.Load.Transport;
+
 namespace Keelson.Bench.Load.Driving;
 
 /// <summary>Where and how to drive.</summary>
@@ -6,6 +8,8 @@ internal sealed record DriverOptions
     public required Target Target { get; init; }
 
     public required Shape Shape { get; init; }
+
+    public ClientKind Client { get; init; }
 
     /// <summary>Calls per second over all connections; 0 saturates.</summary>
     public double Rate { get; init; }

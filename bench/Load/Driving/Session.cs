@@ -36,16 +36,19 @@ internal static class Session
         CounterSample countedBefore = CounterSample.Take(server);
         ProcessSample[] before = Sample(server);
         ProcessSample clientBefore = ProcessSample.Take(Environment.ProcessId);
+        var switchesBefore = ThreadSwitches.Take(server.Processes);
         double machineBefore = ProcessSample.MachineCpuSeconds();
         long operationsBefore = driver.Completed;
         driver.Record();
         during?.Invoke();
         (ProcessSample[] after, long completed) = WaitForWindow(server, driver, options, before);
+        (long wakeUps, long switches) = ThreadSwitches.Take(server.Processes).Since(switchesBefore);
         double machineSeconds = ProcessSample.MachineCpuSeconds() - machineBefore;
         double clientSeconds = ProcessSample.Take(Environment.ProcessId).CpuSeconds - clientBefore.CpuSeconds;
         CounterSample countedAfter = CounterSample.Take(server);
         long operations = completed - operationsBefore;
         driver.StopRecording();
+        double? systemCalls = options.CountsSystemCalls ? CountSystemCalls(server, driver) : null;
         driver.Stop();
         if (operations == 0)
         {
@@ -61,6 +64,9 @@ internal static class Session
             LogSyncsPerOperation = (countedAfter.LogSyncs - countedBefore.LogSyncs) / operations,
             CommitsPerOperation = (countedAfter.Commits - countedBefore.Commits) / operations,
             DeviceBytesPerOperation = (countedAfter.DeviceBytes - countedBefore.DeviceBytes) / (double)operations,
+            SystemCallsPerOperation = systemCalls,
+            WakeUpsPerOperation = wakeUps / (double)operations,
+            SwitchesPerOperation = switches / (double)operations,
             LeaderChanges = countedAfter.LeaderChanges - countedBefore.LeaderChanges,
             FailedCalls = driver.FailedCalls.Count,
             FirstFailure = driver.FailedCalls.First,
@@ -148,7 +154,23 @@ internal static class Session
     }
 
     private static DriverOptions Drive(Target server, SessionOptions options) =>
-        new() { Target = server, Shape = options.Shape, Rate = options.Rate, FailedCallsMax = FailedCallsMax };
+        new()
+        {
+            Target = server,
+            Shape = options.Shape,
+            Client = options.Client,
+            Rate = options.Rate,
+            FailedCallsMax = FailedCallsMax,
+        };
+
+    /// <summary>Outside the timed window, since counting slows each call a little.</summary>
+    private static double? CountSystemCalls(Target server, Driver driver)
+    {
+        (long began, long before) = (Stopwatch.GetTimestamp(), driver.Completed);
+        double? callsPerSecond = SystemCallRate.TryMeasure(server.Processes);
+        long operations = driver.Completed - before;
+        return operations == 0 ? null : callsPerSecond * Stopwatch.GetElapsedTime(began).TotalSeconds / operations;
+    }
 
     private static ProcessSample[] Sample(Target server) => [.. server.Processes.Select(ProcessSample.Take)];
 

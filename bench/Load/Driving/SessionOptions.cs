@@ -1,3 +1,5 @@
+using Keelson.Bench.Load.Transport;
+
 namespace Keelson.Bench.Load.Driving;
 
 /// <summary>How long to warm up and to measure.</summary>
@@ -5,8 +7,13 @@ internal sealed record SessionOptions
 {
     public required Shape Shape { get; init; }
 
+    public ClientKind Client { get; init; }
+
     /// <summary>Calls per second; 0 saturates.</summary>
     public double Rate { get; init; }
+
+    /// <summary>Whether the load goes on for a second after the window, in which system calls are counted.</summary>
+    public bool CountsSystemCalls { get; init; }
 
     public double Seconds { get; init; } = 5;
 

@@ -1,4 +1,5 @@
 using Keelson.Bench.Load.Servers;
+using Keelson.Bench.Load.Transport;
 using Keelson.Bench.Load.Workloads;
 
 namespace Keelson.Bench.Load.Reports;
@@ -24,6 +25,8 @@ internal sealed record CompareResult
 
     /// <summary>Which of them clients connected to.</summary>
     public Route Through { get; init; }
+
+    public ClientKind Client { get; init; }
 
     public required string A { get; init; }
 
@@ -56,6 +59,9 @@ internal sealed record CompareResult
             Compare("p99.9 us", item => item.P999Micros),
             Compare("anonymous memory MB", item => item.AnonymousMegabytes),
         ];
+        AddWhereKnown("system calls/op", item => item.SystemCallsPerOperation);
+        AddWhereKnown("wake-ups/op", item => item.WakeUpsPerOperation);
+        AddWhereKnown("context switches/op", item => item.SwitchesPerOperation);
         if (rounds.A.Concat(rounds.B).All(item => item.WrittenBytesPerOperation > 0))
         {
             comparisons.Add(Compare("written bytes/op, charged", item => item.WrittenBytesPerOperation));

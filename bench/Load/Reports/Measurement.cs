@@ -34,6 +34,15 @@ internal sealed record Measurement
     /// <summary>Commits of its database by the server's own metric.</summary>
     public double? CommitsPerOperation { get; init; }
 
+    /// <summary>Null if they were not counted.</summary>
+    public double? SystemCallsPerOperation { get; init; }
+
+    /// <summary>How often a thread of the server slept and was woken.</summary>
+    public double? WakeUpsPerOperation { get; init; }
+
+    /// <summary>Context switches: the wake-ups, and the times that a thread was preempted.</summary>
+    public double? SwitchesPerOperation { get; init; }
+
     /// <summary>Leaders that followed each other in the window; null when the server does not count them.</summary>
     public double? LeaderChanges { get; init; }
 

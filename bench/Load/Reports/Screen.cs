@@ -1,4 +1,5 @@
 using System.Globalization;
+using Keelson.Bench.Load.Transport;
 using Spectre.Console;
 
 namespace Keelson.Bench.Load.Reports;
@@ -55,6 +56,7 @@ internal static class Screen
         Table table = new Table().Title(Markup.Escape(
             $"{result.Workload} {result.Shape}, {result.KeyBytes}/{result.ValueBytes} B, {result.Keys:N0} keys, "
             + (result.Rate > 0 ? $"{result.Rate:N0}/s" : "saturated")
+            + (result.Client == ClientKind.Go ? ", as Go's client" : "")
             + (result.Members > 1 ? $", {result.Members} members, through {result.Through}".ToLowerInvariant() : "")));
         table.AddColumns(
             "median of rounds", Markup.Escape(result.A), Markup.Escape(result.B), "better by", "range", "verdict");

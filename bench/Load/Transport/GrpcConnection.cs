@@ -25,7 +25,11 @@ internal sealed class GrpcConnection : IDisposable
     // What every peer accepts without saying so (RFC 9113, section 6.5.2).
     private const int SendFrameBytesMax = 16_384;
 
+    // grpc-go stops collecting frames for a write once it has this many bytes (controlbuf.go, minBatchSize).
+    private const int GoWriteBytes = 1000;
+
     private readonly IStreamHandler _handler;
+    private readonly ClientKind _client;
     private readonly HeaderEncoder _headers;
     private readonly HeaderBlocks _inbound = new();
     private readonly OutputBuffer _output = new();
@@ -39,11 +43,14 @@ internal sealed class GrpcConnection : IDisposable
     private long _sendWindow = DefaultWindowBytes;
     private long _streamSendWindow = DefaultWindowBytes;
     private long _received;
+    private int _unflushedBytes;
+    private bool _isPinging;
 
-    public GrpcConnection(IPEndPoint server, IStreamHandler handler)
+    public GrpcConnection(IPEndPoint server, IStreamHandler handler, ClientKind client = ClientKind.Lean)
     {
+        _client = client;
         _handler = handler;
-        _headers = new HeaderEncoder(server.ToString());
+        _headers = new HeaderEncoder(server.ToString(), client);
         Socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         Socket.Connect(server);
         Socket.Blocking = false;
@@ -79,6 +86,11 @@ internal sealed class GrpcConnection : IDisposable
         byte[] block = _headers.Encode(method.Path);
         block.CopyTo(Frame(new FrameHeader(block.Length, FrameType.Headers, FrameFlags.EndHeaders, stream)));
         Data(stream, state, message, method.IsStream ? FrameFlags.None : FrameFlags.EndStream);
+        if (_client == ClientKind.Go && _unflushedBytes >= GoWriteBytes)
+        {
+            Flush();
+        }
+
         return stream;
     }
 
@@ -101,7 +113,11 @@ internal sealed class GrpcConnection : IDisposable
     }
 
     /// <summary>Sends what has gathered; true when the socket took all of it.</summary>
-    public bool Flush() => _output.Flush(Socket);
+    public bool Flush()
+    {
+        _unflushedBytes = 0;
+        return _output.Flush(Socket);
+    }
 
     /// <summary>Reads once and reports what arrived.</summary>
     public void Receive()
@@ -141,6 +157,7 @@ internal sealed class GrpcConnection : IDisposable
     private Span<byte> Frame(FrameHeader header)
     {
         Span<byte> room = _output.Append(FrameHeader.Bytes + header.Length);
+        _unflushedBytes += room.Length;
         header.Write(room);
         return room[FrameHeader.Bytes..];
     }
@@ -259,6 +276,9 @@ internal sealed class GrpcConnection : IDisposable
             case FrameType.Ping when !header.Flags.HasFlag(FrameFlags.Ack):
                 payload.CopyTo(Frame(new FrameHeader(payload.Length, FrameType.Ping, FrameFlags.Ack, 0)));
                 break;
+            case FrameType.Ping:
+                _isPinging = false;
+                break;
             case FrameType.WindowUpdate:
                 OnWindowUpdate(header.Stream, BinaryPrimitives.ReadInt32BigEndian(payload) & int.MaxValue);
                 break;
@@ -283,10 +303,17 @@ internal sealed class GrpcConnection : IDisposable
     private void OnData(FrameHeader header, ReadOnlySpan<byte> payload)
     {
         _received += header.Length;
-        if (_received > ReceiveWindowBytes / 2)
+        bool pings = _client == ClientKind.Go && !_isPinging && _received > 0;
+        if (pings || _received > ReceiveWindowBytes / 2)
         {
             WindowUpdate(0, _received);
             _received = 0;
+        }
+
+        if (pings)
+        {
+            _isPinging = true;
+            Frame(new FrameHeader(sizeof(long), FrameType.Ping, FrameFlags.None, 0)).Clear();
         }
 
         if (!_streams.TryGetValue(header.Stream, out StreamState? state))

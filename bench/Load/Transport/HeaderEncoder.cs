@@ -20,10 +20,12 @@ internal sealed class HeaderEncoder
     private readonly List<(string Name, string Value)> _table = [];
     private readonly Dictionary<string, byte[]> _blocks = new(StringComparer.Ordinal);
     private readonly string _authority;
+    private readonly ClientKind _client;
     private int _tableBytes;
 
-    public HeaderEncoder(string authority)
+    public HeaderEncoder(string authority, ClientKind client = ClientKind.Lean)
     {
+        _client = client;
         _authority = authority;
     }
 
@@ -41,6 +43,12 @@ internal sealed class HeaderEncoder
         Field(block, ":authority", _authority);
         Field(block, "content-type", "application/grpc");
         Field(block, "te", "trailers");
+        if (_client == ClientKind.Go)
+        {
+            Field(block, "user-agent", "grpc-go/1.64.0");
+            Field(block, "client-api-version", "3.5");
+        }
+
         byte[] encoded = [.. block];
         if (_table.Count == before)
         {

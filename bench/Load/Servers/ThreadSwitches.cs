@@ -1,0 +1,37 @@
+namespace Keelson.Bench.Load.Servers;
+
+/// <summary>
+/// The context switches of each thread of some processes (proc(5)). A voluntary one is a sleep, and so a wake-up.
+/// </summary>
+internal sealed class ThreadSwitches(Dictionary<string, (long Voluntary, long Forced)> threads)
+{
+    public static ThreadSwitches Take(IEnumerable<int> processes)
+    {
+        Dictionary<string, (long, long)> threads = [];
+        foreach (string thread in processes.SelectMany(static one => Directory.GetDirectories($"/proc/{one}/task")))
+        {
+            try
+            {
+                string status = File.ReadAllText(Path.Combine(thread, "status"));
+                threads[thread] = (
+                    ProcessSample.ParseField(status, "voluntary_ctxt_switches:"),
+                    ProcessSample.ParseField(status, "nonvoluntary_ctxt_switches:"));
+            }
+            catch (IOException)
+            {
+                // The thread has ended.
+            }
+        }
+
+        return new ThreadSwitches(threads);
+    }
+
+    /// <summary>What threads did that have ended meanwhile is missing.</summary>
+    public (long WakeUps, long Switches) Since(ThreadSwitches before)
+    {
+        long voluntary = threads.Sum(one => one.Value.Voluntary - before.Of(one.Key).Voluntary);
+        return (voluntary, voluntary + threads.Sum(one => one.Value.Forced - before.Of(one.Key).Forced));
+    }
+
+    private (long Voluntary, long Forced) Of(string thread) => threads.GetValueOrDefault(thread);
+}
