@@ -10,7 +10,7 @@ internal static class DeleteBody
 {
     public static async ValueTask<ApiResult<DeleteOptions>> ReadAsync(ApiCall call)
     {
-        ApiResult<PooledBuffer> body = await RequestBody.ReadAsync(call.Http, call.Cancellation);
+        ApiResult<PooledBuffer> body = await call.ReadBodyAsync();
         if (!body.IsOK)
         {
             return body.Error;
