@@ -24,10 +24,10 @@ mkdir -p "$logs"
 # time, which protects from attackers (W^X).
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400
 
-# Simulation, Compatibility, Fuzz, Chaos and Package take minutes or need real peers: not part of the quick gate.
+# Simulation, Compatibility, Fuzz, Chaos, Cli and Package take minutes or need real peers: not in the quick gate.
 is_quick() {
     case "$1" in
-        */Chaos.Tests/* | */Package.Tests/*) return 1 ;;
+        */Chaos.Tests/* | */Cli.Tests/* | */Package.Tests/*) return 1 ;;
         *.Tests.csproj | *Keelson.Architecture.csproj) return 0 ;;
         *) return 1 ;;
     esac

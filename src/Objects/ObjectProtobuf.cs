@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Keelson.Objects.Json;
 using Keelson.Objects.Protobuf;
+using Keelson.Objects.Tables;
 
 namespace Keelson.Objects;
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 namespace Keelson.ApiServer.Tests;
 
 /// <summary>Goal: a truncated list never looks complete, in any format.</summary>
+[Category("Long")]
 public sealed class CutListTests
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";

@@ -9,6 +9,7 @@ namespace Keelson.ApiServer.Tests;
 /// <summary>
 /// Goal: every malformed request gets a Status that explains the error, and the next request is served.
 /// </summary>
+[Category("Long")]
 public sealed class HostileRequestTests
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";

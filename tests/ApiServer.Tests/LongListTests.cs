@@ -8,6 +8,7 @@ using Keelson.StoreServer;
 namespace Keelson.ApiServer.Tests;
 
 /// <summary>Goal: clients can read lists of any length, in every format.</summary>
+[Category("Long")]
 public sealed class LongListTests
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";

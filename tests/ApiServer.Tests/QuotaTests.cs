@@ -11,6 +11,7 @@ namespace Keelson.ApiServer.Tests;
 /// Goal: quotas and limit ranges refuse in Kubernetes' words, and no number of clients and servers exceeds a quota. No
 /// controller runs: the tests write the first status.
 /// </summary>
+[Category("Long")]
 public sealed class QuotaTests
 {
     private TestApiServer _server = null!;

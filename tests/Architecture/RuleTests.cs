@@ -111,6 +111,8 @@ public sealed class RuleTests
     [TestCase("src/Objects/Tables/A.cs", "using Keelson.Objects.Protobuf; class A { }", "")]
     [TestCase("src/Objects/Tables/A.cs", "using Keelson.Objects.Owners; class A { }", "floor")]
     [TestCase("src/Objects/Owners/A.cs", "using Keelson.Objects.Selection; class A { }", "floor")]
+    [TestCase("src/Objects/Codecs/A.cs", "using Keelson.Objects.Tables; class A { }", "floor")]
+    [TestCase("src/Rpc/Server/Connections/A.cs", "using Keelson.Rpc.Server.Http2; class A { }", "floor")]
     [TestCase("src/Rpc/Framing/A.cs", "using Keelson.Rpc.Server; class A { }", "floor")]
     [TestCase("src/Raft/Log/A.cs", "using Keelson.Raft.Messages; class A { }", "floor")]
     public void Floor_Sample_IsJudged(string path, string text, string rule)

@@ -44,6 +44,7 @@ public sealed class LimitTests
         Assert.That(OnSmallStack(() => Sample.Environment.Compile(source).Error), Does.Contain(error));
 
     [TestCaseSource(nameof(TooExpensive))]
+    [Category("Long")]
     public void Evaluation_ThatWouldNotEnd_IsStopped(string source)
     {
         // With a tenth of the work, so that the test is quick.

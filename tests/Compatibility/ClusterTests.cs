@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Keelson.Compatibility.Processes;
@@ -25,6 +27,17 @@ public sealed partial class ClusterTests
         }
 
         Assert.That(ours, Is.EqualTo(theirs));
+    }
+
+    [Test]
+    public void Start_WhenAnotherProgramTookAPort_ChoosesAgain()
+    {
+        string[] peers = ClusterProcesses.FreeEndpoints(2);
+        string taken = peers[1];
+        using var other = new TcpListener(IPEndPoint.Parse(taken));
+        other.Start();
+        using ClusterProcesses cluster = ClusterProcesses.StartKeelson(peers);
+        Assert.That(cluster.Etcdctl("member", "list").Output, Does.Contain(peers[1]).And.Not.Contain(taken));
     }
 
     [Test]

@@ -38,7 +38,7 @@ public sealed class LeaderlessCallsTests
     }
 
     private static async Task<SortedDictionary<string, string>> RunAsync(
-        Func<IReadOnlyList<string>, ClusterProcesses> start)
+        Func<string[], ClusterProcesses> start)
     {
         using ClusterProcesses cluster = start(ClusterProcesses.FreeEndpoints(3));
         using var connection = new EtcdConnection(cluster.Endpoints[0]);

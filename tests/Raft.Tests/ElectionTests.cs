@@ -181,6 +181,7 @@ public sealed class ElectionTests
     }
 
     [Test]
+    [Category("Long")]
     public void Point24_ClocksThatDrift_DoNotAffectSafety()
     {
         for (ulong seed = 1; seed <= 30; seed++)

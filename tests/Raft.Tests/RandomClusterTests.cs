@@ -4,6 +4,7 @@ using Keelson.Raft.Tests.Cluster;
 namespace Keelson.Raft.Tests;
 
 /// <summary>For many seeds, all safety properties hold after every event, and the cluster works in the end.</summary>
+[Category("Long")]
 public sealed class RandomClusterTests
 {
     [Test]

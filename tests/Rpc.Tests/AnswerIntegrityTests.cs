@@ -13,6 +13,7 @@ public sealed class AnswerIntegrityTests
     private static readonly int[] Sizes = [1, 1023, 1025, 4096, 4097, 65_537, 300_000, 1_100_000, 3_000_000];
 
     [Test]
+    [Category("Long")]
     public async Task Answers_OfManySizesAtOnce_HaveTheirChecksums(
         [Values("1.1", "2.0")] string version, [Values("http", "https")] string scheme)
     {

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Keelson.ApiServer.Requests;
-using Keelson.Objects.Custom;
 using Keelson.Objects.Owners;
 using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
 
 namespace Keelson.ApiServer.Managers;
 

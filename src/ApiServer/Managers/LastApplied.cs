@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
-using Keelson.Objects.Custom;
 using Keelson.Objects.Json;
 using Keelson.Objects.Owners;
 using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
 
 namespace Keelson.ApiServer.Managers;
 

@@ -2,10 +2,10 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Objects.ApiextensionsV1;
-using Keelson.Objects.Custom;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
 
 namespace Keelson.ApiServer.OpenApi;
 

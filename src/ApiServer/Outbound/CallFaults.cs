@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using Keelson.Objects.ApiregistrationV1;
-using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Outbound;
 

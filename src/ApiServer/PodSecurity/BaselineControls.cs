@@ -1,5 +1,4 @@
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.Rules;
 using static Keelson.ApiServer.PodSecurity.CheckedPod;
 
 namespace Keelson.ApiServer.PodSecurity;

@@ -2,6 +2,7 @@ using Keelson.ApiServer.Resources;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Protobuf;
+using Keelson.Objects.Tables;
 
 namespace Keelson.ApiServer.Representations;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
 using Keelson.Objects.Json;
-using Keelson.Objects.Rules;
 using SharpYaml;
 using SharpYaml.Events;
 

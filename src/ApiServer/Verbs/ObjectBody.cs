@@ -3,7 +3,6 @@ using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
-using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Verbs;
 

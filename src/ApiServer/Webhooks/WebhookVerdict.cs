@@ -4,7 +4,6 @@ using Keelson.Objects.AdmissionV1;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Patches;
-using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Webhooks;
 

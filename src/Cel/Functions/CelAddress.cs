@@ -1,6 +1,5 @@
 using Keelson.Cel.Costs;
 using Keelson.Objects;
-using Keelson.Objects.Rules;
 using static Keelson.Cel.Functions.Overload;
 using T = Keelson.Cel.Types.CelType;
 

@@ -1,6 +1,5 @@
 using Keelson.Cel.Costs;
 using Keelson.Objects;
-using Keelson.Objects.Rules;
 using static Keelson.Cel.Functions.Overload;
 using K = Keelson.Cel.Costs.KubernetesPrices;
 using T = Keelson.Cel.Types.CelType;

@@ -1,5 +1,5 @@
 using Keelson.Cel.Costs;
-using Keelson.Objects.Rules;
+using Keelson.Objects;
 using static Keelson.Cel.Functions.Overload;
 using T = Keelson.Cel.Types.CelType;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Keelson.Cel.Costs;
-using Keelson.Objects.Rules;
+using Keelson.Objects;
 using static Keelson.Cel.Functions.Overload;
 using T = Keelson.Cel.Types.CelType;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.Objects.Rules;
+using Keelson.Objects;
 
 namespace Keelson.Cel.Functions;
 

@@ -1,4 +1,5 @@
-using Keelson.Objects.Rules;
+using Keelson.Objects;
+
 using static Keelson.Cel.Functions.Overload;
 using T = Keelson.Cel.Types.CelType;
 

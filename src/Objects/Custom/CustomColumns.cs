@@ -1,6 +1,7 @@
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.Columns;
 using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
 
 namespace Keelson.Objects.Custom;
 

@@ -1,4 +1,5 @@
 using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
 
 namespace Keelson.Objects.Custom;
 

@@ -357,7 +357,7 @@ public ref struct JsonObjectReader
     {
         string found = _json.TokenType switch
         {
-            JsonTokenType.String => $"the string {Rules.GoStrings.Quote(Shorten(_json.GetString()!))}",
+            JsonTokenType.String => $"the string {GoStrings.Quote(Shorten(_json.GetString()!))}",
             JsonTokenType.Number => "the number " + Shorten(System.Text.Encoding.ASCII.GetString(_json.ValueSpan)),
             JsonTokenType.True => "true",
             JsonTokenType.False => "false",

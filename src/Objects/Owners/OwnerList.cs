@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
-using Keelson.Objects.Rules;
 
 namespace Keelson.Objects.Owners;
 

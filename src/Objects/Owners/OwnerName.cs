@@ -1,5 +1,4 @@
 using Keelson.Objects.MetaV1;
-using Keelson.Objects.Rules;
 
 namespace Keelson.Objects.Owners;
 

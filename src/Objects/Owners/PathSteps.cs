@@ -2,10 +2,8 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
-using Keelson.Objects.Custom;
 using Keelson.Objects.Json;
 using Keelson.Objects.Patches;
-using Keelson.Objects.Rules;
 using Keelson.Objects.Schemas;
 
 namespace Keelson.Objects.Owners;

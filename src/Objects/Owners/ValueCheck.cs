@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Keelson.Objects.Rules;
 using Keelson.Objects.Schemas;
 
 namespace Keelson.Objects.Owners;

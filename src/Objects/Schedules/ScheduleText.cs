@@ -1,5 +1,4 @@
 using System.Buffers;
-using Keelson.Objects.Rules;
 
 namespace Keelson.Objects.Schedules;
 

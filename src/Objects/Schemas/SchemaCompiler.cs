@@ -1,5 +1,4 @@
 using Keelson.Objects.ApiextensionsV1;
-using Keelson.Objects.Custom;
 using Keelson.Objects.Patches;
 
 namespace Keelson.Objects.Schemas;

@@ -1,5 +1,3 @@
-using Keelson.Objects.Protobuf;
-
 namespace Keelson.Objects.Tables;
 
 /// <summary>

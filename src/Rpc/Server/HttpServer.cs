@@ -1,6 +1,6 @@
 using System.Net;
-using Keelson.Rpc.Http2;
 using Keelson.Rpc.Server.Connections;
+using Keelson.Rpc.Server.Http2;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

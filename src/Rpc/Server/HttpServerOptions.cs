@@ -58,4 +58,7 @@ public record HttpServerOptions
     public IConnectionObserver? ConnectionObserver { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Whether responses wait for the end of a send group. Only gRPC's are written in such groups.</summary>
+    internal virtual bool JoinsSendGroups => false;
 }

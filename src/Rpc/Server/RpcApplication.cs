@@ -1,5 +1,5 @@
 using Keelson.Rpc.Framing;
-using Keelson.Rpc.Http2;
+using Keelson.Rpc.Server.Http2;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Abstractions;
 using Microsoft.AspNetCore.Http;

@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Rpc.Framing;
-using Keelson.Rpc.Http2;
 using Keelson.Rpc.Server.Connections;
+using Keelson.Rpc.Server.Http2;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;

@@ -16,4 +16,6 @@ public sealed record RpcServerOptions : HttpServerOptions
 
     /// <summary>Checks each gRPC call before its handler; null admits all.</summary>
     public ICallGate? Gate { get; init; }
+
+    internal override bool JoinsSendGroups => true;
 }

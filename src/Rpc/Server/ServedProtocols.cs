@@ -1,4 +1,4 @@
-using Keelson.Rpc.Http2;
+using Keelson.Rpc.Server.Http2;
 using Microsoft.AspNetCore.Connections;
 
 namespace Keelson.Rpc.Server;

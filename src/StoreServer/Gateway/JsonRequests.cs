@@ -17,7 +17,10 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
     /// <summary>Why there are no more messages, unless the body simply ended.</summary>
     public RpcStatus Fault { get; private set; } = RpcStatus.OK;
 
-    /// <summary>Ends a read that waits, with an exception.</summary>
+    /// <summary>
+    /// Ends the wait for a request, with an exception. The read itself goes on: cancelling it would abort a WebSocket
+    /// before the status is sent.
+    /// </summary>
     public CancellationToken Cancellation { get; init; }
 
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync()
@@ -26,7 +29,7 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
         long examined = 0;
         while (Fault.IsOK)
         {
-            ReadResult read = await body.ReadAsync(Cancellation);
+            ReadResult read = await body.ReadAsync().AsTask().WaitAsync(Cancellation);
             ReadOnlySequence<byte> buffer = read.Buffer;
             long end = FindEnd(buffer.Slice(examined), ref boundary);
             ReadOnlySequence<byte> value = end >= 0 ? buffer.Slice(0, examined + end) : buffer;

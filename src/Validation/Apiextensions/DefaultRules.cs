@@ -1,5 +1,4 @@
 using System.Text;
-using Keelson.Objects.Custom;
 using Keelson.Objects.Json;
 using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;

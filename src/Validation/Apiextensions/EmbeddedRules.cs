@@ -1,5 +1,4 @@
 using System.Text;
-using Keelson.Objects.Custom;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Patches;

@@ -1,4 +1,3 @@
-using Keelson.Objects.Custom;
 using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
 

@@ -1,6 +1,7 @@
 namespace Keelson.ApiServer.Tests.Access;
 
 /// <summary>Goal: programs that serve an API of their own learn who signs the certificates of clients.</summary>
+[Category("Long")]
 public sealed class AuthenticationTrustTests
 {
     [Test]

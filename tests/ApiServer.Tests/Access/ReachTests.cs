@@ -9,6 +9,7 @@ namespace Keelson.ApiServer.Tests.Access;
 /// Goal: no request reads or writes more than its user may. Users have a permission in one namespace. Every combination
 /// of method, path, query and body is tried, and the responses and the store show what it reached.
 /// </summary>
+[Category("Long")]
 public sealed class ReachTests
 {
     private const string Initial = "allowWatchBookmarks=1&sendInitialEvents=1&resourceVersionMatch=NotOlderThan";

@@ -9,6 +9,7 @@ using static Keelson.ApiServer.Tests.Addresses.TestServices;
 namespace Keelson.ApiServer.Tests.Addresses;
 
 /// <summary>Goal: what a store holds when a server starts, or after one has failed, is put in order.</summary>
+[Category("Long")]
 public sealed class StoredServiceTests
 {
     private const string Twin = "'type':'NodePort','clusterIP':'10.96.0.9','ports':[{'port':80,'nodePort':30001}]";

@@ -8,6 +8,7 @@ using static Keelson.ApiServer.Tests.Encryption.TestKeys;
 namespace Keelson.ApiServer.Tests.Encryption;
 
 /// <summary>Goal: a plugin is asked seldom, its key is followed, and its trouble stays with what needs it.</summary>
+[Category("Long")]
 internal sealed class KmsTests
 {
     private const string Space = "/api/v1/namespaces/default";

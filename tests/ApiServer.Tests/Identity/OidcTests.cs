@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.ApiServer.Tests.Identity;
 
 /// <summary>Goal: ID tokens give the user that the configuration says, and only true ones do.</summary>
+[Category("Long")]
 internal sealed class OidcTests
 {
     private const string Head = "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\n";

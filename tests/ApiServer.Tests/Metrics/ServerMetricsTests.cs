@@ -5,6 +5,7 @@ using Keelson.StoreServer.Tests.Metrics;
 namespace Keelson.ApiServer.Tests.Metrics;
 
 /// <summary>Goal: metrics are correct and only visible to authorized users.</summary>
+[Category("Long")]
 public sealed class ServerMetricsTests
 {
     private const string Maps = "/api/v1/namespaces/default/configmaps";

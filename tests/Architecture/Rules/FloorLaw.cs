@@ -42,25 +42,25 @@ internal static class FloorLaw
             ["Cri", "Images", "Nodes", "Volumes"], ["Workers"], ["Eviction", "Static"], ["Stats"], ["Serving"],
             [Floors.Top], ["Simulated"]),
         new("Keelson.Objects",
-            ["CsiNames.cs", "IntOrString.cs", "Names.cs", "NetworkAddress.cs", "NodeDirectories.cs", "Quantity.cs",
-                "QuantityFormat.cs", "QuantityText.cs", "Seconds.cs"],
-            ["ApiextensionsV1", "Codecs", "Columns", "Custom", "Defaults", "Json", "MetricsV1beta1", "Patches",
-                "Protobuf", "Rules", "Schemas", "Tables", Floors.Top],
+            ["CsiNames.cs", "GoStrings.cs", "IntOrString.cs", "Names.cs", "NetworkAddress.cs", "NodeDirectories.cs",
+                "Quantity.cs", "QuantityFormat.cs", "QuantityText.cs", "Seconds.cs"],
+            ["Json"], ["Protobuf"], ["Codecs"], ["ApiextensionsV1", "MetricsV1beta1", "Rules", "Tables"], ["Patches"],
+            ["Columns", "Defaults", "Schemas"], ["Custom"], [Floors.Top],
             ["AppliedJson.cs", "Credentials", "Owners", "PodResources.cs", "QosClass.cs", "Schedules", "Selection"],
             ["Quotas"])
         {
-            // A document knows the description of its kind, which knows how such documents are read, shown and checked.
-            SharedFloorOf = Floors.Top,
+            // The public base classes of all kinds, which the folders read, show and check.
+            SharesTop = true,
         },
         new("Keelson.Raft",
             ["ForwardedProposal.cs"], ["Log", "Membership", "Replication"], ["Forwarding", "Messages"], [Floors.Top]),
         new("Keelson.Rpc",
             ["IMessageReader.cs", "IMessageWriter.cs", "RpcCall.cs", "RpcResult.cs", "RpcStatus.cs", "StatusCode.cs"],
-            ["Certificates", "Framing", "Health", "Metrics"], ["Http2", "Server"], [Floors.Top])
-        {
-            // The server starts connections of HTTP/2, which use its options and its memory.
-            SharedFloorOf = "Server",
-        },
+            ["Certificates", "Framing", "Health", "Metrics"], ["Server"], [Floors.Top]),
+        new("Keelson.Rpc.Server",
+            ["AdmissionGate.cs", "AnswerMemory.cs", "HostHeaderEncoding.cs", "Http2Error.cs", "Http2Exception.cs",
+                "HttpServerOptions.cs", "IConnectionObserver.cs", "ListenAddress.cs", "UnixSocket.cs"],
+            ["Connections", "Headers"], ["Http2"], [Floors.Top]),
         new("Keelson.StoreServer",
             ["Logging"], ["Options", "Replication"], ["CatchUp", "Certificates", "Metrics"], ["Peers"],
             ["Membership"], ["Access", "Discovery"], ["Serving", "Takeover"], ["Gateway"], ["KeysV2"],

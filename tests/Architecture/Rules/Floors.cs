@@ -10,8 +10,8 @@ internal sealed class Floors(string name, params string[][] levels)
 
     public string Namespace => name;
 
-    /// <summary>A place on the one floor whose places may use each other; null if there is no such floor.</summary>
-    public string? SharedFloorOf { get; init; }
+    /// <summary>Whether every folder may use the files on <see cref="Top"/>.</summary>
+    public bool SharesTop { get; init; }
 
     public bool Hold(SourceFile file) =>
         file.Path.StartsWith("src/", StringComparison.Ordinal)
@@ -35,9 +35,8 @@ internal sealed class Floors(string name, params string[][] levels)
     public bool MayUse(string user, string used) =>
         user == used
         || FloorOf(used) < FloorOf(user)
-        || (FloorOf(used) == FloorOf(user) && ((IsFile(user) && IsFile(used)) || IsOnSharedFloor(user)));
-
-    private bool IsOnSharedFloor(string place) => SharedFloorOf is { } shared && FloorOf(shared) == FloorOf(place);
+        || (FloorOf(used) == FloorOf(user) && IsFile(user) && IsFile(used))
+        || (SharesTop && used is Top && !IsFile(user));
 
     private static bool IsFile(string place) => place.Length == 0 || place.EndsWith(".cs", StringComparison.Ordinal);
 

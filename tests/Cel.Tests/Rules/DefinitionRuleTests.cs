@@ -54,6 +54,7 @@ public sealed class DefinitionRuleTests
         Is.EqualTo("s.properties[v].default: Invalid value: \"integer\": failed rule: oldSelf.hasValue()"));
 
     [Test]
+    [Category("Long")]
     public void Rules_ThatTakeLongToCompile_AreNotAllCompiled()
     {
         string rule =

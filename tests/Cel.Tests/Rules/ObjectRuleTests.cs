@@ -73,6 +73,7 @@ public sealed class ObjectRuleTests
 
     [TestCase(1, 1000, "no further validation rules will be run due to call cost exceeds limit for rule")]
     [TestCase(30, 300, "validation failed due to running out of cost budget, no further validation rules will be run")]
+    [Category("Long")]
     public void Rules_ThatCostTooMuch_EndTheCheck(int lists, int length, string expected)
     {
         const string Schema = "{`type`:`array`,`items`:{`type`:`array`,`items`:{`type`:`integer`},"

@@ -9,6 +9,7 @@ namespace Keelson.Compatibility.Processes;
 internal sealed partial class ClusterProcesses : IDisposable
 {
     private const string ReadyLine = "ready to serve client requests";
+    private const int StartsMax = 3;
 
     private readonly string _directory =
         Directory.CreateTempSubdirectory("keelson-cluster-").FullName;
@@ -46,30 +47,30 @@ internal sealed partial class ClusterProcesses : IDisposable
     public static string[] FreeEndpoints(int count) =>
         [.. Enumerable.Range(0, count).Select(static _ => $"{IPAddress.Loopback}:{LoopbackPort.FindFree()}")];
 
-    public static ClusterProcesses StartKeelson(IReadOnlyList<string> peers) => StartKeelson(peers, []);
+    public static ClusterProcesses StartKeelson(string[] peers) => StartKeelson(peers, []);
 
     /// <param name="peers">Where the members listen for each other.</param>
     /// <param name="flags">Further flags of all members.</param>
-    public static ClusterProcesses StartKeelson(IReadOnlyList<string> peers, string[] flags) =>
-        Start(new ClusterProcesses(PeerPrograms.Keelson(["store", .. flags]), peers), peers.Count);
+    public static ClusterProcesses StartKeelson(string[] peers, string[] flags) =>
+        Start(peers, peers.Length, () => new ClusterProcesses(PeerPrograms.Keelson(["store", .. flags]), peers));
 
     /// <summary>All connections use TLS, and both sides show a certificate.</summary>
-    public static ClusterProcesses StartSecure(IReadOnlyList<string> peers, CertificateFolder certificates) =>
-        Start(new ClusterProcesses(PeerPrograms.Keelson("store"), peers, certificates), peers.Count);
+    public static ClusterProcesses StartSecure(string[] peers, CertificateFolder certificates) =>
+        Start(peers, peers.Length, () => new ClusterProcesses(PeerPrograms.Keelson("store"), peers, certificates));
 
     /// <summary>Starts only the first member, as a cluster of its own; others can <see cref="Join"/>.</summary>
-    public static ClusterProcesses StartFirst(IReadOnlyList<string> peers)
+    public static ClusterProcesses StartFirst(string[] peers) => Start(peers, 1, () =>
     {
         var cluster = new ClusterProcesses(PeerPrograms.Keelson("store"), peers);
         cluster._origins[0] = ["--initial-cluster", $"m0=http://{peers[0]}"];
-        return Start(cluster, 1);
-    }
+        return cluster;
+    });
 
     /// <summary>Starts a cluster from a backup, which each member restores under its own name.</summary>
-    public static ClusterProcesses StartRestored(IReadOnlyList<string> peers, string backup)
+    public static ClusterProcesses StartRestored(string[] peers, string backup) => Start(peers, peers.Length, () =>
     {
         var cluster = new ClusterProcesses(PeerPrograms.Keelson("store"), peers);
-        for (int member = 0; member < peers.Count; member++)
+        for (int member = 0; member < peers.Length; member++)
         {
             KeelsonTool.Run(
                 "store", "snapshot", "restore", backup,
@@ -81,13 +82,13 @@ internal sealed partial class ClusterProcesses : IDisposable
             cluster._origins[member] = [];
         }
 
-        return Start(cluster, peers.Count);
-    }
+        return cluster;
+    });
 
-    public static ClusterProcesses StartEtcd(IReadOnlyList<string> peers) => StartEtcd(peers, []);
+    public static ClusterProcesses StartEtcd(string[] peers) => StartEtcd(peers, []);
 
-    public static ClusterProcesses StartEtcd(IReadOnlyList<string> peers, string[] flags) =>
-        Start(new ClusterProcesses([PeerPrograms.Etcd, "--unsafe-no-fsync", .. flags], peers), peers.Count);
+    public static ClusterProcesses StartEtcd(string[] peers, string[] flags) =>
+        Start(peers, peers.Length, () => new([PeerPrograms.Etcd, "--unsafe-no-fsync", .. flags], peers));
 
     public void Start(int member, params string[] flags)
     {
@@ -197,19 +198,33 @@ internal sealed partial class ClusterProcesses : IDisposable
     [GeneratedRegex("(?m)^([^,]*), ([0-9a-f]+), .*, (true|false), (true|false), ")]
     private static partial Regex StatusLine();
 
-    private static ClusterProcesses Start(ClusterProcesses cluster, int count)
+    /// <summary>If another program takes a port first, starts over on new ones, which replace those in peers.</summary>
+    private static ClusterProcesses Start(string[] peers, int count, Func<ClusterProcesses> create)
     {
-        for (int member = 0; member < count; member++)
+        for (int start = 1; ; start++)
         {
-            cluster.Launch(member);
-        }
+            ClusterProcesses cluster = create();
+            List<int> members = [.. Enumerable.Range(0, count)];
+            members.ForEach(member => cluster.Launch(member));
+            if (start == StartsMax || !HasLostAPort(cluster._commands[..count]!))
+            {
+                members.ForEach(cluster.WaitUntilReady);
+                return cluster;
+            }
 
-        for (int member = 0; member < count; member++)
-        {
-            cluster.WaitUntilReady(member);
+            cluster.Dispose();
+            FreeEndpoints(peers.Length).CopyTo(peers, 0);
         }
+    }
 
-        return cluster;
+    private static bool HasLostAPort(RunningCommand[] members)
+    {
+        static bool IsReady(RunningCommand member) => member.Errors.Contains(ReadyLine, StringComparison.Ordinal);
+
+        SpinWait.SpinUntil(
+            () => members.Any(static one => one.HasEnded) || members.All(IsReady), TimeSpan.FromMinutes(1));
+        return members.Any(static one =>
+            one.HasEnded && one.WaitForEnd().Errors.Contains("address already in use", StringComparison.Ordinal));
     }
 
     /// <summary>Starts a member and does not wait for it.</summary>

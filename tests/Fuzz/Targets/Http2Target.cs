@@ -1,10 +1,10 @@
 using System.Buffers.Binary;
 using Keelson.Base.Codec;
 using Keelson.Fuzz.Driver;
-using Keelson.Rpc.Http2;
-using Keelson.Rpc.Http2.Headers;
 using Keelson.Rpc.Server;
 using Keelson.Rpc.Server.Connections;
+using Keelson.Rpc.Server.Headers;
+using Keelson.Rpc.Server.Http2;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -104,7 +104,7 @@ internal sealed class Http2Target : FuzzTarget
     {
         public static readonly Echo Instance = new();
 
-        public bool IsBrief(string target) => true;
+        public bool IsBrief(string target, bool isComplete) => true;
 
         public IFeatureCollection CreateContext(IFeatureCollection contextFeatures) => contextFeatures;
 

@@ -8,6 +8,7 @@ namespace Keelson.Network.Tests.Services;
 /// Goal: after any history of changes, written as differences, a packet goes where the objects say. What they say is
 /// read here by brute force, from the words of the Service API's reference.
 /// </summary>
+[Category("Long")]
 internal sealed class ServicePropertyTests
 {
     private const string OwnPod = "10.244.1.1";

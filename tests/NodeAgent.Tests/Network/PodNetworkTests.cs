@@ -8,6 +8,7 @@ using Keelson.NodeAgent.Network.Routes;
 namespace Keelson.NodeAgent.Tests.Network;
 
 /// <summary>Goal: pods of all nodes reach each other by their own addresses, and nothing else is harmed.</summary>
+[Category("Long")]
 public sealed class PodNetworkTests
 {
     private const string OtherPlugin = """{"cniVersion":"1.0.0","name":"other","plugins":[{"type":"bridge"}]}""";

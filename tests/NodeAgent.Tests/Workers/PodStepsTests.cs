@@ -14,6 +14,7 @@ namespace Keelson.NodeAgent.Tests.Workers;
 /// Goal: what was found or set for a pod's sandbox is not looked up or written again for each container, and no
 /// control group outlives its pod. Method: a simulated runtime, and plain folders for control groups.
 /// </summary>
+[Category("Long")]
 public sealed class PodStepsTests
 {
     private RecordingNode _node = null!;

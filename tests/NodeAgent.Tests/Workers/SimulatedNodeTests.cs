@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.NodeAgent.Tests.Workers;
 
 /// <summary>Goal: a simulated node lives like a real one, at a real API server.</summary>
+[Category("Long")]
 public sealed class SimulatedNodeTests
 {
     private const string Name = "simulated-3";

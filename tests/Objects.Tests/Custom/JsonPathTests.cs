@@ -37,7 +37,7 @@ public sealed class JsonPathTests
     [TestCase(".list[?(@.a==1]", null)]
     public void Path_Finds(string path, string? expected) => Assert.That(
         JsonPath.Parse(path) is { } parsed
-            ? string.Join(' ', parsed.Find(Value).Select(Objects.Custom.Documents.TextOf))
+            ? string.Join(' ', parsed.Find(Value).Select(Objects.Schemas.Documents.TextOf))
             : null,
         Is.EqualTo(expected));
 

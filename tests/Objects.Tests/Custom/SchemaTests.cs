@@ -40,7 +40,7 @@ public sealed class SchemaTests
         Schema compiled = Compile(schema);
         DocumentNode read = SchemaReader.Read(Json(value), compiled);
         SchemaDefaults.Apply(read, compiled);
-        Assert.That(Objects.Custom.Documents.TextOf(read).Replace('"', '\''), Is.EqualTo(expected));
+        Assert.That(Objects.Schemas.Documents.TextOf(read).Replace('"', '\''), Is.EqualTo(expected));
     }
 
     [TestCase("{'type':'number','minimum':0.5}", "0.25", "v in body should be greater than or equal to 0.5")]
@@ -70,6 +70,7 @@ public sealed class SchemaTests
         Assert.That(Check(Keyed, value, before), Has.Length.EqualTo(faults));
 
     [Test]
+    [Category("Long")]
     public void Check_ThatWouldTakeMinutes_IsGivenUp()
     {
         string schema = $"{{'items':{{'allOf':[{string.Join(',', Enumerable.Repeat("{}", 50_000))}]}}}}";

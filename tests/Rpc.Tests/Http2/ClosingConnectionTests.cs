@@ -1,7 +1,7 @@
 using System.Net.Sockets;
-using Keelson.Rpc.Http2;
 using Keelson.Rpc.Server;
 using Keelson.Rpc.Server.Connections;
+using Keelson.Rpc.Server.Http2;
 using Keelson.Wire;
 using Microsoft.AspNetCore.Connections.Features;
 using FrameType = Keelson.Wire.FrameType;

@@ -1,7 +1,7 @@
 using System.Text;
-using Keelson.Rpc.Http2;
 using Keelson.Rpc.Server;
 using Keelson.Rpc.Server.Connections;
+using Keelson.Rpc.Server.Http2;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 

@@ -1,6 +1,6 @@
 using Keelson.Base.Codec;
-using Keelson.Rpc.Http2;
-using Keelson.Rpc.Http2.Headers;
+using Keelson.Rpc.Server;
+using Keelson.Rpc.Server.Headers;
 
 namespace Keelson.Rpc.Tests.Http2;
 

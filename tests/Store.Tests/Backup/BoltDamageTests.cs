@@ -5,6 +5,7 @@ using Keelson.Store.Backup;
 
 namespace Keelson.Store.Tests.Backup;
 
+[Category("Long")]
 public sealed class BoltDamageTests
 {
     private static readonly string[] Buckets = ["empty", "key", "small"];

@@ -4,6 +4,7 @@ using Keelson.Store.Backup;
 
 namespace Keelson.Store.Tests.Backup;
 
+[Category("Long")]
 public sealed class BoltRoundTripTests
 {
     [TestCase(0, 8, 10)]

@@ -7,6 +7,7 @@ using Keelson.Store.History;
 
 namespace Keelson.Store.Tests.History;
 
+[Category("Long")]
 public sealed class HistoryCheckpointTests
 {
     [FsCheck.NUnit.Property(MaxTest = 100)]
@@ -96,7 +97,6 @@ public sealed class HistoryCheckpointTests
     }
 
     [Test]
-    [Category("Long")]
     public void Issue14143_PowerCutAtEveryCallOfACheckpoint_BothRootsStartAndReplayHeals()
     {
         // etcd issue 14143: the marker existed, but the file that it names did not. Whichever disk call the power

@@ -9,6 +9,7 @@ namespace Keelson.Store.Tests.Host;
 /// When the disk fills up, requests that store more are refused while a reserve is left. Requests that free space still
 /// work. Even if other programs fill the disk completely, the store neither fails nor loses data.
 /// </summary>
+[Category("Long")]
 internal sealed class DiskReserveTests
 {
     [Test]

@@ -13,6 +13,7 @@ namespace Keelson.Store.Tests.Host;
 /// here.
 /// </summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class EtcdVersionRestoreTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("keelson-test-").FullName;

@@ -15,6 +15,7 @@ namespace Keelson.Store.Tests.Host;
 /// Goal: a store that a newer program wrote is neither taken for a damaged one nor opened without its newest writes.
 /// </summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class NewerFormatTests : IDisposable
 {
     private readonly string _parent = Directory.CreateTempSubdirectory("keelson-newer-").FullName;

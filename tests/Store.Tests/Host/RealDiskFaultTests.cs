@@ -10,6 +10,7 @@ namespace Keelson.Store.Tests.Host;
 /// </summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 [System.Runtime.Versioning.SupportedOSPlatform("linux")]
+[Category("Long")]
 public sealed class RealDiskFaultTests
 {
     private const int Block = 4096;

@@ -10,6 +10,7 @@ namespace Keelson.Store.Tests.Host;
 /// A requested reclaim pass frees disk space, although background maintenance would do nothing for an hour.
 /// </summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class ReclaimPassTests
 {
     private const int Keys = 400;

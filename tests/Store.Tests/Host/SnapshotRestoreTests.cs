@@ -11,6 +11,7 @@ namespace Keelson.Store.Tests.Host;
 
 /// <summary>Restores a backup of one store into another.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class SnapshotRestoreTests : IDisposable
 {
     private static readonly TimeSpan LeaseTime = TimeSpan.FromHours(1);

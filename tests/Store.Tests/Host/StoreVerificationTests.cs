@@ -6,6 +6,7 @@ namespace Keelson.Store.Tests.Host;
 
 /// <summary>The offline check finds nothing in a sound store, and names what is damaged.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class StoreVerificationTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("keelson-test-").FullName;

@@ -10,6 +10,7 @@ namespace Keelson.Store.Tests.Mvcc;
 /// Counts at earlier revisions, which are computed from later changes, must equal those of the model, which walks over
 /// the keys.
 /// </summary>
+[Category("Long")]
 public sealed class HistoricalKeyCounterTests
 {
     private const int Steps = 600;

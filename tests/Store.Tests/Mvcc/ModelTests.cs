@@ -6,6 +6,7 @@ namespace Keelson.Store.Tests.Mvcc;
 /// Compares long random sequences with the model, which tests/Compatibility validates with a real etcd. A failure names
 /// its operation, and the seed reproduces it.
 /// </summary>
+[Category("Long")]
 public sealed class ModelTests
 {
     private const int OperationsPerRun = 2500;
@@ -36,7 +37,6 @@ public sealed class ModelTests
     }
 
     [Test]
-    [Category("Long")]
     public void Issue18667_ApplyWithoutResponsesAndWithOtherPages_GivesTheSameState([Range(101, 104)] int seed)
     {
         // etcd issue 18667: a member that only applied a request left out what the responding member had refused, and

@@ -1,4 +1,3 @@
-using Keelson.Objects.Rules;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 

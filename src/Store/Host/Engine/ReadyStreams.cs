@@ -1,6 +1,6 @@
 namespace Keelson.Store.Host.Engine;
 
-/// <summary>Brief consumers that have items. They run one after the other, so that their sends can be gathered.</summary>
+/// <summary>Brief consumers that have items. They run on one thread, so that their sends are gathered.</summary>
 internal sealed class ReadyStreams : IThreadPoolWorkItem
 {
     /// <summary>More are split among threads.</summary>

@@ -20,7 +20,7 @@ internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
 
     private static int _isPerforming;
 
-    /// <summary>The pool whose write this thread is reporting, until it submits another: it performs that next.</summary>
+    /// <summary>The pool whose write this thread is reporting. It performs the first write that it submits.</summary>
     [ThreadStatic]
     private static LogWriterPool? _completing;
 

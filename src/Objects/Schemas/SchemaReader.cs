@@ -1,0 +1,106 @@
+using Keelson.Objects.Json;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Patches;
+
+namespace Keelson.Objects.Schemas;
+
+/// <summary>
+/// Reads a value and leaves out what its schema does not know, and nulls where it allows none
+/// (apiextensions-apiserver, pkg/apiserver/schema: pruning, defaulting/prunenulls.go, objectmeta). Values of a wrong
+/// type are read as they are: validation names them.
+/// </summary>
+internal static class SchemaReader
+{
+    /// <param name="json">A single value.</param>
+    /// <param name="schema">Of that value.</param>
+    /// <param name="problems">Receives unknown and duplicate fields; may be null.</param>
+    /// <exception cref="ObjectFormatException">The text is not JSON, or embedded metadata is wrong.</exception>
+    public static DocumentNode Read(
+        ReadOnlySpan<byte> json, Schema schema, ICollection<FieldProblem>? problems = null) =>
+        ObjectJson.Read(json, (ref JsonObjectReader reader) => Read(ref reader, schema, keeps: false), problems);
+
+    /// <summary>Reads the value of the property that the reader is at into its object.</summary>
+    /// <param name="json">At the value.</param>
+    /// <param name="owner">Receives it, unless it is left out.</param>
+    /// <param name="schema">Of the owner; null if there is none.</param>
+    /// <param name="keeps">Unknown fields are kept.</param>
+    public static void ReadMember(ref JsonObjectReader json, DocumentObject owner, Schema? schema, bool keeps)
+    {
+        string name = json.NameText();
+        Schema? own = schema?.Member(name);
+        bool isImplicit = schema is { IsEmbedded: true } && Schema.IsImplicit(name);
+        bool isDeclared = own is not null || schema?.AllowsOthers is not null;
+        if (!isDeclared && !isImplicit && !keeps)
+        {
+            json.SkipUnknown();
+            return;
+        }
+
+        if (owner.Members.Remove(name))
+        {
+            json.NoteDuplicate();
+        }
+
+        if (json.IsNull && own is { IsNullable: false, Default: null })
+        {
+            return;
+        }
+
+        owner.Members.Add(name, isImplicit ? ReadImplicit(ref json, name) : Read(ref json, own, keeps && !isDeclared));
+    }
+
+    /// <param name="json">At the value.</param>
+    /// <param name="schema">Null if there is none.</param>
+    /// <param name="keeps">Unknown fields are kept, because a schema further up says so.</param>
+    private static DocumentNode Read(ref JsonObjectReader json, Schema? schema, bool keeps)
+    {
+        keeps |= schema is { PreservesUnknown: true };
+        if (json.IsObject)
+        {
+            var value = new DocumentObject();
+            while (json.NextProperty())
+            {
+                ReadMember(ref json, value, schema, keeps);
+            }
+
+            return value;
+        }
+
+        if (json.IsArray)
+        {
+            var list = new DocumentList();
+            while (json.NextElement())
+            {
+                list.Elements.Add(Read(ref json, schema?.Items, keeps));
+            }
+
+            return list;
+        }
+
+        return json.IsText ? new DocumentScalar(ScalarKind.Text, json.Text())
+            : json.IsNumber ? ReadNumber(ref json)
+            : json.IsNull ? DocumentScalar.Null
+            : json.Bool() ? DocumentScalar.True
+            : DocumentScalar.False;
+    }
+
+    /// <summary>Normalizes the notation, so that equal objects have equal bytes: 1.0 and 1e0 become 1.</summary>
+    private static DocumentScalar ReadNumber(ref JsonObjectReader json)
+    {
+        string text = json.TextOrNumber();
+        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long whole))
+        {
+            return new DocumentScalar(ScalarKind.Number, whole == 0 ? "0" : text);
+        }
+
+        double number = double.Parse(text, CultureInfo.InvariantCulture);
+        return double.IsFinite(number)
+            ? new DocumentScalar(ScalarKind.Number, GoNumbers.InJson(number))
+            : throw new ObjectFormatException("the number is too large", json.Offset);
+    }
+
+    private static DocumentNode ReadImplicit(ref JsonObjectReader json, string name) =>
+        name == "metadata" ? Documents.Of(ObjectMeta.ReadJson(ref json))
+        : json.IsText ? new DocumentScalar(ScalarKind.Text, json.Text())
+        : throw new ObjectFormatException("must be a string", json.Offset);
+}

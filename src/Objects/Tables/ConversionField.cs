@@ -1,0 +1,39 @@
+using System.Text;
+using Keelson.Objects.Json;
+
+namespace Keelson.Objects.Tables;
+
+/// <summary>A field that is converted from JSON to protobuf.</summary>
+/// <param name="row">Its description.</param>
+/// <param name="around">Numbers of the messages around it that JSON does not have; the outermost first.</param>
+internal sealed class ConversionField(FieldRow row, int[] around)
+{
+    private byte[]? _absent;
+
+    public byte[] Name { get; } = Encoding.UTF8.GetBytes(row.Name);
+
+    public int Number { get; } = row.Number;
+
+    public FieldType Type { get; } = row.Type;
+
+    public FieldShape Shape { get; } = row.Shape;
+
+    public int[] Around { get; } = around;
+
+    /// <summary>Protobuf has the field even if JSON does not.</summary>
+    public bool IsAlwaysEncoded { get; } = row.IsAlwaysEncoded;
+
+    /// <summary>The fields of the object; only for objects.</summary>
+    public ConversionLayout Object => field ??= row.Object!.Message;
+
+    /// <summary>The encoding of a value that JSON does not have.</summary>
+    public ReadOnlySpan<byte> Absent => _absent ??= EncodeNull();
+
+    private byte[] EncodeNull()
+    {
+        var output = new ProtoBuffer();
+        var none = new JsonObjectReader("null"u8);
+        new MessageConversion(output).WriteValue(ref none, this, Number);
+        return output.Written.ToArray();
+    }
+}

@@ -1,0 +1,119 @@
+using System.Diagnostics.CodeAnalysis;
+using Keelson.Rpc.Server.Connections;
+using Keelson.Rpc.Server.Headers;
+
+namespace Keelson.Rpc.Server.Http2;
+
+/// <summary>
+/// One request and its response, with the features by which applications see them. The object is used again for later
+/// requests of its connection.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The token of an aborted request has no timer.")]
+internal abstract partial class Http2Stream : IThreadPoolWorkItem
+{
+    private readonly FrameSender _sender;
+
+    protected Http2Stream(Http2Connection connection)
+    {
+        Connection = connection;
+        _sender = connection.Sender;
+        ConnectionMemory memory = connection.Memory;
+        Head = new RequestHead { BytesMax = connection.Options.HeaderBytesMax };
+        Received = new ReceiveWindow(connection.Options.StreamWindowBytes);
+        Body = new ReceivedBody(memory) { Examined = count => connection.Read(this, count) };
+        Response = new ResponseBody(this, _sender, memory);
+    }
+
+    public Http2Connection Connection { get; }
+
+    public int Id { get; private set; }
+
+    public RequestHead Head { get; }
+
+    public ReceivedBody Body { get; }
+
+    public ResponseBody Response { get; }
+
+    public HeaderList ResponseHeaders { get; } = new();
+
+    public HeaderList Trailers { get; } = new();
+
+    public int StatusCode { get; set; } = 200;
+
+    public bool IsGrpc => Head.Headers["Content-Type"] is [{ } type]
+        && type.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>When the request was there; those before it on the connection may take their time.</summary>
+    public long BegunAt { get; set; }
+
+    /// <summary>How much the client may send.</summary>
+    public ReceiveWindow Received { get; }
+
+    /// <summary>Whether the call is brief, and so continues on the connection's thread when data arrives.</summary>
+    public bool IsReadHere { get; set; }
+
+    // The following belong to the sender, under its lock.
+
+    /// <summary>Whether the call is brief and its response has not begun.</summary>
+    public bool IsAnswerExpected { get; set; }
+
+    /// <summary>How many bytes the client accepts on this stream.</summary>
+    public long Window { get; set; }
+
+    /// <summary>Whether a part of the response waits for a window or for its turn.</summary>
+    public bool IsDelayed { get; set; }
+
+    public bool IsQueued { get; set; }
+
+    /// <summary>Whether the headers were sent.</summary>
+    public bool HasStarted { get; set; }
+
+    /// <summary>Whether nothing will be written any more.</summary>
+    public bool IsEnding { get; set; }
+
+    /// <summary>Whether the last frame of the response was sent.</summary>
+    public bool HasEnded { get; set; }
+
+    public bool IsClosed { get; set; }
+
+    /// <summary>Whether the stream ended before its response did.</summary>
+    public bool IsReset { get; set; }
+
+    /// <summary>Prepares the object for the next request.</summary>
+    public void Prepare(int id)
+    {
+        Id = id;
+        Head.Clear();
+        Body.Clear();
+        Response.Clear();
+        ResponseHeaders.Clear();
+        Trailers.Clear();
+        StatusCode = 200;
+        Received.Clear();
+        IsDelayed = IsQueued = HasStarted = IsEnding = HasEnded = IsClosed = IsReset = IsReadHere = false;
+        ClearFeatures();
+    }
+
+    /// <summary>Runs the request on the current thread, until it waits for something.</summary>
+    public abstract void Execute();
+
+    /// <summary>Whether the request will be answered in microseconds.</summary>
+    public abstract bool IsBrief { get; }
+
+    /// <summary>The client or the server has ended the stream.</summary>
+    public void Abort()
+    {
+        Body.Abort();
+        CancelAborted();
+    }
+
+    /// <summary>The same on the connection's thread. A brief call that waits for data ends at once.</summary>
+    public void AbortHere()
+    {
+        Body.Abort(IsReadHere);
+        if (!Body.IsClosed)
+        {
+            CancelAborted();
+        }
+    }
+}

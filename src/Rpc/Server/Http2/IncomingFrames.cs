@@ -1,0 +1,105 @@
+using System.Net.Security;
+
+namespace Keelson.Rpc.Server.Http2;
+
+/// <summary>Splits what a client sends into frames. Their payloads are valid until the next read.</summary>
+internal sealed class IncomingFrames(Stream transport)
+{
+    /// <summary>The limit of a payload, since the server's settings name no other.</summary>
+    public const int PayloadBytesMax = 16_384;
+
+    private const int FirstBytes = 4096;
+
+    /// <summary>Several of the longest frames.</summary>
+    private const int BytesMax = 64 << 10;
+
+    /// <summary>A TLS stream that waits for no bytes in particular holds no buffers of its own.</summary>
+    private readonly bool _waitsWithoutBuffer = transport is SslStream;
+
+    private byte[] _buffer = new byte[FirstBytes];
+    private int _start;
+    private int _end;
+
+    private static ReadOnlySpan<byte> Preface => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8;
+
+    /// <summary>Reads what every client sends first. False if the connection ended before.</summary>
+    /// <param name="first">Bytes that were read already.</param>
+    /// <exception cref="Http2Exception">The client sends something else.</exception>
+    public async ValueTask<bool> ReadPrefaceAsync(ReadOnlyMemory<byte> first)
+    {
+        first.Span.CopyTo(_buffer);
+        _end = first.Length;
+        while (_end < Preface.Length)
+        {
+            int count = await transport.ReadAsync(_buffer.AsMemory(_end));
+            if (count == 0)
+            {
+                return false;
+            }
+
+            _end += count;
+        }
+
+        if (!_buffer.AsSpan().StartsWith(Preface))
+        {
+            throw new Http2Exception(Http2Error.Protocol, "a connection that does not begin as HTTP/2");
+        }
+
+        _start = Preface.Length;
+        return true;
+    }
+
+    /// <summary>Waits for more bytes; false at the end of the connection.</summary>
+    public async ValueTask<bool> ReadAsync()
+    {
+        MakeRoom();
+        if (_waitsWithoutBuffer)
+        {
+            int nothing = await transport.ReadAsync(Memory<byte>.Empty);
+            Invariant.Require(nothing == 0);
+        }
+
+        int count = await transport.ReadAsync(_buffer.AsMemory(_end));
+        _end += count;
+        return count > 0;
+    }
+
+    /// <summary>False if the next frame has not arrived completely.</summary>
+    /// <exception cref="Http2Exception">The frame is larger than allowed.</exception>
+    public bool TryTake(out FrameHeader frame, out ReadOnlySpan<byte> payload)
+    {
+        ReadOnlySpan<byte> rest = _buffer.AsSpan(_start, _end - _start);
+        frame = default;
+        payload = default;
+        if (rest.Length < FrameHeader.Bytes)
+        {
+            return false;
+        }
+
+        frame = FrameHeader.Read(rest);
+        if (frame.Length > PayloadBytesMax)
+        {
+            throw new Http2Exception(Http2Error.FrameSize, "a frame above the limit");
+        }
+
+        if (rest.Length < FrameHeader.Bytes + frame.Length)
+        {
+            return false;
+        }
+
+        payload = rest.Slice(FrameHeader.Bytes, frame.Length);
+        _start += FrameHeader.Bytes + frame.Length;
+        return true;
+    }
+
+    /// <summary>Moves the beginning of a frame to the front. A read that fills the buffer makes it larger.</summary>
+    private void MakeRoom()
+    {
+        int length = _end - _start;
+        byte[] target = _end == _buffer.Length && _buffer.Length < BytesMax ? new byte[4 * _buffer.Length] : _buffer;
+        _buffer.AsSpan(_start, length).CopyTo(target);
+        _buffer = target;
+        _start = 0;
+        _end = length;
+    }
+}

@@ -1,0 +1,278 @@
+using System.IO.Pipelines;
+using System.Threading.Tasks.Sources;
+using Keelson.Base.Codec;
+using Keelson.Rpc.Server.Connections;
+
+namespace Keelson.Rpc.Server.Http2;
+
+/// <summary>
+/// The bytes that a client has sent on a stream and nobody has read yet. The connection appends, the call reads; both
+/// may happen at the same time. The client's window limits the size.
+/// </summary>
+internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValueTaskSource<ReadResult>
+{
+    /// <summary>A stream that waits for its next call keeps a buffer of this size.</summary>
+    private const int KeptBytesMax = 1024;
+
+    private readonly Lock _lock = new();
+    private ManualResetValueTaskSourceCore<ReadResult> _arrival;
+    private CancellationTokenRegistration _cancellation;
+    private CancellationToken _token;
+    private byte[] _bytes = [];
+    private int _start;
+    private int _end;
+    private int _examined;
+    private int _lentStart;
+    private bool _isLent;
+    private bool _isWaiting;
+    private bool _isCancelled;
+
+    /// <summary>Whether the client has sent all.</summary>
+    public bool IsComplete { get; private set; }
+
+    /// <summary>Whether the client or the server has ended the stream before that.</summary>
+    public bool IsAborted { get; private set; }
+
+    /// <summary>Whether the call has ended.</summary>
+    public bool IsClosed { get; private set; }
+
+    /// <summary>Called with the number of bytes that were read; any thread.</summary>
+    public required Action<int> Examined { get; init; }
+
+    /// <summary>Prepares the body for the next request on the same object.</summary>
+    public void Clear()
+    {
+        _cancellation = default;
+        _start = _end = _examined = 0;
+        _isLent = _isWaiting = _isCancelled = IsClosed = IsComplete = IsAborted = false;
+    }
+
+    /// <summary>False if nobody will read the bytes.</summary>
+    /// <param name="bytes">What has arrived.</param>
+    /// <param name="isLast">Whether the client has sent all.</param>
+    /// <param name="resumesHere">Whether a waiting reader continues on this thread, before this returns.</param>
+    public bool Append(ReadOnlySpan<byte> bytes, bool isLast, bool resumesHere = false)
+    {
+        bool isDue;
+        lock (_lock)
+        {
+            if (IsClosed || IsAborted)
+            {
+                return false;
+            }
+
+            Reserve(bytes.Length);
+            bytes.CopyTo(_bytes.AsSpan(_end));
+            _end += bytes.Length;
+            IsComplete |= isLast;
+            isDue = TryEndWait();
+        }
+
+        Resume(isDue, resumesHere);
+        return true;
+    }
+
+    /// <summary>
+    /// The call reads no more, and a large buffer is given back. Returns the number of bytes that it has not read.
+    /// </summary>
+    public int Close()
+    {
+        lock (_lock)
+        {
+            int unread = _end - _start - _examined;
+            IsClosed = true;
+            _start = _end = _examined = 0;
+            Replace(_bytes.Length > KeptBytesMax ? [] : _bytes);
+            return unread;
+        }
+    }
+
+    /// <summary>Ends the body: reads complete as if it were complete, and callers look at the call's token.</summary>
+    public void Abort(bool resumesHere = false)
+    {
+        bool isDue;
+        lock (_lock)
+        {
+            IsAborted = true;
+            isDue = TryEndWait();
+        }
+
+        Resume(isDue, resumesHere);
+    }
+
+    public override bool TryRead(out ReadResult result)
+    {
+        lock (_lock)
+        {
+            bool isReady = IsReady;
+            result = isReady ? Lend() : default;
+            return isReady;
+        }
+    }
+
+    public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        lock (_lock)
+        {
+            if (IsReady)
+            {
+                return new ValueTask<ReadResult>(Lend());
+            }
+
+            _arrival.Reset();
+            _isWaiting = true;
+        }
+
+        _token = cancellationToken;
+        // Outside of the lock, because a token that is cancelled meanwhile calls back at once.
+        _cancellation = cancellationToken.UnsafeRegister(static body => ((ReceivedBody)body!).CancelWait(), this);
+        return new ValueTask<ReadResult>(this, _arrival.Version);
+    }
+
+    public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
+
+    public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
+    {
+        int count;
+        lock (_lock)
+        {
+            int taken = consumed.GetInteger() - _lentStart;
+            int seen = Math.Max(examined.GetInteger() - _lentStart, _examined);
+            count = seen - _examined;
+            _start += taken;
+            _examined = seen - taken;
+            _isLent = false;
+            if (_start == _end)
+            {
+                _start = _end = 0;
+            }
+        }
+
+        if (count > 0)
+        {
+            Examined(count);
+        }
+    }
+
+    public override void CancelPendingRead()
+    {
+        bool isDue;
+        lock (_lock)
+        {
+            _isCancelled = true;
+            isDue = TryEndWait();
+        }
+
+        Resume(isDue, isHere: false);
+    }
+
+    public override void Complete(Exception? exception = null)
+    {
+    }
+
+    ReadResult IValueTaskSource<ReadResult>.GetResult(short token)
+    {
+        _cancellation.Dispose();
+        _cancellation = default;
+        _arrival.GetResult(token);
+        lock (_lock)
+        {
+            return Lend();
+        }
+    }
+
+    ValueTaskSourceStatus IValueTaskSource<ReadResult>.GetStatus(short token) => _arrival.GetStatus(token);
+
+    void IValueTaskSource<ReadResult>.OnCompleted(
+        Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+        _arrival.OnCompleted(continuation, state, token, flags);
+
+    private bool IsReady => _end - _start > _examined || IsComplete || IsAborted || _isCancelled;
+
+    private ReadResult Lend()
+    {
+        bool isCancelled = _isCancelled;
+        _isCancelled = false;
+        _isLent = true;
+        _lentStart = _start;
+        return new ReadResult(
+            new ReadOnlySequence<byte>(_bytes, _start, _end - _start), isCancelled, IsComplete || IsAborted);
+    }
+
+    private bool TryEndWait()
+    {
+        bool isDue = _isWaiting && IsReady;
+        _isWaiting &= !isDue;
+        return isDue;
+    }
+
+    private void Resume(bool isDue, bool isHere)
+    {
+        if (isDue)
+        {
+            _arrival.RunContinuationsAsynchronously = !isHere;
+            _arrival.SetResult(default);
+        }
+    }
+
+    private void CancelWait()
+    {
+        lock (_lock)
+        {
+            if (_isWaiting)
+            {
+                _isWaiting = false;
+                _arrival.RunContinuationsAsynchronously = true;
+                _arrival.SetException(new OperationCanceledException(_token));
+            }
+        }
+    }
+
+    /// <summary>Makes room. Bytes that a reader still uses stay where they are, and the others move.</summary>
+    private void Reserve(int count)
+    {
+        if (_bytes.Length - _end >= count)
+        {
+            return;
+        }
+
+        int length = _end - _start;
+        byte[] target = !_isLent && _bytes.Length - length >= count
+            ? _bytes
+            : BytePool.Rent(Math.Max(length + count, Math.Max(2 * length, KeptBytesMax)));
+        _bytes.AsSpan(_start, length).CopyTo(target);
+        if (target != _bytes)
+        {
+            Replace(target);
+        }
+
+        _start = 0;
+        _end = length;
+    }
+
+    private void Replace(byte[] bytes)
+    {
+        if (bytes == _bytes)
+        {
+            return;
+        }
+
+        if (bytes.Length > KeptBytesMax)
+        {
+            memory.HoldArray(bytes.Length);
+        }
+
+        if (_bytes.Length > KeptBytesMax)
+        {
+            memory.FreeArray(_bytes.Length);
+        }
+
+        if (_bytes.Length > 0 && !_isLent)
+        {
+            BytePool.Return(_bytes);
+        }
+
+        _bytes = bytes;
+    }
+}
