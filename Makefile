@@ -17,7 +17,7 @@ cluster: build ## build, then three members on loopback with their data in ./dat
 masters: ## three masters in network namespaces, and a rollout that goes on while the leading one is killed; as root
 	@eng/masters.sh rollout --nodes "$(or $(NODES),2)"
 
-check: ## the quick gate: restore, format verified, build, unit and architecture tests
+check: ## the quick gate: format of changed files, build, unit and architecture tests
 	@eng/check.sh
 
 test: ## everything; sets up what it needs; last line: N passed, N failed, N skipped

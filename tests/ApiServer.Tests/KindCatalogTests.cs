@@ -6,6 +6,7 @@ using Keelson.Objects.CoordinationV1;
 namespace Keelson.ApiServer.Tests;
 
 /// <summary>Goal: kinds can be added and removed while the server runs, without effect on other kinds.</summary>
+[Category("Long")]
 public sealed class KindCatalogTests
 {
     private const string Maps = "/api/v1/namespaces/default/configmaps";

@@ -6,6 +6,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Client.Tests;
 
 /// <summary>Goal: the operators in the documentation work.</summary>
+[Category("Long")]
 public sealed partial class OperatorSampleTests
 {
     [Test]

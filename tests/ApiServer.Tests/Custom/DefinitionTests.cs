@@ -143,6 +143,7 @@ public sealed class DefinitionTests
     }
 
     [Test]
+    [Category("Long")]
     public async Task Schemas_ThatAreHugeDeepOrCircular_AreAnsweredExactly()
     {
         static string Many(int count) =>

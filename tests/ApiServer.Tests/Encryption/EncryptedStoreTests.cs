@@ -8,6 +8,7 @@ using static Keelson.ApiServer.Tests.Encryption.TestKeys;
 namespace Keelson.ApiServer.Tests.Encryption;
 
 /// <summary>Goal: nothing reaches the store in clear, and clients see no difference unless a key is missing.</summary>
+[Category("Long")]
 internal sealed class EncryptedStoreTests
 {
     private const string Space = "/api/v1/namespaces/default";

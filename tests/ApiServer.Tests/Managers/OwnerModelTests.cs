@@ -14,6 +14,7 @@ namespace Keelson.ApiServer.Tests.Managers;
 /// <see cref="OwnerModel"/>. A CSINode has a map, a set, a list with keys and an atomic list. The
 /// first three always have one entry that the model does not know, so that nobody owns their emptiness.
 /// </summary>
+[Category("Long")]
 public sealed class OwnerModelTests
 {
     private static readonly ServedKind Kind = new(CSINode.Definition, ObjectStrategy.Default);

@@ -11,6 +11,7 @@ namespace Keelson.Controllers.Tests.Attachments;
 /// the end it is where pods need it and nowhere else. Method: pods come and go at random; nodes and the attacher take
 /// single steps; plans see old pods and nodes, and stop after any write.
 /// </summary>
+[Category("Long")]
 public sealed class AttachmentPropertyTests
 {
     private const string Name = AttachmentSamples.Name;

@@ -10,6 +10,7 @@ namespace Keelson.Controllers.Tests.DaemonSets;
 /// Goal: whatever users do and wherever the controller dies, each chosen node ends with one daemon, and a rollout keeps
 /// its limits. Method: random walks over <see cref="ClusterModel"/>; the seed is the test's argument.
 /// </summary>
+[Category("Long")]
 public sealed class DaemonSetPropertyTests
 {
     private const int Nodes = 6;

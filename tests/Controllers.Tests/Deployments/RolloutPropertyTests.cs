@@ -12,6 +12,7 @@ namespace Keelson.Controllers.Tests.Deployments;
 /// Goal: whatever users do and in whatever order controllers and nodes work, a rollout stays within its limits, and
 /// ends. Method: random walks over <see cref="ClusterModel"/>; the seed is the test's argument.
 /// </summary>
+[Category("Long")]
 public sealed class RolloutPropertyTests
 {
     private const int StepsMax = 20_000;

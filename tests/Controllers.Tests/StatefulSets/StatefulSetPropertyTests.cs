@@ -11,6 +11,7 @@ namespace Keelson.Controllers.Tests.StatefulSets;
 /// Goal: whatever users do and wherever the controller dies, pods come and go in order, each with its claim, and the
 /// set comes to rest. Method: random walks over <see cref="ClusterModel"/>; the seed is the test's argument.
 /// </summary>
+[Category("Long")]
 public sealed class StatefulSetPropertyTests
 {
     [Test]

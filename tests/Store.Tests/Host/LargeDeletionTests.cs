@@ -29,6 +29,7 @@ public sealed class LargeDeletionTests
     private volatile bool _isOver;
 
     [Test]
+    [Category("Long")]
     public async Task Reads_OfAllRevisionsWhileKeysAreDeleted_SeeEachAsItWas()
     {
         await using (StoreEngine engine = Open())

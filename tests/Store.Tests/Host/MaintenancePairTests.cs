@@ -11,6 +11,7 @@ namespace Keelson.Store.Tests.Host;
 /// Goal: no acknowledged write is lost if two kinds of maintenance run at the same time as writes, and the power fails.
 /// </summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class MaintenancePairTests
 {
     private const int Keys = 40;

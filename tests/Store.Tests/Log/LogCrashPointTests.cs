@@ -10,6 +10,7 @@ namespace Keelson.Store.Tests.Log;
 /// and so is the recovery. The disk may keep names and bytes in any combination, which is the reordering that ALICE
 /// examines (etcd issues 6368 and 6378).
 /// </summary>
+[Category("Long")]
 public sealed class LogCrashPointTests
 {
     private const int Entries = 40;

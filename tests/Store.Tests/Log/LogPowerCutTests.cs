@@ -5,6 +5,7 @@ using Keelson.Store.Log;
 namespace Keelson.Store.Tests.Log;
 
 /// <summary>After a power failure the log must start, and no acknowledged entry may be missing.</summary>
+[Category("Long")]
 public sealed class LogPowerCutTests
 {
     private const int Acknowledged = 3;

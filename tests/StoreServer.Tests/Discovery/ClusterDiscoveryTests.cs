@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.StoreServer.Tests.Discovery;
 
 /// <summary>Members that nobody named find each other.</summary>
+[Category("Long")]
 public sealed class ClusterDiscoveryTests
 {
     private string _directory = null!;

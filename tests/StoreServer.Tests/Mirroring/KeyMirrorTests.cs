@@ -7,6 +7,7 @@ using Keelson.Etcd.Mirroring;
 namespace Keelson.StoreServer.Tests.Mirroring;
 
 /// <summary>A mirror between two running stores; each test has a prefix of its own.</summary>
+[Category("Long")]
 public sealed class KeyMirrorTests
 {
     private TestNode _from = null!;
