@@ -15,11 +15,11 @@ public sealed class ParsingTests
         Assert.That(shape.ToString(), Is.EqualTo(text));
     }
 
-    [TestCase("3000;;raw_syscalls:sys_enter;9;100.00;;\n2000000000;ns;duration_time;2;100.00;;\n", 1500)]
-    [TestCase("<not counted>;;raw_syscalls:sys_enter;0;100.00;;\n2000000000;ns;duration_time;2;100.00;;\n", null)]
+    [TestCase("3000;;raw_syscalls:sys_enter;9;100.00;;\n", 3000)]
+    [TestCase("<not counted>;;raw_syscalls:sys_enter;0;100.00;;\n", null)]
     [TestCase("event syntax error: 'raw_syscalls:sys_enter'\n", null)]
-    public void SystemCalls_OfAReport_ArePerSecond(string report, int? rate) =>
-        Assert.That(SystemCallRate.Parse(report), Is.EqualTo(rate));
+    public void SystemCalls_OfAReport_AreRead(string report, int? calls) =>
+        Assert.That(SystemCallRate.Parse(report), Is.EqualTo(calls));
 
     [TestCase("")]
     [TestCase("4")]

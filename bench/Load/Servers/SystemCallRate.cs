@@ -10,13 +10,11 @@ namespace Keelson.Bench.Load.Servers;
 internal static class SystemCallRate
 {
     private const string Calls = "raw_syscalls:sys_enter";
-    private const string Duration = "duration_time";
 
     /// <summary>Calls per second, over one second; null if perf is missing or may not count.</summary>
     public static double? TryMeasure(IEnumerable<int> processes)
     {
-        string[] arguments =
-            ["stat", "-x", ";", "-e", $"{Calls},{Duration}", "-p", string.Join(',', processes), "--timeout", "1000"];
+        string[] arguments = ["stat", "-x", ";", "-e", Calls, "-p", string.Join(',', processes), "--timeout", "1000"];
         try
         {
             var start = new ProcessStartInfo("perf", arguments) { RedirectStandardError = true };
@@ -31,14 +29,9 @@ internal static class SystemCallRate
         }
     }
 
-    /// <summary>Lines of value, unit and event; the duration is in nanoseconds (perf-stat(1), "CSV format").</summary>
-    public static double? Parse(string report)
-    {
-        double? ValueOf(string name) =>
-            report.Split('\n').Select(static line => line.Split(';')).FirstOrDefault(
-                fields => fields.ElementAtOrDefault(2) == name) is [var text, ..]
-            && double.TryParse(text, CultureInfo.InvariantCulture, out double value) ? value : null;
-
-        return ValueOf(Calls) * 1e9 / ValueOf(Duration);
-    }
+    /// <summary>Lines of value, unit and event (perf-stat(1), "CSV format").</summary>
+    public static double? Parse(string report) =>
+        report.Split('\n').Select(static line => line.Split(';'))
+            .FirstOrDefault(static fields => fields.ElementAtOrDefault(2) == Calls) is [var text, ..]
+        && double.TryParse(text, CultureInfo.InvariantCulture, out double calls) ? calls : null;
 }
