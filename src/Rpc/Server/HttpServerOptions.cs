@@ -59,6 +59,9 @@ public record HttpServerOptions
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Whether responses wait for the end of a send group. Only gRPC's are written in such groups.</summary>
-    internal virtual bool JoinsSendGroups => false;
+    /// <summary>
+    /// Whether most calls run on the thread that reads them, as gRPC's do. Such a server reads TLS on our own socket
+    /// threads and gathers its sends. For one whose requests all go to the thread pool, that only adds a wake-up.
+    /// </summary>
+    internal virtual bool HasBriefCalls => false;
 }

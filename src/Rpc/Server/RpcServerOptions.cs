@@ -17,5 +17,5 @@ public sealed record RpcServerOptions : HttpServerOptions
     /// <summary>Checks each gRPC call before its handler; null admits all.</summary>
     public ICallGate? Gate { get; init; }
 
-    internal override bool JoinsSendGroups => true;
+    internal override bool HasBriefCalls => true;
 }

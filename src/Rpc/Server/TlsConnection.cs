@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using Keelson.Rpc.Server.Connections;
 using Microsoft.AspNetCore.Connections;
@@ -21,7 +22,7 @@ internal static class TlsConnection
     {
         HttpServerOptions options = protocols.Options;
         var own = (SocketConnection)connection.Features.GetRequiredFeature<IConnectionSocketFeature>();
-        PolledStream encrypted = own.OpenStream();
+        NetworkStream encrypted = options.HasBriefCalls ? own.OpenStream() : new NetworkStream(own.Socket);
         await using var stream = new SslStream(encrypted, leaveInnerStreamOpen: false);
         try
         {
@@ -42,9 +43,10 @@ internal static class TlsConnection
         connection.Features.Set<ISecuredConnectionFeature>(feature);
         connection.Features.Set<ITlsConnectionFeature>(feature);
         connection.Features.Set<ITlsApplicationProtocolFeature>(feature);
+        bool isHttp2 = stream.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2;
         // Only now: a handshake computes for too long to run on a thread that reads sockets.
-        encrypted.ContinuesAtOnce = stream.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2;
-        await (encrypted.ContinuesAtOnce
+        (encrypted as PolledStream)?.ContinuesAtOnce = isHttp2;
+        await (isHttp2
             ? protocols.Http2(connection, stream, default)
             : Http1Connection.RunAsync(connection, stream, default, protocols.Http1));
     }

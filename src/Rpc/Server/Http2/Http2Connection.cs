@@ -46,7 +46,7 @@ internal sealed partial class Http2Connection
         Sender = new FrameSender(transport, options.ResponseHeaderEncoding ?? Encoding.Latin1)
         {
             Emptied = CloseIfIdle,
-            JoinsGroups = options.JoinsSendGroups,
+            JoinsGroups = options.HasBriefCalls,
         };
         _trailers = new RequestHead { BytesMax = options.HeaderBytesMax };
         _received = new ReceiveWindow(options.ConnectionWindowBytes);
