@@ -3,8 +3,8 @@ using Keelson.Base.Codec;
 namespace Keelson.Store.Watch;
 
 /// <summary>
-/// One mvccpb.Event as it stands in an etcdserverpb.WatchResponse: field 11 with tag and length, so that any run of
-/// events is copied into any response as it is.
+/// One mvccpb.Event as it appears in an etcdserverpb.WatchResponse: field 11 with tag and length, so that any run of
+/// events can be copied into any response unchanged.
 /// </summary>
 internal static class WatchEventCodec
 {

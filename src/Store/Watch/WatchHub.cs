@@ -79,7 +79,10 @@ internal sealed partial class WatchHub
         set => _acknowledged = value;
     }
 
-    /// <summary>Progress would fall behind a revision that a watch was told before.</summary>
+    /// <summary>
+    /// False while a large deletion is written: progress would then report an older revision than a watch has already
+    /// seen.
+    /// </summary>
     private bool IsWritten => Acknowledged == Current;
 
     /// <summary>The oldest revision that watches may still read; reclaim must keep it. Any thread.</summary>
@@ -138,7 +141,7 @@ internal sealed partial class WatchHub
         return watcher.Id;
     }
 
-    /// <summary>Answers that a watch was not created, for a reason that is not the hub's.</summary>
+    /// <summary>Queues a refusal to create a watch, for a reason that the caller found.</summary>
     public void Refuse(WatchStreamId id, string reason) =>
         Queue(_streams[id], new WatchItem.Refused(Acknowledged, reason));
 

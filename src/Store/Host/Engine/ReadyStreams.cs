@@ -1,9 +1,9 @@
 namespace Keelson.Store.Host.Engine;
 
-/// <summary>Brief consumers that have items. They run on one thread, so that their sends are gathered.</summary>
+/// <summary>Non-blocking consumers that have items. They run on one thread, so their sends are combined.</summary>
 internal sealed class ReadyStreams : IThreadPoolWorkItem
 {
-    /// <summary>More are split among threads.</summary>
+    /// <summary>Further consumers go into another group, on another thread.</summary>
     private const int CountMax = 64;
 
     private readonly List<WatchSubscription> _subscriptions = [];

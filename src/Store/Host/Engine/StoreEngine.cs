@@ -94,7 +94,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             DeletionStepVersions = options.Tuning.DeletionStepVersions,
         };
-        // From now on there are others who would wait; the replay of the log had none.
+        // From now on a large request would delay others; during the replay of the log there were none.
         parts.Machine.PostponeFrom(options.Tuning.LargeRequestKeys);
         _applyThread = _threads.CreateLoop("keelson apply", Apply.Step, Fail);
         Apply.RunOn(_applyThread);
@@ -193,7 +193,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         return OpenInside(LogDirectory.Open(directory), options);
     }
 
-    /// <summary>Opens a store for the program around it. It has no threads while it is idle.</summary>
+    /// <summary>Opens an embedded store. It has no threads while it is idle.</summary>
     public static StoreEngine OpenInside(IDisk disk, StoreOptions options) =>
         Open(
             options with { Tuning = options.Tuning.InsideProgram() },
@@ -229,7 +229,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <param name="kind">What it is.</param>
     /// <param name="request">Its message.</param>
     /// <param name="response">Receives the response's body; null to discard it.</param>
-    /// <param name="continuesOn">Where the caller goes on; an embedder's code on a thread of its own.</param>
+    /// <param name="continuesOn">Where the caller continues; an embedder's code needs a thread of its own.</param>
     /// <param name="timeout">How long the caller waits; without a limit when left out.</param>
     public ValueTask<RequestOutcome> ProposeAsync(
         RequestKind kind,
@@ -243,8 +243,8 @@ internal sealed class StoreEngine : IAsyncDisposable
         ValueTask<RequestOutcome> task = proposal.Task;
         if (continuesOn == ContinuesOn.WaitingThread)
         {
-            // Now, since whoever begins to wait just when the outcome comes needs a thread of the pool, which others
-            // may keep from it.
+            // Attach the continuation now: one attached just as the outcome arrives runs on the thread pool, which
+            // other callers may have exhausted.
             task = new ValueTask<RequestOutcome>(task.AsTask());
         }
 
@@ -326,7 +326,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         grant = new LeaseRequest(id.Value, Math.Max(ttlSeconds, _options.LeaseTtlSecondsMin));
         if (ttlSeconds > RequestLimits.LeaseTtlSecondsMax)
         {
-            // etcd looks at the TTL when the request's turn has come, behind the alarms (3.5: lessor.go, Grant).
+            // etcd checks the TTL when it applies the request, after the alarms (3.5: lessor.go, Grant).
             StoreError alarm = AlarmGuard.Check(State.Alarms, RequestKind.LeaseGrant, default);
             return alarm == StoreError.None ? StoreError.LeaseTtlTooLarge : alarm;
         }
@@ -526,7 +526,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     private void OnWritten(LogWrite write, Exception? exception)
     {
         Written(write, exception);
-        // Inside a program a step goes on to run callers' code, which a log writer must not.
+        // In an embedded store a step may go on to run callers' code, which a log writer must not do.
         if (_options.Tuning.RestsWhenIdle)
         {
             _commitThread.Wake();

@@ -13,7 +13,7 @@ namespace Keelson.Store.Host.Engine;
 /// </summary>
 internal sealed class WatchService
 {
-    /// <summary>Turns for watches that lag behind, between two releases of the lock.</summary>
+    /// <summary>How many turns lagging watches get before the lock is released.</summary>
     private const int TurnsPerStep = 1;
 
     private readonly Lock _lock = new();
@@ -26,7 +26,7 @@ internal sealed class WatchService
     private ILoop? _thread;
     private IEngineThreads _threads = EngineThreads.Instance;
 
-    // Null before the first stream: few programs have one.
+    // Null until the first stream is opened: few programs use watches.
     private volatile WatchHub? _hub;
     private StoreState _latest;
     private long _lastStream;
@@ -35,11 +35,11 @@ internal sealed class WatchService
     private bool _hasCompacted;
     private bool _closed;
 
-    /// <param name="createHub">Creates a hub that stands at a state.</param>
+    /// <param name="createHub">Creates a hub that starts at a given state.</param>
     /// <param name="state">The published root.</param>
     /// <param name="epochs">Where history readers announce themselves.</param>
     /// <param name="clock">For the progress interval.</param>
-    /// <param name="progressInterval">How often idle watches that asked are told how far they are.</param>
+    /// <param name="progressInterval">How often idle watches that asked for progress notifications get one.</param>
     public WatchService(
         Func<StoreState, WatchHub> createHub,
         StoreState state,
@@ -75,7 +75,7 @@ internal sealed class WatchService
         _hub?.CompactRevision ?? new Revision(Volatile.Read(ref _latest).Whole.CompactRevision);
 
     /// <param name="thread">Which thread to wake when there is work.</param>
-    /// <param name="threads">Where consumers go on when the thread pool has no thread for them.</param>
+    /// <param name="threads">Runs the consumers' continuations, also when the thread pool is starved.</param>
     public void RunOn(ILoop thread, IEngineThreads threads)
     {
         _thread = thread;
@@ -163,7 +163,7 @@ internal sealed class WatchService
         hub.Acknowledged = state.Revision;
     }
 
-    /// <summary>Does something for a stream; the default answer if it has ended meanwhile.</summary>
+    /// <summary>Calls the hub for a stream; returns the default value if the stream has ended.</summary>
     internal T? Call<T>(WatchStreamId id, Func<WatchHub, T> call)
     {
         T result;
@@ -224,7 +224,7 @@ internal sealed class WatchService
             }
         }
 
-        // Without streams the loop has no progress to tell, and may rest.
+        // Without streams there are no progress notifications, so the loop can sleep without a timeout.
         Wake();
     }
 

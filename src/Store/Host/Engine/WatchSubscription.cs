@@ -6,7 +6,7 @@ namespace Keelson.Store.Host.Engine;
 
 /// <summary>
 /// A consumer's side of one watch stream: commands from any thread, items for one consumer. Waits complete on the
-/// thread pool, or on other threads while it has none.
+/// thread pool, or on other threads while it is starved. A brief consumer may continue on the hub's thread.
 /// </summary>
 internal sealed class WatchSubscription(WatchService service, WatchStreamId id) : IDisposable, IThreadPoolWorkItem
 {
@@ -60,7 +60,7 @@ internal sealed class WatchSubscription(WatchService service, WatchStreamId id) 
         service.Remove(id);
     }
 
-    /// <summary>The consumer goes on here.</summary>
+    /// <summary>Runs the consumer's continuation on this thread.</summary>
     public void Execute() => _ready.Set(runsHere: true);
 
     internal void Signal(IEngineThreads threads)

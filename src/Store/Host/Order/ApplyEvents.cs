@@ -19,13 +19,13 @@ internal sealed record ApplyEvents(
     public Func<bool> MayTrim { get; init; } = static () => true;
 
     /// <summary>
-    /// Completes a caller after it has read what the response still lacks. Called before anything is trimmed.
+    /// Reads the missing part of a response and then completes its caller. Called before anything is trimmed.
     /// </summary>
     public required Action<Proposal, LateResponse> CompleteLate { get; init; }
 
     /// <summary>Runs the callers' continuations.</summary>
     public IEngineThreads Threads { get; init; } = EngineThreads.Instance;
 
-    /// <summary>Told durations; null when nobody asks.</summary>
+    /// <summary>Notified of durations; optional.</summary>
     public IStoreObserver? Observer { get; init; }
 }

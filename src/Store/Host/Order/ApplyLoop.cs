@@ -27,7 +27,7 @@ internal sealed class ApplyLoop
     /// </summary>
     private const int BatchesPerDeletionSlice = 2;
 
-    /// <summary>With more changes waiting behind it, a deletion is written without a break.</summary>
+    /// <summary>If more bytes of changes wait behind a deletion, the rest of it is written in one slice.</summary>
     private const long AheadBytesMax = 64 << 20;
 
     private static readonly TimeSpan HeldSleep = TimeSpan.FromSeconds(1);
@@ -79,7 +79,7 @@ internal sealed class ApplyLoop
     /// <summary>Cluster time at which the next lease ends; <see cref="NoLease"/> without leases.</summary>
     public long NextLeaseDeadline => Volatile.Read(ref _nextLeaseDeadline);
 
-    /// <summary>The versions of a large deletion that are written at once.</summary>
+    /// <summary>How many versions of a large deletion one slice writes.</summary>
     public required int DeletionStepVersions { get; init; }
 
     /// <summary>True when all proposed batches are completed and written.</summary>
@@ -88,7 +88,7 @@ internal sealed class ApplyLoop
 
     public bool HasRoom => Volatile.Read(ref _expected) < ExpectedBatchesMax;
 
-    /// <summary>How far trimming is. Any thread.</summary>
+    /// <summary>The progress of trimming. Any thread.</summary>
     public TrimProgress Trimming { get; }
 
     /// <summary>Which thread to wake when there is work.</summary>
@@ -135,7 +135,9 @@ internal sealed class ApplyLoop
         }
     }
 
-    /// <summary>Runs an action once on the apply thread, between batches, with a state that is whole.</summary>
+    /// <summary>
+    /// Runs an action once on the apply thread, between batches, when no large deletion is partly written.
+    /// </summary>
     public void Between(Action<StoreState> action)
     {
         Interlocked.Exchange(ref _afterBatch, action);

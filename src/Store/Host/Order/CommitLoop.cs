@@ -30,8 +30,8 @@ internal sealed class CommitLoop(
     private const long SettleMilliseconds = 100;
 
     /// <summary>
-    /// A store that rests records cluster time after this part of what the first lease has left. After a crash the
-    /// lease lives longer by as much, and an idle disk is left alone.
+    /// A store that sleeps when idle records cluster time after this fraction of the first lease's remaining time. A
+    /// crash extends the lease by at most that much, and an idle disk is rarely written to.
     /// </summary>
     private const int StandstillPart = 16;
 
@@ -47,7 +47,7 @@ internal sealed class CommitLoop(
     /// <summary>Completes callers whose timeout has passed, also while this loop waits for the disk.</summary>
     public required ProposalExpiry Expiry { get; init; }
 
-    /// <summary>Ends the wait of callers who have no timeout.</summary>
+    /// <summary>Decides when a full disk fails the waiting requests, even those without a timeout.</summary>
     public required FullDiskWatch FullDisk { get; init; }
 
     /// <summary>How long to sleep when nothing is due.</summary>
@@ -60,7 +60,8 @@ internal sealed class CommitLoop(
     public void WantBatch() => _isBatchWanted = true;
 
     /// <summary>
-    /// Before a stop: leases go on from the time that was recorded last, and a program may be started often.
+    /// Called before a stop, to record cluster time: leases resume from the last recorded time, so frequent restarts
+    /// would otherwise keep them alive.
     /// </summary>
     public void WantTime() =>
         _isBatchWanted |= Rests && apply.NextLeaseDeadline != ApplyLoop.NoLease
@@ -90,7 +91,7 @@ internal sealed class CommitLoop(
         return queue.WakeFrom(BatchBytesMin(pause)) ? SleepTime(pause) : TimeSpan.Zero;
     }
 
-    /// <summary>Nothing of these requests is in the log, so they have certainly not happened.</summary>
+    /// <summary>Refuses waiting requests when the disk stays full. None is in the log, so none takes effect.</summary>
     private void RefuseWhenFull()
     {
         FullDisk.Look(order.WaitsForSegment, Throttle.IsStopped, clock.LocalMilliseconds);
@@ -183,7 +184,9 @@ internal sealed class CommitLoop(
 
     private bool Rests => IdleSleep == Timeout.InfiniteTimeSpan;
 
-    /// <summary>Cluster time in the last batch. That of an earlier run does for one that only reads.</summary>
+    /// <summary>
+    /// Cluster time in the last batch. A run that only reads uses the time recorded by an earlier run.
+    /// </summary>
     private long RecordedMilliseconds => Rests
         ? Math.Max(_lastProposedMilliseconds, apply.State.ClusterTimeMilliseconds)
         : _lastProposedMilliseconds;
@@ -200,7 +203,7 @@ internal sealed class CommitLoop(
             return apply.IsIdle ? IdleSleep : SleepMax;
         }
 
-        // A store that rests has a timer, which goes by the same clock. Some cannot run for longer than weeks.
+        // A store that sleeps when idle uses a timer on the same clock. Some timers cannot run longer than weeks.
         TimeSpan longest = Rests ? TimeSpan.FromDays(1) : SleepMax;
         return TimeSpan.FromMilliseconds(Math.Clamp(next - now, 1, (long)longest.TotalMilliseconds));
     }

@@ -1,7 +1,7 @@
 namespace Keelson.Store.Host.Order;
 
 /// <summary>
-/// Says when requests have waited long enough for a full disk. They wait at first, since a checkpoint may free a log
+/// Decides when requests have waited long enough on a full disk. They wait at first, since a checkpoint may free a log
 /// segment. Used by the commit loop.
 /// </summary>
 /// <param name="wait">Null to wait for ever.</param>
@@ -12,7 +12,7 @@ internal sealed class FullDiskWatch(TimeSpan? wait, Func<bool> hasNoSegment, Fun
     private long? _sinceMilliseconds;
     private volatile bool _isOverdue;
 
-    /// <summary>Whether the loop has to look again although nothing wakes it.</summary>
+    /// <summary>Whether the loop must check again even if nothing wakes it.</summary>
     public bool IsWatching { get; private set; }
 
     /// <summary>Whether requests are refused. Any thread.</summary>
@@ -22,7 +22,7 @@ internal sealed class FullDiskWatch(TimeSpan? wait, Func<bool> hasNoSegment, Fun
     {
         IsWatching = wait is not null && (waitsForSegment || waitsForCheckpoint);
         bool isFull = IsWatching && ((waitsForSegment && hasNoSegment()) || (waitsForCheckpoint && hasNoCheckpoint()));
-        // Maintenance tries again and again, and says nothing of the segment while it does.
+        // Keep the start time while watching: during each retry, maintenance does not report the segment as missing.
         _sinceMilliseconds = isFull ? _sinceMilliseconds ?? nowMilliseconds : IsWatching ? _sinceMilliseconds : null;
         _isOverdue = isFull && nowMilliseconds - _sinceMilliseconds >= wait!.Value.TotalMilliseconds;
     }

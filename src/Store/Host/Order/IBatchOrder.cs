@@ -20,7 +20,7 @@ internal interface IBatchOrder
     long BatchBytesMin { get; }
 
     /// <summary>
-    /// Nothing is on its way to the disk, and no other member waits for this one: the commit loop has time to apply.
+    /// No log write is in flight and no other member waits for this one, so the commit loop has time to apply.
     /// </summary>
     bool IsIdle { get; }
 

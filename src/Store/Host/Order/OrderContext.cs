@@ -5,7 +5,7 @@ using Keelson.Store.Host.Threads;
 namespace Keelson.Store.Host.Order;
 
 /// <summary>What an <see cref="IBatchOrder"/> needs from the engine.</summary>
-/// <param name="Parts">The store; its log stands behind the last entry.</param>
+/// <param name="Parts">The store; its log is positioned after the last entry.</param>
 /// <param name="Segments">Prepares the log's next segments.</param>
 /// <param name="Writing">Where log writes go.</param>
 /// <param name="Batches">Batches for entries that other members proposed.</param>

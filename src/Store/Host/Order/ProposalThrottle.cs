@@ -22,7 +22,7 @@ internal sealed class ProposalThrottle(ReplayBacklog tail)
     /// <summary>A checkpoint wakes the loop; this only bounds how late a missed one is noticed.</summary>
     private const long StopMilliseconds = 1000;
 
-    /// <summary>Cluster time is never negative: after a start the first batch waits for nothing.</summary>
+    /// <summary>Starts at 0 and times are never negative, so the first batch after a start does not wait.</summary>
     private long _nextMilliseconds;
 
     /// <summary>True while nothing may be proposed until a checkpoint is written. Any thread.</summary>

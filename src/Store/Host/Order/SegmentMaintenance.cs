@@ -10,7 +10,7 @@ namespace Keelson.Store.Host.Order;
 /// block on the disk.
 /// </summary>
 /// <param name="disk">Where the segments are.</param>
-/// <param name="fits">Whether the disk has room for so many bytes more.</param>
+/// <param name="fits">Whether the disk has room for this many more bytes.</param>
 internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
 {
     /// <summary>With less free disk space, no log is retained for lagging members.</summary>
@@ -110,7 +110,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     /// <summary>What to do instead of the work that waits for space; null if there is nothing better.</summary>
     private LogSegmentWork? FindBetter(LogAppender log)
     {
-        // Maintenance must not miss it meanwhile: it would fall asleep, and nobody would try again.
+        // Under the lock: if maintenance found no waiting work meanwhile, it would sleep and nobody would retry.
         lock (_waitingLock)
         {
             LogSegmentWork? better = _waitingForSpace is null ? null : log.RecycleInstead(_waitingForSpace);
@@ -172,7 +172,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
         catch (DiskException exception)
             when (exception.Error == DiskError.Full && work.Kind == LogSegmentWorkKind.Prewrite)
         {
-            // Others may take the space at any moment, and have left none for the first segment.
+            // Other programs may fill the disk at any moment, even before the first segment is written.
             return false;
         }
     }

@@ -25,7 +25,7 @@ internal sealed class SingleNodeOrder : IBatchOrder
     private Batch? _unstaged;
     private bool _isUsed;
 
-    /// <param name="log">Stands behind the last entry.</param>
+    /// <param name="log">Positioned after the last entry.</param>
     /// <param name="segments">Prepares the log's next segments.</param>
     /// <param name="writing">Where writes go.</param>
     public SingleNodeOrder(LogAppender log, SegmentMaintenance segments, LogWriting writing)
@@ -82,7 +82,7 @@ internal sealed class SingleNodeOrder : IBatchOrder
 
     public bool WaitsForSegment => _unstaged is not null;
 
-    /// <summary>The batch keeps its index and goes on empty, as one that only records the time.</summary>
+    /// <summary>The batch keeps its index and is written empty, like one that only records the time.</summary>
     public IReadOnlyList<Proposal> Withdraw()
     {
         if (_unstaged is not { Proposals.Count: > 0 } batch)

@@ -47,7 +47,7 @@ internal sealed class StoreParts : IDisposable
 
     public EngineTuning Tuning { get; }
 
-    /// <summary>Told durations and counts; null when nobody asks.</summary>
+    /// <summary>Notified of durations and counts; optional.</summary>
     public IStoreObserver? Observer { get; }
 
     /// <summary>The valid root slots, newest first.</summary>
@@ -64,7 +64,7 @@ internal sealed class StoreParts : IDisposable
     /// <summary>The state after replay.</summary>
     public StoreState State { get; private set; }
 
-    /// <summary>Stands behind the last entry.</summary>
+    /// <summary>The log, positioned after the last entry.</summary>
     public LogAppender Log { get; private set; } = null!;
 
     /// <summary>

@@ -96,10 +96,10 @@ internal sealed class TrimProgress(IEngineThreads threads)
     {
         public TaskCompletionSource Done { get; } = new();
 
-        /// <summary>Why it waits in vain; null if it does not.</summary>
+        /// <summary>Why the wait failed; null if it succeeded.</summary>
         public Exception? Reason { get; set; }
 
-        /// <summary>The caller goes on here.</summary>
+        /// <summary>Runs the caller's continuation on this thread.</summary>
         public void Execute()
         {
             if (Reason is null)

@@ -13,8 +13,8 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
     : IRequestOutcomes, IThreadPoolWorkItem
 {
     /// <summary>
-    /// Larger or more responses go to the thread pool: waking it costs little beside them, and the next batch can be
-    /// applied meanwhile.
+    /// Larger or more responses go to the thread pool: the wake-up costs little in comparison, and the next batch can
+    /// be applied meanwhile.
     /// </summary>
     private const int BriefResponseBytesMax = 64 << 10;
 
@@ -75,7 +75,7 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
     }
 
     /// <summary>
-    /// Hands over the callers whose responses still lack something. This batch does not complete them.
+    /// Hands over the callers whose responses are still incomplete. This batch does not complete them.
     /// </summary>
     public void PassLate(Action<Proposal, LateResponse> complete)
     {
@@ -125,13 +125,13 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
     }
 
     /// <summary>
-    /// Completes the callers, who go on where they said; <paramref name="answered"/> then gets the batch back.
+    /// Completes the callers, each on the thread it asked for. <paramref name="answered"/> then gets the batch back.
     /// </summary>
     public void Answer(IEngineThreads threads, Action<Batch> answered)
     {
         if (Proposals is [{ ContinuesOn: ContinuesOn.OwnThread } only])
         {
-            // First, since the caller may keep the thread.
+            // Return the batch first, since the caller's continuation may block this thread.
             answered(this);
             threads.QueueNext(only);
             return;
@@ -172,7 +172,7 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
         IsExpected = false;
     }
 
-    /// <summary>Requests follow each other, so one look at the clock ends one and begins the next.</summary>
+    /// <summary>Requests are applied back to back, so one clock reading ends one and starts the next.</summary>
     private void Observe(RequestKind kind, StoreError error)
     {
         if (observer is not null)

@@ -3,7 +3,7 @@ using Keelson.Store.Mvcc;
 namespace Keelson.Store.Host.Proposals;
 
 /// <summary>Reusable batches: the commit loop takes them and the apply loop returns them.</summary>
-/// <param name="observer">Told how long each request took to apply; null when nobody asks.</param>
+/// <param name="observer">Notified of how long each request took to apply; optional.</param>
 /// <param name="bytesMax">The maximum size of a batch with several requests.</param>
 internal sealed class BatchPool(IStoreObserver? observer = null, int bytesMax = BatchLayout.BatchBytesMax)
 {

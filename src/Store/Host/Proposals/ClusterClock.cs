@@ -9,8 +9,8 @@ namespace Keelson.Store.Host.Proposals;
 internal sealed class ClusterClock
 {
     /// <summary>
-    /// While leases exist, a batch records cluster time at least this often; in a store inside a program, which rests,
-    /// less often if the first lease has long to live.
+    /// While leases exist, a batch records cluster time at least this often. An embedded store, which sleeps when idle,
+    /// records it less often if the first lease has long to live.
     /// </summary>
     public const long StandstillMillisecondsMax = 5000;
 

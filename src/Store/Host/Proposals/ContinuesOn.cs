@@ -1,12 +1,12 @@
 namespace Keelson.Store.Host.Proposals;
 
-/// <summary>Where the code goes on that waits for a proposal.</summary>
+/// <summary>The thread on which the caller of a proposal continues.</summary>
 internal enum ContinuesOn
 {
     /// <summary>On a thread of its own: it may block.</summary>
     OwnThread = 0,
 
-    /// <summary>On one thread with the others of its batch: it never blocks.</summary>
+    /// <summary>On one thread with the other callers of its batch: it must not block.</summary>
     BatchThread,
 
     /// <summary>
@@ -16,7 +16,7 @@ internal enum ContinuesOn
     ApplyThread,
 
     /// <summary>
-    /// On the thread that proposed it, which waits. It also makes the steps towards the answer if nobody else does.
+    /// On the thread that proposed it, which blocks. That thread also runs the loops' steps if no other one does.
     /// </summary>
     WaitingThread,
 }

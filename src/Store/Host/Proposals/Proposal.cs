@@ -25,7 +25,7 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
 
     public RequestKind Kind { get; private set; }
 
-    /// <summary>What it does: the kind of the request inside a conditional one.</summary>
+    /// <summary>The same as <c>Kind</c>, or for a conditional request the kind of the request inside it.</summary>
     public RequestKind Operation { get; private set; }
 
     /// <summary>The caller's memory; it must not change until the outcome is known.</summary>
@@ -36,13 +36,13 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
 
     public ContinuesOn ContinuesOn { get; private set; }
 
-    /// <summary>Whether the caller does not go on upon the thread that completes it.</summary>
+    /// <summary>Whether the caller continues on a thread other than the one that completes it.</summary>
     public bool HasThread => ContinuesOn is ContinuesOn.OwnThread or ContinuesOn.WaitingThread;
 
     /// <summary>Set when the request is applied, reported when its batch is published.</summary>
     public RequestOutcome Outcome { get; set; }
 
-    /// <summary>Its place in the pool's list of all.</summary>
+    /// <summary>Its index in the pool's list of all proposals.</summary>
     public int Slot { get; set; }
 
     /// <summary>The caller timed out or was cancelled, so the request's memory must not be read any more.</summary>
@@ -53,7 +53,7 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
     /// <param name="kind">What it is.</param>
     /// <param name="request">Its message.</param>
     /// <param name="response">Where the answer goes.</param>
-    /// <param name="continuesOn">Where the caller goes on.</param>
+    /// <param name="continuesOn">Where the caller continues.</param>
     /// <param name="timeout">How long the caller waits.</param>
     public void Begin(
         RequestKind kind,

@@ -3,11 +3,11 @@ using Keelson.Store.Host.Threads;
 namespace Keelson.Store.Host.Proposals;
 
 /// <summary>
-/// Calls inside a program for which the queue has no room. A server refuses them, and its clients slow down. Here they
-/// wait for their turn, as with other stores inside programs: what waits is the program's own memory, and whoever puts
-/// ten thousand keys at once should not have to count them.
+/// Embedded calls that find the queue full. A server refuses such calls, and its clients slow down. Here they wait
+/// their turn, as in other embedded stores: the waiting requests are the program's own memory, and a program that puts
+/// ten thousand keys at once should not have to throttle itself.
 /// </summary>
-/// <param name="timeoutMilliseconds">After which time they are refused all the same.</param>
+/// <param name="timeoutMilliseconds">A call that has waited this long is refused after all.</param>
 internal sealed class ProposalLine(long timeoutMilliseconds)
 {
     /// <summary>A batch takes about as long, and then there is room for thousands.</summary>
@@ -21,7 +21,7 @@ internal sealed class ProposalLine(long timeoutMilliseconds)
 
     private readonly WaitingLine _line = new();
 
-    /// <summary>Whether nobody waits. Otherwise a new call stands behind those who do.</summary>
+    /// <summary>Whether no call waits. Otherwise a new call queues behind the waiting ones.</summary>
     public bool IsEmpty => _line.IsEmpty;
 
     /// <summary>Proposes until there is room, and then lets the next one in.</summary>
@@ -53,7 +53,9 @@ internal sealed class ProposalLine(long timeoutMilliseconds)
         return await proposed;
     }
 
-    /// <summary>A thread that waits has no turn: that may come on one of the pool, which has none left.</summary>
+    /// <summary>
+    /// A blocking caller does not join the line: its turn would be signalled on a pool thread, and none may be free.
+    /// </summary>
     private RequestOutcome Propose(Func<ValueTask<RequestOutcome>> propose)
     {
         long began = Environment.TickCount64;

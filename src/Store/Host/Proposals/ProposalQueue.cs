@@ -20,7 +20,8 @@ internal sealed class ProposalQueue(long waitingBytesMax)
 
     /// <summary>
     /// Adds a proposal, or returns why it was rejected. <paramref name="wakes"/> is true when the caller must wake the
-    /// commit loop. That holds for each caller until the loop takes the proposals, since a caller may wake it late.
+    /// commit loop. It is true for every caller until the loop takes the proposals, since an earlier caller may have
+    /// deferred its wake-up.
     /// </summary>
     public StoreError TryAdd(Proposal proposal, out bool wakes)
     {

@@ -4,9 +4,7 @@ namespace Keelson.Store.Host.Proposals;
 
 /// <summary>How the caller of a method of the embedding API waits for its result.</summary>
 /// <param name="Cancellation">Ends the wait.</param>
-/// <param name="Waits">
-/// Whether the calling thread waits inside the call, which therefore awaits nothing.
-/// </param>
+/// <param name="Waits">Whether the call blocks its thread, and therefore awaits nothing.</param>
 internal readonly record struct StoreCaller(CancellationToken Cancellation, bool Waits = false)
 {
     public static StoreCaller Waiting => new(default, Waits: true);

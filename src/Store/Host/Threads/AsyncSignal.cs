@@ -19,7 +19,9 @@ internal sealed class AsyncSignal : IValueTaskSource<bool>
     /// <summary>Whether all further waits return false.</summary>
     public bool HasEnded => _ended;
 
-    /// <param name="runsHere">Whether the consumer may run on this thread: not if that has other work.</param>
+    /// <param name="runsHere">
+    /// Whether the consumer may continue on this thread; false if the thread has other work.
+    /// </param>
     public void Set(bool runsHere = false)
     {
         lock (_lock)

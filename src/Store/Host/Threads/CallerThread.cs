@@ -26,7 +26,7 @@ internal static class CallerThread
     public static T Wait<T>(ValueTask<T> task) =>
         task.IsCompleted ? task.Result : task.AsTask().GetAwaiter().GetResult();
 
-    /// <summary>Makes a call that may need the caller's thread, but not while it waits.</summary>
+    /// <summary>Starts a call without the caller's synchronization context, and blocks until it completes.</summary>
     public static T Wait<T>(Func<ValueTask<T>> call)
     {
         SynchronizationContext? context = SynchronizationContext.Current;
@@ -48,7 +48,7 @@ internal static class CallerThread
     });
 
     /// <summary>Completes synchronously unless the caller runs on a task scheduler of its own.</summary>
-    /// <param name="stays">Whether it always does.</param>
+    /// <param name="stays">Whether it always completes synchronously.</param>
     internal readonly struct Leaving(bool stays) : ICriticalNotifyCompletion
     {
         public bool IsCompleted => stays || TaskScheduler.Current == TaskScheduler.Default;

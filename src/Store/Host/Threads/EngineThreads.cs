@@ -51,7 +51,7 @@ internal sealed class EngineThreads : IEngineThreads
     /// <summary>Each loop keeps its thread.</summary>
     public static EngineThreads Instance { get; } = new(rests: false);
 
-    /// <summary>For programs with stores inside: an idle store has no threads.</summary>
+    /// <summary>For programs that embed stores: an idle store has no threads.</summary>
     public static EngineThreads Resting { get; } = new(rests: true);
 
     /// <summary>For servers: each loop keeps its thread, and threads that read sockets run steps too.</summary>

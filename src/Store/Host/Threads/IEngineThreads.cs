@@ -11,8 +11,8 @@ internal interface IEngineThreads
     /// <summary>A loop that does nothing before it is started.</summary>
     /// <param name="name">Shown by debuggers and dumps.</param>
     /// <param name="step">
-    /// Does a piece of work and returns how long to sleep unless woken: zero for more work at once, Timeout.Infinite
-    /// for as long as nobody wakes.
+    /// Does a piece of work and returns how long to sleep unless woken: zero to run again at once, Timeout.Infinite to
+    /// sleep until woken.
     /// </param>
     /// <param name="failed">Called from the loop with what a step threw; the loop has ended then.</param>
     ILoop CreateLoop(string name, Func<TimeSpan> step, Action<Exception> failed);
@@ -22,8 +22,8 @@ internal interface IEngineThreads
         CreateLoop(name, step, failed);
 
     /// <param name="disk">Where the segments are.</param>
-    /// <param name="completed">Told of each submitted write; quick, and does not throw.</param>
-    /// <param name="observer">Told how long writes took; null when nobody asks.</param>
+    /// <param name="completed">Called when a submitted write completes; must be quick and not throw.</param>
+    /// <param name="observer">Notified of how long writes took; optional.</param>
     ILogWriters CreateLogWriters(IDisk disk, Action<LogWrite, Exception?> completed, IStoreObserver? observer);
 
     /// <summary>
@@ -32,10 +32,10 @@ internal interface IEngineThreads
     /// </summary>
     bool AreShort => false;
 
-    /// <summary>Like <see cref="Gather"/>, on another thread: completions of callers.</summary>
+    /// <summary>Like <see cref="Gather"/>, but on another thread. Used to complete callers.</summary>
     void Queue(IThreadPoolWorkItem work);
 
-    /// <summary>The same, but a thread that reads a socket may run it when it has finished.</summary>
+    /// <summary>The same, but a socket thread may run the work itself once it has handled its read.</summary>
     void QueueSoon(IThreadPoolWorkItem work) => Queue(work);
 
     /// <summary>Runs a short work item on this thread. The responses that it writes are sent together.</summary>
@@ -44,6 +44,6 @@ internal interface IEngineThreads
     /// <summary>Queues work that may block: a caller's code. This thread may run it after its steps.</summary>
     void QueueNext(IThreadPoolWorkItem work) => Queue(work);
 
-    /// <summary>Runs work that blocks until the loops end: a stop.</summary>
+    /// <summary>Runs work that blocks until the loops end, such as stopping the store.</summary>
     Task Run(Action work);
 }

@@ -10,7 +10,7 @@ namespace Keelson.Store.Host.Threads;
 internal interface ILogWriters : IDisposable
 {
     /// <summary>
-    /// Queues a write, of which there are never more than an appender has in flight; returns at once.
+    /// Queues a write and returns at once. The appender's limit of writes in flight bounds the queue.
     /// </summary>
     void Submit(LogWrite write);
 

@@ -9,17 +9,18 @@ internal interface ILoop : IDisposable
     /// <summary>Starts a loop that has nothing to do before it is woken.</summary>
     void StartAsleep() => Start();
 
-    /// <summary>There may be work. Any thread.</summary>
+    /// <summary>Signals that there may be work. Any thread.</summary>
     void Wake();
 
     /// <summary>
-    /// The same for a thread that has nothing better to do: if the loop rests, its next step may run on that thread,
-    /// which saves a change of threads.
+    /// Like <see cref="Wake"/>, for a thread that has time: if the loop is idle, its next step may run on the calling
+    /// thread, which saves a thread switch.
     /// </summary>
     void StepHere() => Wake();
 
     /// <summary>
-    /// The same for a thread that is still busy: if it reads a socket, it may run the step when it has finished.
+    /// Like <see cref="Wake"/>, for a thread that is still busy: a socket thread may run the step once it has handled
+    /// its read.
     /// </summary>
     void StepSoon() => Wake();
 }

@@ -15,7 +15,7 @@ namespace Keelson.Store.Host.Threads;
 /// </remarks>
 internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
 {
-    /// <summary>Files kept open though nobody writes to them: the newest ones.</summary>
+    /// <summary>How many files stay open while nobody writes to them. The newest ones are kept.</summary>
     private const int IdleFilesMax = 2;
 
     private static int _isPerforming;
@@ -42,7 +42,7 @@ internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
     /// <param name="completed">Called on the thread that wrote; must be quick and not throw.</param>
     /// <param name="threads">Writes at a time.</param>
     /// <param name="observer">Notified of each write; optional.</param>
-    /// <param name="lingering">A thread without writes for so long ends; null for ten seconds.</param>
+    /// <param name="lingering">A thread ends after this long without a write; null for ten seconds.</param>
     public LogWriterPool(
         IDisk disk,
         Action<LogWrite, Exception?> completed,

@@ -15,7 +15,7 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
 {
     private const int Resting = 0;
 
-    /// <summary>A step is being made. Together with <see cref="Woken"/>, another one has to follow.</summary>
+    /// <summary>A step is running. If <see cref="Woken"/> is set too, another one must follow.</summary>
     private const int Running = 1;
     private const int Woken = 2;
 
@@ -39,10 +39,12 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
 
     /// <param name="name">Shown by debuggers and dumps.</param>
     /// <param name="step">
-    /// Does a piece of work and returns how long to sleep unless woken: zero for more work at once, Timeout.Infinite
-    /// for as long as nobody wakes.
+    /// Does a piece of work and returns how long to sleep unless woken: zero to run again at once, Timeout.Infinite to
+    /// sleep until woken.
     /// </param>
-    /// <param name="failed">Called on the thread of a step with what that threw; the loop has ended then.</param>
+    /// <param name="failed">
+    /// Called with the exception of a step, on that step's thread. The loop has ended by then.
+    /// </param>
     public LoopThread(string name, Func<TimeSpan> step, Action<Exception> failed)
     {
         _step = step;
@@ -80,7 +82,9 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
         }
     }
 
-    /// <remarks>The loop keeps resting meanwhile, so a busy thread delays nobody else's work.</remarks>
+    /// <remarks>
+    /// The loop stays idle until then, so other threads can still wake it and need not wait for this one.
+    /// </remarks>
     public void StepSoon()
     {
         if (Volatile.Read(ref _state) != Resting || Network?.TryDefer(this) != true)
@@ -126,7 +130,7 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
     /// <summary>False if the loop is running or already woken: another thread will run the next step.</summary>
     private bool TryWake() => Interlocked.Or(ref _state, Woken) == Resting;
 
-    /// <summary>Makes a step, and more while there is work.</summary>
+    /// <summary>Runs a step, and more while there is work.</summary>
     private void Step(bool isBorrowed)
     {
         for (int steps = 1; ; steps++)
@@ -172,7 +176,7 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
     }
 
     /// <summary>
-    /// The program's code runs here. If it throws, and this thread only brought work, the loop has ended all the same.
+    /// Calls the failure callback, which is the program's code. The loop ends even if that throws on a borrowed thread.
     /// </summary>
     private void Report(Exception exception)
     {

@@ -1,11 +1,11 @@
 namespace Keelson.Store.Host.Threads;
 
 /// <summary>
-/// Threads for the long steps and log writes of all stores in this process, so that the thread pool does not lack them.
+/// Threads for the long steps and log writes of all stores in this process, so that these occupy no pool threads.
 /// </summary>
 internal static class LoopWorkers
 {
-    /// <summary>A thread that no loop needs for so long ends.</summary>
+    /// <summary>A thread ends after being idle for this long.</summary>
     private static readonly TimeSpan Lingering = TimeSpan.FromSeconds(1);
 
     private static readonly Lock Gate = new();
@@ -30,7 +30,7 @@ internal static class LoopWorkers
     }
 
     /// <summary>
-    /// Runs work that waits for steps of loops. Callers may wait for it on all threads of the pool.
+    /// Runs work that waits for steps of loops, even if its callers block every pool thread while they wait for it.
     /// </summary>
     public static Task RunWaiting(Action work)
     {
@@ -81,7 +81,7 @@ internal static class LoopWorkers
             }
         }
 
-        /// <summary>The next loop; null if there was none for long.</summary>
+        /// <summary>The next loop; null if none came before the idle timeout.</summary>
         private Action? Take()
         {
             lock (Gate)

@@ -1,7 +1,7 @@
 namespace Keelson.Store.Host.Threads;
 
 /// <summary>
-/// The code that goes on when a loop's step ends. It runs on the same thread, once the loop rests: waking another
+/// A continuation to run after a loop's step. It runs on the same thread once the loop is idle, because waking another
 /// thread costs more than most steps.
 /// </summary>
 internal static class NextOnThread
@@ -12,7 +12,7 @@ internal static class NextOnThread
     [ThreadStatic]
     private static IThreadPoolWorkItem? _work;
 
-    /// <summary>This thread is about to make steps, and has time afterwards.</summary>
+    /// <summary>Announces that this thread is about to run steps, and can run a continuation afterwards.</summary>
     public static void Expect() => _isExpected = true;
 
     /// <summary>Leaves work for the end of the steps; false if this thread cannot take it.</summary>
@@ -27,7 +27,7 @@ internal static class NextOnThread
         return true;
     }
 
-    /// <summary>Ends the steps.</summary>
+    /// <summary>Called after the steps: runs the continuation, if one was set.</summary>
     public static void Run()
     {
         _isExpected = false;

@@ -1,9 +1,9 @@
 namespace Keelson.Store.Host.Threads;
 
 /// <summary>
-/// Notices when the thread pool does not run what waits for it. A program may wait for asynchronous calls on all of its
-/// threads (<c>PutAsync(…).Result</c>), and the pool adds others slowly: 64 such calls took 13 s. Until the pool runs
-/// things again, threads of the store make its steps and complete its callers.
+/// Detects thread pool starvation. A program may block every pool thread on asynchronous calls
+/// (<c>PutAsync(…).Result</c>), and the pool adds threads slowly: 64 such calls took 13 s. Until the pool recovers, the
+/// store's own threads run its steps and complete its callers.
 /// </summary>
 /// <remarks>
 /// One thread watches, from the first step that needs the pool until a second after the last one.
@@ -25,7 +25,7 @@ internal sealed class PoolWatch : IThreadPoolWorkItem
     {
     }
 
-    /// <summary>Whether the pool does not run what waits for it.</summary>
+    /// <summary>Whether the pool is starved: queued work does not start.</summary>
     public static bool IsStuck => _isStuck;
 
     /// <summary>Called when a step waits for the pool.</summary>

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Keelson.Store.Host.Threads;
 
 /// <summary>
-/// Loops whose next step is due on the thread pool. Callers who wait inside a call may hold all threads of the pool,
-/// and it adds others slowly: while anybody waits, the store's own threads make the steps.
+/// Loops whose next step is queued for the thread pool. Blocking callers may occupy every pool thread, and the pool
+/// adds threads slowly, so the store's own threads run the steps while any caller blocks.
 /// </summary>
 internal sealed class PooledSteps : IThreadPoolWorkItem
 {
@@ -38,7 +38,7 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
         }
 
         PoolWatch.Begin();
-        // Behind the tasks that can run now: their requests then share the next batch.
+        // Queued behind the tasks that are ready to run, so that their requests share the next batch.
         ThreadPool.UnsafeQueueUserWorkItem(Next, preferLocal: false);
     }
 

@@ -5,8 +5,8 @@ namespace Keelson.Store.Host.Threads;
 /// time.
 /// </summary>
 /// <remarks>
-/// Short steps run on the thread pool. The thread of a task that awaits an answer is free, so it makes the steps
-/// itself, and a single write needs no other thread.
+/// Short steps run on the thread pool. A task that awaits a response frees its thread, which then runs the steps, so a
+/// single write needs no other thread.
 /// </remarks>
 internal sealed class RestingLoop : ILoop
 {
@@ -26,7 +26,7 @@ internal sealed class RestingLoop : ILoop
 
     /// <param name="step">See <see cref="IEngineThreads.CreateLoop"/>.</param>
     /// <param name="failed">Called with what a step threw; the loop has ended then.</param>
-    /// <param name="isLong">Whether a step may take long, which the thread pool should not.</param>
+    /// <param name="isLong">Whether a step may take too long to run on the thread pool.</param>
     public RestingLoop(Func<TimeSpan> step, Action<Exception> failed, bool isLong = false)
     {
         _step = step;
@@ -35,7 +35,7 @@ internal sealed class RestingLoop : ILoop
     }
 
     /// <summary>
-    /// Makes the first step on this thread, since it rarely finds something to do. It answers earlier wake-ups.
+    /// Runs the first step on this thread, since it rarely has work. That step also covers earlier wake-ups.
     /// </summary>
     public void Start() => RunOnce();
 
@@ -73,7 +73,7 @@ internal sealed class RestingLoop : ILoop
     /// <summary>The step that was due, on any thread.</summary>
     public void RunOnce()
     {
-        // In this order: a stop that comes after the look at _isStopping is seen as a wake-up when the step ends.
+        // In this order: a stop that comes after _isStopping is read is seen as a wake-up when the step ends.
         Interlocked.Exchange(ref _state, Running);
         if (_isStopping)
         {
@@ -118,8 +118,8 @@ internal sealed class RestingLoop : ILoop
     }
 
     /// <summary>
-    /// A timer keeps the execution context in which it is made. This may be the thread of a caller, whose values would
-    /// live as long as the store.
+    /// Creates the timer without the current execution context. That may be a caller's, whose values would then live as
+    /// long as the store.
     /// </summary>
     private Timer CreateTimer()
     {
@@ -131,8 +131,8 @@ internal sealed class RestingLoop : ILoop
     }
 
     /// <summary>
-    /// Nobody waits for this step, and a timer calls on a thread of the pool. To queue it would start the watch over
-    /// the pool, which costs more than an idle store that has a lease.
+    /// Runs a timed step. A timer already calls on a pool thread, and nobody waits for this step. Queuing it would
+    /// start <c>PoolWatch</c>, which costs more than the rest of an idle store with a lease.
     /// </summary>
     private void StepInTime()
     {

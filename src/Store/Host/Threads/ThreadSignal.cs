@@ -17,10 +17,10 @@ internal sealed class ThreadSignal
     private const int Signalled = 1;
     private const int Sleeping = -1;
 
-    /// <summary>A year: longer waits end early, which a wait may.</summary>
+    /// <summary>A year. Longer waits end early, which is allowed.</summary>
     private const long SecondsMax = 365L * 24 * 3600;
 
-    // The kernel knows it by its address, which cannot change while a thread sleeps in the call.
+    // The futex word. The kernel identifies it by its address, which cannot change while a thread sleeps in the call.
     private int _state;
 
     /// <summary>Whether a signal waits to be cleared.</summary>

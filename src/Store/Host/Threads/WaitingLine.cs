@@ -1,6 +1,6 @@
 namespace Keelson.Store.Host.Threads;
 
-/// <summary>Lets one caller after the other through, in the order in which they came.</summary>
+/// <summary>An asynchronous lock that admits callers in order of arrival.</summary>
 internal sealed class WaitingLine
 {
     /// <summary>Completes when the last one in the line has left it.</summary>
@@ -9,7 +9,7 @@ internal sealed class WaitingLine
     /// <summary>Whether nobody is in it.</summary>
     public bool IsEmpty => Volatile.Read(ref _last).IsCompleted;
 
-    /// <summary>Takes the last place. Whoever disposes it lets the next one through.</summary>
+    /// <summary>Joins the end of the line. Disposing the place admits the next caller.</summary>
     public Place Join()
     {
         var left = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -17,7 +17,7 @@ internal sealed class WaitingLine
     }
 
     /// <param name="turn">Completes when all who came before have left.</param>
-    /// <param name="left">Tells the next one.</param>
+    /// <param name="left">Completed to admit the next caller.</param>
     internal sealed class Place(Task turn, TaskCompletionSource left) : IDisposable
     {
         public Task Turn => turn;
