@@ -29,8 +29,8 @@ public abstract class RpcCall
     public virtual string? ClientName => null;
 
     /// <summary>
-    /// Whether the response is sent when the handler has ended, and nothing else happens: not so for a caller in the
-    /// same process.
+    /// Whether only the sending of the response follows the handler. False for a caller in the same process, whose own
+    /// code continues.
     /// </summary>
     public virtual bool OnlyAnswers => false;
 

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>
-/// What files contain, such as a certificate and its key. They are read again for each use, so that renewed
-/// certificates need no restart. While new content is invalid, the former value stays.
+/// A value parsed from files, such as a certificate and its key. The files are read again for each use, so that renewed
+/// certificates need no restart. While new content is invalid, the previous value stays.
 /// </summary>
 public sealed class CertificateFile<T>
     where T : class

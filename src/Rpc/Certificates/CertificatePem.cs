@@ -45,7 +45,7 @@ public static class CertificatePem
         }
         catch (ArgumentException exception)
         {
-            // For keys on elliptic curves only; those of RSA have the documented exception.
+            // Only elliptic curve keys throw this; RSA keys throw the documented exception.
             throw new CryptographicException("the key does not belong to the certificate", exception);
         }
     }

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>Decides whether the certificate of the other side of a connection is trusted.</summary>
-/// <param name="authorities">Those that are trusted; null for the machine's.</param>
+/// <param name="authorities">The trusted authorities; null for the machine's.</param>
 /// <remarks>
 /// As in Go, every certificate of the authorities can end a chain, an intermediate one too. .NET wants a chain up to a
 /// root, so it is told to accept other ends, and they are checked here.
@@ -62,7 +62,7 @@ public sealed class CertificateTrust(X509Certificate2Collection? authorities)
     private bool EndsAtAuthority(X509Chain chain) =>
         authorities is null || chain.ChainElements.Any(element => authorities.Any(each => IsSame(each, element)));
 
-    // Certificates are equal to .NET if issuer and number are, which anybody can choose.
+    // .NET's Equals compares only issuer and serial number, which anybody can choose.
     private static bool IsSame(X509Certificate2 one, X509ChainElement other) =>
         one.RawDataMemory.Span.SequenceEqual(other.Certificate.RawDataMemory.Span);
 }

@@ -12,7 +12,7 @@ namespace Keelson.Rpc.Certificates;
 public static class ClientTls
 {
     /// <param name="authorities">
-    /// PEM file with those who may sign the server's certificate; null for the machine's.
+    /// PEM file with the authorities that may sign the server's certificate; null for the machine's.
     /// </param>
     /// <param name="certificate">PEM file with the client's certificate; null for none.</param>
     /// <param name="key">Its key; null if the same file has it.</param>
@@ -59,14 +59,14 @@ public static class ClientTls
         };
     }
 
-    /// <summary>Lets a client connect to whoever answers.</summary>
+    /// <summary>Turns off the verification of the server's certificate.</summary>
     [SuppressMessage("Security", "CA5359", Justification = "The user asks for it by a name that says so.")]
     public static void AcceptAny(SslClientAuthenticationOptions options) =>
         options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
 
     private static void Trust(SslClientAuthenticationOptions options, CertificateFile<X509Certificate2Collection> file)
     {
-        // .NET builds a chain with the certificates of today. It is built anew with those of the time of a connection.
+        // This policy is fixed now. The callback builds the chain again with the authorities at connection time.
         options.CertificateChainPolicy = new CertificateTrust(file.Current).CreatePolicy();
         options.RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
             FindFault(new CertificateTrust(file.Current), shown as X509Certificate2, chain, errors) is { } fault
@@ -90,7 +90,7 @@ public static class ClientTls
     {
         if (file.Current.IntermediateCertificates.Count > 0 || EdwardsPair.IsFor(file.Current.TargetCertificate))
         {
-            // Only this setting sends intermediate ones and takes such a key, and it cannot change.
+            // Only this setting sends intermediates and accepts an Ed25519 key, but it does not follow renewals.
             options.ClientCertificateContext = file.Current;
         }
         else

@@ -73,7 +73,7 @@ internal static partial class EdwardsPair
             return key;
         }
 
-        // Otherwise the next call of .NET on this thread would find them.
+        // Otherwise .NET's next OpenSSL call on this thread would find these errors.
         ClearErrors();
         key.Dispose();
         throw new CryptographicException("the key does not belong to the certificate");

@@ -4,14 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>
-/// Keys that others can compute. OpenSSL refuses them by itself only where it also decides whom to trust.
+/// Rejects keys that are weak enough to break. OpenSSL itself rejects them only when it also verifies the chain.
 /// </summary>
 public static class KeyStrength
 {
-    /// <summary>NIST SP 800-57, part 1: the least that is as strong as 112 bits.</summary>
+    /// <summary>NIST SP 800-57, part 1: the smallest size with 112 bits of security.</summary>
     private const int RsaBitsMin = 2048;
 
-    /// <summary>Which certificate of a chain proves nothing, and why; null if all are good.</summary>
+    /// <summary>Which certificate of a chain has a weak key, and why; null if none has.</summary>
     public static string? FindFault(X509Chain chain)
     {
         foreach (X509ChainElement element in chain.ChainElements)

@@ -1,9 +1,9 @@
 namespace Keelson.Rpc.Metrics;
 
 /// <summary>
-/// The labels of a series, in order of name. A meter gives back an instrument that it made before when name and labels
-/// are the same, and takes labels out of order for the same though the last of them differs (.NET 8 to 10,
-/// DiagnosticsHelper.CompareTags): then errors are counted as successes.
+/// Sorts the labels of a series by name. A meter returns an existing instrument when name and labels match, and it
+/// treats unsorted labels as equal even if the last one differs (.NET 8 to 10, DiagnosticsHelper.CompareTags). Errors
+/// would then be counted as successes.
 /// </summary>
 public static class Labels
 {

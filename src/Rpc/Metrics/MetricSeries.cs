@@ -33,7 +33,7 @@ internal sealed class MetricSeries
         }
         else
         {
-            // Doubles are kept, not added up: nothing here counts in fractions.
+            // A double replaces the value instead of adding to it, so counters must use integers.
             Invariant.Require(instrument.IsObservable || instrument is Counter<long> or UpDownCounter<long>);
             IsObserved = instrument.IsObservable;
             Kind = type == typeof(ObservableGauge<>) || type == typeof(UpDownCounter<>) ? "gauge" : "counter";

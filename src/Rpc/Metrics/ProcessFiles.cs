@@ -1,17 +1,17 @@
 namespace Keelson.Rpc.Metrics;
 
-/// <summary>How many files this process has open, and may have, as Linux tells.</summary>
+/// <summary>How many files this process has open, and may have open, as Linux reports it.</summary>
 public static class ProcessFiles
 {
     private const string OpenFiles = "/proc/self/fd";
     private const string Limits = "/proc/self/limits";
 
-    /// <summary>False where the system does not tell.</summary>
+    /// <summary>False where the system does not report it.</summary>
     public static bool AreKnown => Directory.Exists(OpenFiles);
 
     public static long CountOpen() => Directory.EnumerateFileSystemEntries(OpenFiles).LongCount();
 
-    /// <summary>Zero when the system does not tell, or sets no limit.</summary>
+    /// <summary>Zero when the system reports no limit or sets none.</summary>
     public static long ReadLimit() => ReadLimit("Max open files");
 
     /// <summary>How much virtual memory the process may have; zero without a limit.</summary>

@@ -4,8 +4,8 @@ using System.Diagnostics.Metrics;
 namespace Keelson.Rpc.Metrics;
 
 /// <summary>
-/// What Prometheus' own clients tell about a process, under their names, and the runtime's under dotnet_…. Read
-/// when scraped, never before.
+/// The process metrics of Prometheus' client libraries, under the same names, and the runtime's under dotnet_…. They
+/// are read only when scraped.
 /// </summary>
 public static class ProcessMetrics
 {

@@ -1,7 +1,7 @@
 namespace Keelson.Rpc.Metrics;
 
 /// <summary>
-/// What went over the network in the process's network namespace, as Linux counts it and Prometheus' clients tell it.
+/// The traffic of the process's network namespace, as Linux counts it and Prometheus' client libraries report it.
 /// </summary>
 internal static class ProcessTraffic
 {

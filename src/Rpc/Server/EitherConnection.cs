@@ -31,7 +31,7 @@ internal static class EitherConnection
         }
     }
 
-    /// <summary>The first byte, which stays where it is; null if none comes in time.</summary>
+    /// <summary>Peeks at the first byte; null if none arrives in time.</summary>
     private static async Task<byte?> PeekAsync(Socket socket, TimeSpan timeLimit)
     {
         var first = new byte[1];

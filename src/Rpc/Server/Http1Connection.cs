@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Keelson.Rpc.Server;
 
-/// <summary>A connection with HTTP/1.1, which is Kestrel's.</summary>
+/// <summary>An HTTP/1.1 connection, which Kestrel serves.</summary>
 internal static class Http1Connection
 {
     /// <param name="connection">The connection.</param>

@@ -27,7 +27,7 @@ public record HttpServerOptions
     /// <summary>The maximum size of a request's first line, and of its headers.</summary>
     public int HeaderBytesMax { get; init; } = 32 * 1024;
 
-    /// <summary>The encoding of response headers that have texts for people; null for ASCII.</summary>
+    /// <summary>The encoding of response headers with human-readable text; null for ASCII.</summary>
     public Encoding? ResponseHeaderEncoding { get; init; }
 
     /// <summary>How long a new connection may take to send its first request.</summary>

@@ -29,7 +29,9 @@ internal static class PlainConnection
             : Http1Connection.RunAsync(connection, stream, first, protocols.Http1));
     }
 
-    /// <summary>As many bytes as decide it; none if the client has left or sends too little in time.</summary>
+    /// <summary>
+    /// Reads enough bytes to tell the protocol; none if the client has left or sends too little in time.
+    /// </summary>
     private static async ValueTask<ReadOnlyMemory<byte>> ReadFirstAsync(
         ConnectionContext connection, PolledStream stream, HttpServerOptions options)
     {

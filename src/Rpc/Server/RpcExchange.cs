@@ -47,7 +47,7 @@ internal sealed class RpcExchange : RpcCall
     /// <summary>For gRPC calls only. Those come over HTTP/2, where this object stays with its stream.</summary>
     public CallFeatures Call => _call ??= new CallFeatures(_features!);
 
-    /// <summary>The memory of the connection, with which this object stays; null for other transports.</summary>
+    /// <summary>The memory of the connection, which is the same for every reuse; null for other transports.</summary>
     public ConnectionMemory? Memory { get; private set; }
 
     public RpcRoute? Route { get; private set; }

@@ -132,7 +132,7 @@ internal sealed class RpcStream : IMessageReader, IMessageWriter
         return _exchange.Input.Message;
     }
 
-    /// <summary>Also cancels the call's token, so that a writer ends that is waiting for something else.</summary>
+    /// <summary>Also cancels the call's token, which ends a writer that is waiting for something else.</summary>
     private ReadOnlyMemory<byte>? Fail(RpcStatus status)
     {
         bool isFirst;

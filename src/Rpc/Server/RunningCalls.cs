@@ -13,8 +13,8 @@ public sealed class RunningCalls
     private readonly long[] _left = new long[Stripes * StripeLongs];
 
     /// <summary>
-    /// Whether there was a moment without a call since this property was read. The ends are summed up first: if there
-    /// are as many beginnings afterwards, no call ran in between.
+    /// Whether no call was running at some moment while this property was read. Finished calls are summed first: if the
+    /// sum of started calls then equals it, none was running in between.
     /// </summary>
     public bool IsIdle
     {

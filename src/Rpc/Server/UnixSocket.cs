@@ -35,7 +35,10 @@ internal static class UnixSocket
         }
     }
 
-    /// <summary>Returns what tells this file from later ones: a time finer than the kernel's ticks.</summary>
+    /// <summary>
+    /// Restricts the file to its owner. Returns a timestamp that tells it from later files at this path, being finer
+    /// than the kernel's ticks.
+    /// </summary>
     private static DateTime Claim(string path)
     {
         if (!OperatingSystem.IsWindows())
@@ -48,8 +51,8 @@ internal static class UnixSocket
     }
 
     /// <summary>
-    /// The file goes first: once nothing answers on it, a successor may put its own there. So may one that has found
-    /// the directory cleared.
+    /// Deletes the file before closing the socket: once nothing answers on it, a successor may put its own file there.
+    /// The timestamp is checked because a successor may also have done so after the directory was cleared.
     /// </summary>
     private static void Close(Socket socket, string path, DateTime mark)
     {
@@ -104,8 +107,8 @@ internal static class UnixSocket
     }
 
     /// <summary>
-    /// After closing a socket that was bound to a <see cref="UnixDomainSocketEndPoint"/> itself, .NET deletes whatever
-    /// has its path by then (10.0, Socket.Dispose).
+    /// Hides the endpoint's type. When a socket bound directly to a <see cref="UnixDomainSocketEndPoint"/> is closed,
+    /// .NET deletes whatever file has its path by then (10.0, Socket.Dispose).
     /// </summary>
     private sealed class LastingEndPoint(UnixDomainSocketEndPoint path) : EndPoint
     {

@@ -11,7 +11,7 @@ public static class UpgradeRelay
 {
     private const int BlockBytes = 64 * 1024;
 
-    /// <summary>Between the protocols' clients and servers; the rest concerns one connection only.</summary>
+    /// <summary>The end-to-end headers of these protocols; all others concern one connection only.</summary>
     private static readonly string[] Headers =
     [
         "Upgrade", "Sec-WebSocket-Key", "Sec-WebSocket-Version", "Sec-WebSocket-Protocol", "Sec-WebSocket-Accept",
@@ -21,7 +21,7 @@ public static class UpgradeRelay
     /// <summary>Returns when one side has closed. A refusal is passed on as it is.</summary>
     /// <param name="http">The user's request.</param>
     /// <param name="client">Connects to the other server.</param>
-    /// <param name="target">There.</param>
+    /// <param name="target">The URL on the other server.</param>
     /// <param name="host">The other server's name, if the target has only its address.</param>
     /// <param name="cancellation">Ends the connection.</param>
     /// <exception cref="HttpRequestException">The other server cannot be reached.</exception>

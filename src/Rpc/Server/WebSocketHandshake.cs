@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Keelson.Rpc.Server;
 
-/// <summary>The server's side of the beginning and the end of a WebSocket (RFC 6455).</summary>
+/// <summary>The server's side of a WebSocket's opening and closing handshakes (RFC 6455).</summary>
 public static class WebSocketHandshake
 {
     /// <summary>RFC 6455, section 1.3.</summary>

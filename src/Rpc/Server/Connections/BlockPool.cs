@@ -4,10 +4,10 @@ using Keelson.Base.Codec;
 namespace Keelson.Rpc.Server.Connections;
 
 /// <summary>
-/// Memory blocks for the output of connections and their streams. Connections without the runtime's hosting would use
-/// the shared array pool (.NET 10), which keeps only a few dozen arrays of a size. An event for thousands of streams
-/// then allocated a new block for each, and most of its CPU time went into garbage collection. Blocks beyond those that
-/// are kept count as unsent responses.
+/// Memory blocks for the output of connections and their streams. Without the runtime's hosting, connections would use
+/// the shared array pool (.NET 10), which keeps only a few dozen arrays per size. An event for thousands of streams
+/// would then allocate a block for each, and spend most of its CPU time in garbage collection. Blocks beyond the pool's
+/// capacity count as unsent responses.
 /// </summary>
 internal sealed class BlockPool : MemoryPool<byte>
 {

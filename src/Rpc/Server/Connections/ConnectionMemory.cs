@@ -16,7 +16,7 @@ internal sealed class ConnectionMemory(
     /// </summary>
     public const long CallBytes = 8 << 10;
 
-    /// <summary>A connection with less waiting memory is never closed for it.</summary>
+    /// <summary>A connection with fewer unsent bytes is never closed as stuck.</summary>
     private const long StuckBytesMin = 128 << 10;
 
     /// <summary>A connection with fewer concurrent calls cannot be the one that fills the memory.</summary>
@@ -58,7 +58,7 @@ internal sealed class ConnectionMemory(
     /// <summary>Called when a block was returned.</summary>
     public void Returned() => Remove(BlockPool.BlockBytes);
 
-    /// <summary>Counts an array that holds what blocks usually do.</summary>
+    /// <summary>Counts an array that is used instead of blocks.</summary>
     public void HoldArray(int bytes)
     {
         Add(bytes);

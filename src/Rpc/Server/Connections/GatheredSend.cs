@@ -1,8 +1,8 @@
 namespace Keelson.Rpc.Server.Connections;
 
 /// <summary>
-/// Decides when what was written to a connection is sent: at once, unless this was done a moment ago. Then more
-/// responses are likely to follow, and all leave together after the pool's threads have done their current work.
+/// Decides when a connection's output is sent: at once, unless the last send was a moment ago. In that case more
+/// responses are likely to follow, so the send is queued behind the thread pool's current work and carries them all.
 /// </summary>
 internal struct GatheredSend
 {
@@ -10,7 +10,7 @@ internal struct GatheredSend
 
     private long _startedAt;
 
-    /// <summary>Lets the connection send all that is there. Called by the thread that found nobody sending.</summary>
+    /// <summary>Sends the connection's pending output. Called by the thread that found no send in progress.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="isLast">Whether no other response can follow, since no call is open.</param>
     public void Start(IThreadPoolWorkItem connection, bool isLast = false)

@@ -26,8 +26,8 @@ internal sealed class GatheringWriter(Stream stream, ConnectionMemory? memory = 
     private GatheredSend _send;
 
     /// <summary>
-    /// How much memory the next write begins with. Only a flush may change it: Kestrel fills memory, asks for it again
-    /// before it advances, and would send whatever another array had in it.
+    /// The initial buffer size of the next write. Only a flush may change it: Kestrel fills a buffer and requests it
+    /// again before it advances, so with a different array it would send that array's old content.
     /// </summary>
     private int _expectedBytes = FirstBytes;
 

@@ -16,8 +16,8 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     private const string ClosedHere = "the connection was closed";
 
     /// <summary>
-    /// After this many reads without a wait the other sockets get their turn: a few clients that always send would
-    /// otherwise keep all threads.
+    /// After this many reads without a wait, the other sockets get their turn. A few clients that never stop sending
+    /// would otherwise occupy all threads.
     /// </summary>
     private const int ReadsInTurnMax = 16;
 
@@ -36,7 +36,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 
     /// <param name="socket">A connected socket.</param>
     /// <param name="ownsSocket">Whether it is closed with the stream.</param>
-    /// <param name="isOfMember">Whether another member sends, and not a client.</param>
+    /// <param name="isOfMember">Whether the sender is another cluster member and not a client.</param>
     public PolledStream(Socket socket, bool ownsSocket = false, bool isOfMember = false)
         : this(socket, ownsSocket, isOfMember ? SocketPoller.Members : SocketPoller.Clients)
     {
@@ -46,7 +46,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
         : base(socket, ownsSocket)
     {
         _poller = poller;
-        // For the calls below; those that wait are not affected.
+        // For the synchronous receives below; asynchronous calls are not affected.
         socket.Blocking = false;
         _tag = _poller.Register(this);
     }
@@ -62,7 +62,8 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 
     /// <summary>
     /// Runs work on this thread once its reader waits again, which saves waking another thread. The work may block and
-    /// must not throw. False if this is no thread of a poller, if it has other work, or if too few would be left.
+    /// must not throw. False if this is not a poller thread, if it already has deferred work, or if too few threads
+    /// would be left to read sockets.
     /// </summary>
     public static bool TryDefer(IThreadPoolWorkItem work) => SocketPoller.TryDefer(work);
 
@@ -113,7 +114,9 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
         _arrival.OnCompleted(continuation, state, token, flags);
 
     /// <summary>Something has arrived on the socket.</summary>
-    /// <param name="isEnding">Its end or an error, which may lie behind bytes and is not reported again.</param>
+    /// <param name="isEnding">
+    /// The socket has ended or failed. Unread bytes may come first, and the event is not reported again.
+    /// </param>
     internal void Notify(bool isEnding)
     {
         if (isEnding)
@@ -121,7 +124,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
             _isEnding = true;
         }
 
-        // Full fences here and in Await: this sees the waiting reader, or the reader sees the flag.
+        // Full fences here and in Await: either this reads _isWaiting as 1, or Await reads _mayBeReadable as 1.
         Interlocked.Exchange(ref _mayBeReadable, 1);
         if (Interlocked.Exchange(ref _isWaiting, 0) == 0)
         {
@@ -153,7 +156,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 
     protected override void Dispose(bool disposing)
     {
-        // First: a socket that is being closed looks as if the other side had ended.
+        // Set first: a read on a socket that is being closed looks as if the other side had closed it.
         _hasEnded = true;
         base.Dispose(disposing);
         _poller.Forget(_tag);
@@ -165,7 +168,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
         Interlocked.Exchange(ref _isWaiting, 1);
         try
         {
-            // If bytes may be there already, their event is gone: watching again creates a new one.
+            // Bytes that have already arrived cause no new edge. Registering again raises an event for them.
             bool isFirst = !_isWatched;
             if (isFirst || Volatile.Read(ref _mayBeReadable) == 1 || _isEnding)
             {

@@ -16,7 +16,7 @@ public readonly ref struct SendGroup
 
     private SendGroup(bool isOutermost) => _isOutermost = isOutermost;
 
-    /// <summary>A group inside another one is part of it.</summary>
+    /// <summary>Opens a group. A nested group is part of the outer one.</summary>
     public static SendGroup Open()
     {
         var group = new SendGroup(isOutermost: !_isOpen);

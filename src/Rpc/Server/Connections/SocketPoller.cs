@@ -28,7 +28,7 @@ internal sealed partial class SocketPoller
     /// <summary>struct epoll_event is packed on x86-64 only (Linux, include/uapi/linux/eventpoll.h).</summary>
     private static readonly int TagOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
 
-    // Not a Lazy, which would remember for ever that there was no file descriptor left.
+    // Not a Lazy, which would cache the exception if no file descriptor was free.
     private static SocketPoller? _ofClients;
     private static SocketPoller? _ofMembers;
     private static object? _creating;
@@ -60,7 +60,7 @@ internal sealed partial class SocketPoller
     public static SocketPoller Clients => LazyInitializer.EnsureInitialized(
         ref _ofClients, ref _creating, static () => new SocketPoller(Math.Max(4, 2 * Environment.ProcessorCount)));
 
-    /// <summary>For other members, whose messages must not wait for clients: they would elect another leader.</summary>
+    /// <summary>For other members. If their messages waited behind clients, they would elect another leader.</summary>
     public static SocketPoller Members => LazyInitializer.EnsureInitialized(
         ref _ofMembers, ref _creating, static () => new SocketPoller(threads: 4));
 

@@ -33,9 +33,9 @@ internal sealed class StuckClients : IDisposable
     public void Dispose() => _timer.Dispose();
 
     /// <summary>
-    /// If too much is waiting, closes the connection with the most calls. This runs on the caller's thread, because
-    /// thousands of calls may wait for any other one. Only one thread does it at a time, because callers hold locks of
-    /// connections.
+    /// If too much is unsent, closes the connection with the most calls. This runs on the caller's thread, because work
+    /// for another thread could queue behind thousands of calls. Only one thread does it at a time, because callers
+    /// hold locks of connections.
     /// </summary>
     public void CloseBusiestIfFull()
     {

@@ -3,7 +3,7 @@ namespace Keelson.Rpc.Server.Headers;
 /// <summary>An entry of HPACK's tables. It is checked once, however many requests refer to it.</summary>
 internal readonly record struct HeaderField(string Name, string Value)
 {
-    /// <summary>What a field counts in addition to its texts (RFC 7541, section 4.1).</summary>
+    /// <summary>The bytes that a field counts in addition to its name and value (RFC 7541, section 4.1).</summary>
     private const int Overhead = 32;
 
     private static readonly SearchValues<char> ForbiddenInValues = SearchValues.Create("\0\r\n");

@@ -88,7 +88,7 @@ internal static class HuffmanCode
 
             if (length > count)
             {
-                // The rest of the last byte is filled with ones, the beginning of the end of a string.
+                // The last byte is padded with ones, a prefix of the end-of-string symbol.
                 return count < 8 && bits == ~(ulong.MaxValue >> count) ? written : -1;
             }
 

@@ -3,8 +3,7 @@ using System.Text;
 namespace Keelson.Rpc.Server.Headers;
 
 /// <summary>
-/// Strings of headers that were read before. Clients that do not use the dynamic table send the same texts with each
-/// call.
+/// A cache of header strings. Clients that do not use the dynamic table send the same strings with each call.
 /// </summary>
 internal sealed class KnownTexts
 {

@@ -1,8 +1,8 @@
 namespace Keelson.Rpc.Server.Http2;
 
 /// <summary>
-/// Limits how long the acknowledgement of a ping waits for a response. Without a quorum that takes seconds, and a
-/// client whose ping is not answered closes its connection.
+/// Limits how long a ping's acknowledgement waits to be sent with a response. Without a quorum a response takes
+/// seconds, and a client whose ping is not acknowledged closes its connection.
 /// </summary>
 internal sealed class AcknowledgementTimer(FrameSender sender, TimeProvider time) : IAsyncDisposable
 {

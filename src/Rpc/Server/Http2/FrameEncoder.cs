@@ -12,7 +12,7 @@ internal sealed class FrameEncoder(Encoding encoding)
     private readonly PooledBuffer _block = new();
     private bool _hasWrittenHeaders;
 
-    /// <summary>The largest payload that the client accepts; first the least that every client does.</summary>
+    /// <summary>The largest payload that the client accepts; initially the protocol's minimum.</summary>
     public int PayloadBytesMax { get; set; } = 16_384;
 
     public static void Write(

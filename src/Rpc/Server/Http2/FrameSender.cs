@@ -6,8 +6,8 @@ using Keelson.Rpc.Server.Connections;
 namespace Keelson.Rpc.Server.Http2;
 
 /// <summary>
-/// Sends the frames of a connection, and knows its open streams and their windows. Small responses that are written at
-/// the same time leave together. Any thread.
+/// Sends the frames of a connection, and tracks its open streams and their windows. Small responses that are written at
+/// the same time are sent together. Any thread.
 /// </summary>
 /// <param name="transport">The connection.</param>
 /// <param name="encoding">Of the response headers.</param>
@@ -18,16 +18,19 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
 
     private const int WindowMax = int.MaxValue;
 
-    /// <summary>Responses wait in their own blocks while so much is on its way.</summary>
+    /// <summary>While this many bytes are ready to be sent, further responses wait in their own blocks.</summary>
     private const int ReadyBytesMax = 128 << 10;
 
     /// <summary>
-    /// Longer frames are not sent, although clients such as gRPC's C core allow megabytes: one would hold up all other
-    /// streams, and count as answers that nobody reads.
+    /// The largest frame that is sent, although clients such as gRPC's C core allow megabytes: such a frame would delay
+    /// all other streams, and count against the limit of unread replies.
     /// </summary>
     private const int FrameBytesMax = 64 << 10;
 
-    /// <summary>The limit of answers to frames of a client that reads none, beside what responses may take.</summary>
+    /// <summary>
+    /// The limit of unsent bytes, which control frame replies reach if a client does not read. It leaves room for
+    /// responses.
+    /// </summary>
     private const int UnreadBytesMax = 256 << 10;
 
     /// <summary>
@@ -58,7 +61,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
     /// <summary>Whether its responses wait for the end of a <see cref="SendGroup"/>.</summary>
     public bool JoinsGroups { get; init; }
 
-    /// <summary>Whether the client asks for answers without reading them.</summary>
+    /// <summary>Whether the client keeps sending frames that need replies, without reading the replies.</summary>
     public bool IsFlooded { get; private set; }
 
     public int OpenStreams
@@ -204,7 +207,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
     }
 
     /// <summary>
-    /// Acknowledges a ping. While a response is expected, the first acknowledgement waits to leave with it: Go's gRPC
+    /// Acknowledges a ping. While a response is expected, the first acknowledgement waits to be sent with it: Go's gRPC
     /// clients ping after nearly every response, to size their windows (grpc-go, transport/bdp_estimator.go).
     /// </summary>
     public void Acknowledge(ReadOnlySpan<byte> ping)
@@ -237,7 +240,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
         Write(type, FrameFlags.None, stream, payload);
     }
 
-    /// <summary>The client may receive more: on a stream, or with 0 on the whole connection.</summary>
+    /// <summary>Enlarges the send window of a stream, or of the whole connection for id 0.</summary>
     public void OpenWindow(int id, int bytes)
     {
         lock (_lock)
@@ -285,7 +288,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
         }
     }
 
-    /// <summary>Keeps frames back while a read's calls are answered, so that they leave together.</summary>
+    /// <summary>Holds frames back while the calls of one read are handled, so that they are sent together.</summary>
     public void Hold() => Volatile.Write(ref _isHeld, true);
 
     /// <summary>True if an acknowledgement still waits: <see cref="StopPostponing"/> must follow.</summary>
@@ -482,7 +485,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
         StopExpecting(stream);
         if (!stream.IsGrpc)
         {
-            // A server with a clock says the time (RFC 9110, section 6.6.1); those of gRPC do not.
+            // A server with a clock must send Date (RFC 9110, section 6.6.1); gRPC servers do not.
             stream.ResponseHeaders["Date"] = HttpDate.Now;
         }
 

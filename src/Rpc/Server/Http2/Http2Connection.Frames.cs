@@ -4,7 +4,7 @@ using Keelson.Rpc.Server.Headers;
 
 namespace Keelson.Rpc.Server.Http2;
 
-/// <summary>What each frame of the client does, and which are against the rules.</summary>
+/// <summary>Handles each type of frame from the client, and detects protocol violations.</summary>
 internal sealed partial class Http2Connection
 {
     private const int SettingBytes = 6;
@@ -195,7 +195,7 @@ internal sealed partial class Http2Connection
 
         stream.BegunAt = _begun.Count > 0 ? _begun[0].BegunAt : Options.Time.GetTimestamp();
         _begun.Add(stream);
-        // A client that begins requests and ends them at once must not have any number of them run.
+        // A client that resets its requests right away must not get an unlimited number of them running.
         long running = Interlocked.Increment(ref _running) - 1;
         Require(running <= 2L * Options.StreamsPerConnectionMax, Http2Error.EnhanceYourCalm);
     }
@@ -224,8 +224,9 @@ internal sealed partial class Http2Connection
     }
 
     /// <summary>
-    /// The stream need not have been opened, although RFC 9113 (section 6.4) demands it: gRPC's C core also ends calls
-    /// that were cancelled before it sent their headers, and expects Go's tolerance. All others would end with them.
+    /// Accepts a reset of a stream that was never opened, which RFC 9113 (section 6.4) forbids. gRPC's C core resets
+    /// calls that were cancelled before it sent their headers, and Go tolerates that. A connection error would end all
+    /// other calls too.
     /// </summary>
     private void TakeReset(FrameHeader frame, ReadOnlySpan<byte> payload)
     {

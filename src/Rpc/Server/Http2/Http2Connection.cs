@@ -26,7 +26,9 @@ internal sealed partial class Http2Connection
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ReceiveWindow _received;
 
-    /// <summary>Requests, also those whose client has ended their streams, and the connection itself.</summary>
+    /// <summary>
+    /// The running requests, including those whose streams the client has reset, plus one for the connection.
+    /// </summary>
     private int _running = 1;
 
     private int _isClosed;
@@ -98,12 +100,12 @@ internal sealed partial class Http2Connection
             // The client has left, or the server has aborted the connection.
         }
 
-        // What its calls do at their end may take longer than the thread that reads has time.
+        // Leave the socket thread: ending the calls may take too long for it.
         await Task.Yield();
         await EndAsync();
     }
 
-    /// <summary>A call has read so many bytes of a stream's body.</summary>
+    /// <summary>Called when a call has read this many bytes of a stream's body.</summary>
     public void Read(Http2Stream stream, int count)
     {
         Read(count);
@@ -121,7 +123,7 @@ internal sealed partial class Http2Connection
             Sender.Reset(stream, Http2Error.Internal);
         }
 
-        // Now, because the stream may never be used again.
+        // Release the buffers now, because the stream may never be reused.
         Read(stream.Body.Close());
         stream.Response.Blocks.Clear();
         Keep(stream);
@@ -173,7 +175,7 @@ internal sealed partial class Http2Connection
         while (await _incoming.ReadAsync());
     }
 
-    /// <summary>Runs the requests of the last read: the data that follow their headers is there by now.</summary>
+    /// <summary>Runs the requests of the last read. DATA frames in the same read are in their bodies by now.</summary>
     private void RunBegun()
     {
         foreach (Http2Stream stream in _begun)
@@ -222,7 +224,7 @@ internal sealed partial class Http2Connection
         }
     }
 
-    /// <summary>The connection's window is open again for so many bytes, read or not.</summary>
+    /// <summary>Returns this many bytes to the connection's receive window, whether read or discarded.</summary>
     private void Read(int count)
     {
         if (_received.Read(count) is > 0 and int more)
@@ -234,7 +236,7 @@ internal sealed partial class Http2Connection
     private void BeginClosing()
     {
         _isClosing = true;
-        // The client begins no new streams when it has read this; those on their way are still answered.
+        // The client opens no new streams once it has read this; those in flight are still answered.
         SendGoAway(Http2Error.None, int.MaxValue);
         Sender.ReportIfEmpty();
     }
@@ -255,7 +257,7 @@ internal sealed partial class Http2Connection
         StopReading();
     }
 
-    /// <summary>Tells the client what it did wrong, if it reads that soon.</summary>
+    /// <summary>Sends the error to the client, and waits up to a second for it to be written.</summary>
     private async Task FailAsync(Http2Error error)
     {
         SendGoAway(error);
@@ -271,7 +273,7 @@ internal sealed partial class Http2Connection
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // The client was faster.
+            // The connection is already closed.
         }
     }
 
@@ -290,7 +292,7 @@ internal sealed partial class Http2Connection
             stream.Abort();
         }
 
-        // Requests that came together with a violation were not run.
+        // Requests that arrived in the same read as a protocol violation were never run.
         _begun.ForEach(Finish);
         Leave();
         await _finished.Task;

@@ -65,7 +65,9 @@ internal sealed class Http2Stream<TContext>(Http2Connection connection, IHttpApp
         Connection.Finish(this);
     }
 
-    /// <summary>An application that throws has no response, and half of one must not look complete.</summary>
+    /// <summary>
+    /// The application threw: sends status 500, or a reset so that a partial response does not look complete.
+    /// </summary>
     private async ValueTask FailAsync()
     {
         if (HasStarted || IsClosed)

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Keelson.Rpc.Server.Http2;
 
-/// <summary>What Kestrel's streams offer to applications.</summary>
+/// <summary>The features that applications expect from Kestrel's streams.</summary>
 internal abstract partial class Http2Stream :
     IFeatureCollection,
     IHttpRequestFeature,
@@ -155,7 +155,7 @@ internal abstract partial class Http2Stream :
 
     void IHttpRequestLifetimeFeature.Abort() => ((IHttpResetFeature)this).Reset((int)Http2Error.Internal);
 
-    /// <summary>Calls back who wants to change the headers.</summary>
+    /// <summary>Runs the OnStarting callbacks, which may change the headers.</summary>
     public async ValueTask PrepareAsync()
     {
         while (_starting is not null && _starting.TryPop(out (Func<object, Task> Callback, object State) each))
@@ -230,7 +230,7 @@ internal abstract partial class Http2Stream :
 
         if (aborted is not null)
         {
-            // What waits for the token runs elsewhere, not on the thread that reads the connection.
+            // The token's callbacks run on the thread pool, not on the thread that reads the connection.
             ThreadPool.UnsafeQueueUserWorkItem(
                 static source => source.Cancel(), aborted, preferLocal: false);
         }

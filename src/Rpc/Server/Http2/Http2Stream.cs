@@ -43,7 +43,7 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
     public bool IsGrpc => Head.Headers["Content-Type"] is [{ } type]
         && type.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>When the request was there; those before it on the connection may take their time.</summary>
+    /// <summary>When the request arrived. It may start later, after earlier requests on the connection.</summary>
     public long BegunAt { get; set; }
 
     /// <summary>How much the client may send.</summary>

@@ -1,8 +1,6 @@
 namespace Keelson.Rpc.Server.Http2;
 
-/// <summary>
-/// An application some of whose requests are answered in microseconds: a change of threads would cost more.
-/// </summary>
+/// <summary>An application that answers some requests in microseconds, less than a thread switch would cost.</summary>
 internal interface IBriefApplication
 {
     /// <summary>Whether the request to this path never blocks its thread, and never computes for long.</summary>

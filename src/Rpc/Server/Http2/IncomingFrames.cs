@@ -5,7 +5,7 @@ namespace Keelson.Rpc.Server.Http2;
 /// <summary>Splits what a client sends into frames. Their payloads are valid until the next read.</summary>
 internal sealed class IncomingFrames(Stream transport)
 {
-    /// <summary>The limit of a payload, since the server's settings name no other.</summary>
+    /// <summary>The protocol's default payload limit, which the server's settings do not raise.</summary>
     public const int PayloadBytesMax = 16_384;
 
     private const int FirstBytes = 4096;
@@ -13,7 +13,7 @@ internal sealed class IncomingFrames(Stream transport)
     /// <summary>Several of the longest frames.</summary>
     private const int BytesMax = 64 << 10;
 
-    /// <summary>A TLS stream that waits for no bytes in particular holds no buffers of its own.</summary>
+    /// <summary>A TLS stream holds no buffers of its own while it waits in a zero-byte read.</summary>
     private readonly bool _waitsWithoutBuffer = transport is SslStream;
 
     private byte[] _buffer = new byte[FirstBytes];

@@ -1,8 +1,8 @@
 namespace Keelson.Rpc.Server.Http2;
 
 /// <summary>
-/// What a client may send before it hears that something was read (RFC 9113, section 5.2). The connection receives, any
-/// thread reads.
+/// How much a client may send before the next WINDOW_UPDATE (RFC 9113, section 5.2). The connection counts received
+/// bytes; any thread counts read bytes.
 /// </summary>
 internal sealed class ReceiveWindow(int size)
 {

@@ -11,7 +11,7 @@ namespace Keelson.Rpc.Server.Http2;
 /// </summary>
 internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValueTaskSource<ReadResult>
 {
-    /// <summary>A stream that waits for its next call keeps a buffer of this size.</summary>
+    /// <summary>A stream that is kept for reuse keeps its buffer up to this size.</summary>
     private const int KeptBytesMax = 1024;
 
     private readonly Lock _lock = new();
@@ -27,7 +27,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
     private bool _isWaiting;
     private bool _isCancelled;
 
-    /// <summary>Whether the client has sent all.</summary>
+    /// <summary>Whether the client has sent the whole body.</summary>
     public bool IsComplete { get; private set; }
 
     /// <summary>Whether the client or the server has ended the stream before that.</summary>
@@ -49,7 +49,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
 
     /// <summary>False if nobody will read the bytes.</summary>
     /// <param name="bytes">What has arrived.</param>
-    /// <param name="isLast">Whether the client has sent all.</param>
+    /// <param name="isLast">Whether these bytes end the body.</param>
     /// <param name="resumesHere">Whether a waiting reader continues on this thread, before this returns.</param>
     public bool Append(ReadOnlySpan<byte> bytes, bool isLast, bool resumesHere = false)
     {

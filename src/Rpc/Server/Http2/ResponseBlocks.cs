@@ -9,7 +9,9 @@ namespace Keelson.Rpc.Server.Http2;
 /// </summary>
 internal sealed class ResponseBlocks(ConnectionMemory memory)
 {
-    /// <summary>Enough for most responses; stays with the stream, so that these need no block of the pool.</summary>
+    /// <summary>
+    /// The size of the stream's own block: enough for most responses, which then need none from the pool.
+    /// </summary>
     private const int OwnBytes = 1024;
 
     private readonly List<Block> _blocks = [];

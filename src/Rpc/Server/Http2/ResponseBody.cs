@@ -72,7 +72,7 @@ internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, Conne
         return new ValueTask<FlushResult>(this, _taken.Version);
     }
 
-    /// <summary>Called by the sender when a response that had to wait is on its way or will never be.</summary>
+    /// <summary>Called by the sender when it has taken a delayed response, or has dropped it.</summary>
     public void Taken()
     {
         if (Interlocked.Exchange(ref _isWaiting, 0) == 1)
@@ -107,7 +107,9 @@ internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, Conne
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _taken.OnCompleted(continuation, state, token, flags);
 
-    /// <summary>Nobody takes the bytes of a stream that was reset, and its writer may go on for long.</summary>
+    /// <summary>
+    /// Drops the bytes of a reset stream: they are never sent, and its writer may keep writing for long.
+    /// </summary>
     private FlushResult Discard()
     {
         Blocks.Clear();

@@ -1,8 +1,8 @@
 namespace Keelson.Rpc.Server.Http2;
 
 /// <summary>
-/// Pings a client that was silent for long and gives it up if it does not answer. Closes a connection that has had no
-/// requests for longer than the server keeps such.
+/// Pings a client that has been silent for long, and disconnects it if it does not answer. Also closes a connection
+/// that has had no requests for the idle timeout.
 /// </summary>
 internal sealed class SilenceTimer : IAsyncDisposable
 {
@@ -58,7 +58,7 @@ internal sealed class SilenceTimer : IAsyncDisposable
         }
     }
 
-    /// <summary>A timer takes no longer time than this; it then looks again.</summary>
+    /// <summary>Caps the delay at a timer's maximum; the check then sets the timer again.</summary>
     private void Wait(TimeSpan time) =>
         _timer.Change(Shorter(time, TimeSpan.FromMilliseconds(int.MaxValue)), Timeout.InfiniteTimeSpan);
 }

@@ -7,7 +7,7 @@ internal static class TargetParts
 {
     private const string EncodedSlash = "%2F";
 
-    /// <summary>Decoded and without dots, except for encoded slashes, which do not separate segments.</summary>
+    /// <summary>The decoded path without dot segments. Encoded slashes stay encoded and separate no segments.</summary>
     public static string PathOf(string target)
     {
         int query = target.IndexOf('?', StringComparison.Ordinal);
