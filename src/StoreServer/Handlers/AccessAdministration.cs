@@ -41,8 +41,8 @@ internal sealed class AccessAdministration(ServedStore store, Passwords password
 
             if (!store.Cluster.Understands(change.Value.Needs))
             {
-                // Members with a program from before there were users would go on as if there were none; those from
-                // before there were large ones would not know their rights.
+                // Members whose version predates users would ignore them; those whose version predates large users or
+                // roles would not know their permissions.
                 return EtcdErrors.NotCapable;
             }
 

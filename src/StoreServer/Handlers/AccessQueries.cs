@@ -8,7 +8,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>Shows users and roles, as of all that was acknowledged before.</summary>
+/// <summary>Reads users and roles linearizably.</summary>
 internal static class AccessQueries
 {
     /// <summary>What etcd shows for the role root, whatever was granted to it.</summary>

@@ -9,7 +9,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>Lists, raises and disarms alarms. Listing does not need the log, only a state that is not old.</summary>
+/// <summary>Lists, raises and disarms alarms. Listing is a linearizable read and does not go through the log.</summary>
 internal sealed class AlarmHandler(ServedStore store) : IUnaryHandler
 {
     public ValueTask<RpcStatus> HandleAsync(

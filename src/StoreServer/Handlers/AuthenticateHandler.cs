@@ -39,7 +39,7 @@ internal sealed class AuthenticateHandler(
                 return failure;
             }
 
-            // The password, or the user, may be another one by now.
+            // The password or the user may have changed during the check.
             AccessState now = store.Access.Read();
             if (now.Revision == state.Revision && now.IsEnabled)
             {

@@ -5,8 +5,8 @@ using Keelson.StoreServer.Serving;
 namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
-/// Starts a pass of reclaim and answers at once: space is given back beside the requests, and nothing stops. As in etcd
-/// the answer has no header.
+/// Starts a reclaim pass and responds at once: space is freed in the background, and no request is blocked. As in etcd,
+/// the response has no header.
 /// </summary>
 internal static class DefragmentHandler
 {

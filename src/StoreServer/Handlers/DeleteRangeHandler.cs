@@ -23,7 +23,7 @@ internal sealed class DeleteRangeHandler(ServedStore store, ReadGates gates) : I
             return new ValueTask<RpcStatus>(ErrorStatus.Of(error));
         }
 
-        // What it deletes comes back: such an answer is admitted as a list is.
+        // The response may contain the deleted values, so it is admitted like a list.
         return gates.IsWideWrite(RequestedKeyCount.Of(Store.Requests.DeleteRangeRequest.Parse(request.Span)))
             ? _admitted.ProposeAsync(call, RequestKind.DeleteRange, request, response)
             : store.ProposeAsync(call, RequestKind.DeleteRange, request, response);

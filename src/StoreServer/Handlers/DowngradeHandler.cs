@@ -12,8 +12,8 @@ using static Keelson.Etcd.DowngradeRequest.Types;
 namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
-/// Validates, enables and cancels the way back to an older etcd. While it is enabled the cluster has that version, and
-/// writes backups and, when it stops, files for it.
+/// Validates, enables and cancels a downgrade to an older etcd. While it is enabled, the cluster has that version, and
+/// writes backups and, when it stops, data files in that version's format.
 /// </summary>
 internal static class DowngradeHandler
 {

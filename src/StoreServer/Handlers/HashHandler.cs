@@ -6,8 +6,9 @@ using Keelson.StoreServer.Serving;
 namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
-/// A hash over everything replicated: the lower half of the chain over every outcome so far. Unlike etcd's it is kept,
-/// not computed, and only comparable between members of one cluster, as etcd's is between files of one layout.
+/// A hash of all replicated state: the low 32 bits of the running hash over every outcome so far. Unlike etcd's, it is
+/// not computed on request. It is comparable only between members of one cluster, as etcd's is only between files of
+/// one layout.
 /// </summary>
 internal static class HashHandler
 {

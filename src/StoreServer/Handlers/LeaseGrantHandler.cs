@@ -11,7 +11,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>What is proposed has its id chosen and its TTL raised to the minimum: apply only records.</summary>
+/// <summary>Chooses the id and raises the TTL to the minimum before proposing, so apply only records them.</summary>
 internal sealed class LeaseGrantHandler(ServedStore store, StoreMetrics metrics) : IUnaryHandler
 {
     public ValueTask<RpcStatus> HandleAsync(

@@ -4,7 +4,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>All leases, the one that ends first being first.</summary>
+/// <summary>Lists all leases, in order of expiry.</summary>
 internal static class LeaseLeasesHandler
 {
     public static RpcResult<LeaseLeasesResponse> Answer(ServedStore store, RpcCall call)

@@ -7,7 +7,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>The members, as this member's state has them or as they are.</summary>
+/// <summary>Lists the members, from this member's current state or linearizably.</summary>
 internal static class MemberListHandler
 {
     public static async ValueTask<RpcResult<MemberListResponse>> AnswerAsync(

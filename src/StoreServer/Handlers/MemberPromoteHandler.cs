@@ -5,7 +5,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>Makes a voter of a learner that has the log.</summary>
+/// <summary>Promotes a learner that has caught up to a voter.</summary>
 internal static class MemberPromoteHandler
 {
     public static async ValueTask<RpcResult<MemberPromoteResponse>> AnswerAsync(

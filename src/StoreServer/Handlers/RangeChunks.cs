@@ -8,8 +8,8 @@ using Keelson.StoreServer.Serving;
 namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
-/// The chunks of one range stream. The first question pins the revision and counts; each chunk then seeks anew behind
-/// the last key, so that nothing is held between chunks.
+/// The chunks of one range stream. The first read fixes the revision and counts the keys. Each chunk then seeks past
+/// the last key again, so that nothing is held between chunks.
 /// </summary>
 internal sealed class RangeChunks
 {
@@ -43,7 +43,7 @@ internal sealed class RangeChunks
     /// <summary>True once the last chunk was written.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>What the next one weighs at most, but for its last value.</summary>
+    /// <summary>The maximum size of the next chunk, not counting its last value.</summary>
     public ResponseSize NextSize => new(ChunkBytesMax, IsExact: false);
 
     /// <summary>Writes the next RangeStreamResponse.</summary>
@@ -72,7 +72,7 @@ internal sealed class RangeChunks
         return StoreError.None;
     }
 
-    /// <summary>Where halving begins; the last value comes on top.</summary>
+    /// <summary>At this size a chunk ends and the key limit is halved. The last value may exceed it.</summary>
     private long ChunkBytesMax => 2L * _store.Options.RequestBytesMax;
 
     private StoreError Start(Store.Requests.RangeRequest request)
@@ -113,7 +113,7 @@ internal sealed class RangeChunks
         return StoreError.None;
     }
 
-    /// <summary>Goes behind the last key that was read.</summary>
+    /// <summary>Moves past the last key that was read.</summary>
     private void Advance(long asked)
     {
         long read = 0;
@@ -135,11 +135,14 @@ internal sealed class RangeChunks
             keyValue.Skip();
         }
 
-        // The smallest key behind K is K and a zero byte.
+        // The smallest key after K is K followed by a zero byte.
         _nextKey = [.. keyValue.ReadBytes(), 0];
     }
 
-    /// <summary>etcd 3.7: doubles below half of the largest request's size, halves above twice of it.</summary>
+    /// <summary>
+    /// As in etcd 3.7: doubles the key limit after a chunk below half the maximum request size, and halves it after one
+    /// above twice that size.
+    /// </summary>
     private void Resize()
     {
         long target = _store.Options.RequestBytesMax;
@@ -177,7 +180,7 @@ internal sealed class RangeChunks
         response.Write(end.Written);
         range.Release();
         end.Release();
-        // The client may take its time until the next one.
+        // Release the buffer: the client may take long to accept the next chunk.
         _body.Release();
     }
 

@@ -11,7 +11,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>Reads keys from this member's published root, at once if that may be old.</summary>
+/// <summary>Reads keys from this member's published root. A serializable read does not wait for the leader.</summary>
 internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, ReadGates gates) : IUnaryHandler
 {
     private readonly AdmittedReads _admitted = new(gates);
@@ -75,7 +75,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
             return status;
         });
 
-    /// <summary>Most lists without a limit are short all the same.</summary>
+    /// <summary>Counts the keys of a list without a limit, since most such lists are short anyway.</summary>
     private long CountKeys(scoped in Store.Requests.RangeRequest range)
     {
         long keys = RequestedKeyCount.Of(range);
@@ -97,7 +97,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         return range;
     }
 
-    /// <summary>An answer that no message can hold is refused before a byte of it was read.</summary>
+    /// <summary>A response that is too large for a message is refused before any of it is read.</summary>
     private (RpcStatus Status, ResponseSize Size) Measure(ReadOnlySpan<byte> request)
     {
         try
@@ -112,7 +112,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         }
     }
 
-    /// <summary>False when the answer has more than so many bytes: nothing was written then.</summary>
+    /// <summary>False if the response exceeds the given size; nothing was written then.</summary>
     private bool TryRead(
         scoped in Store.Requests.RangeRequest range, int bytesMax, IBufferWriter<byte> response, out RpcStatus status)
     {

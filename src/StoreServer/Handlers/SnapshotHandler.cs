@@ -14,7 +14,7 @@ namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
 /// Streams a backup in blobs; the last 32 bytes are the SHA-256 of all before them. Writes continue meanwhile. A client
-/// that does not read retains one snapshot and one buffer, until it is given up.
+/// that does not read retains one snapshot and one buffer until its call times out.
 /// </summary>
 internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStreamHandler
 {

@@ -7,10 +7,10 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>How this member is.</summary>
+/// <summary>Reports this member's status.</summary>
 internal static class StatusHandler
 {
-    /// <summary>etcd's file is never empty, so clients divide by its size.</summary>
+    /// <summary>Clients divide by the size, since etcd's file is never empty.</summary>
     private const long SizeMin = 4096;
 
     public static RpcResult<StatusResponse> Answer(ServedStore store)
@@ -24,7 +24,7 @@ internal static class StatusHandler
             DbSize = Math.Max(store.Engine.BytesOnDisk, SizeMin),
             DbSizeInUse = Math.Max(store.Engine.BytesInUse, SizeMin),
             Leader = replica.Leader.Value,
-            // A look at the state between the two would make the applied index the later one.
+            // The two are read at different moments, and the applied index must never appear to be ahead.
             RaftIndex = (ulong)Math.Max(store.Replica.Committed.Value, state.AppliedIndex.Value),
             RaftAppliedIndex = (ulong)state.AppliedIndex.Value,
             RaftTerm = (ulong)replica.Term.Value,

@@ -88,7 +88,7 @@ internal sealed class TurnQueue(IKeyValueStore store)
         }
     }
 
-    /// <summary>Gives a place up, unless its key is another's by now.</summary>
+    /// <summary>Gives up a place, unless its key was deleted and created again meanwhile.</summary>
     public ValueTask<RpcResult<TxnReply>> LeaveAsync(Turn turn, CancellationToken cancellation) => store.TxnAsync(
         new TxnCommand
         {

@@ -12,8 +12,8 @@ using Keelson.StoreServer.Serving;
 namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
-/// Compares, then one of two lists of operations. One that only reads, un-nested, does not go through the log (etcd
-/// 3.5, v3_server.go: isTxnReadonly).
+/// Evaluates the comparisons, then runs one of two lists of operations. A read-only transaction without nested ones
+/// does not go through the log (etcd 3.5, v3_server.go: isTxnReadonly).
 /// </summary>
 internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGates gates) : IUnaryHandler
 {
@@ -39,7 +39,7 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
                 : store.ProposeAsync(call, RequestKind.Txn, request, response);
         }
 
-        // Without waiting if all its ranges may be old (etcd 3.5, v3_server.go: isTxnSerializable).
+        // No wait if all its ranges are serializable (etcd 3.5, v3_server.go: isTxnSerializable).
         return store.IsCurrentFor(call) || RequestValidator.IsSerializable(txn)
             ? ReadNow(call, request, response)
             : ReadLaterAsync(call, request, response);
@@ -87,7 +87,7 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
     private Store.Requests.TxnRequest Parse(RpcCall call, ReadOnlySpan<byte> request) =>
         new(request) { Permit = store.PermitOf(call) };
 
-    /// <summary>False when the answer has more than so many bytes: nothing was written then.</summary>
+    /// <summary>False if the response exceeds the given size; nothing was written then.</summary>
     private bool TryRead(
         Store.Requests.TxnRequest txn, int bytesMax, IBufferWriter<byte> response, out RpcStatus status)
     {

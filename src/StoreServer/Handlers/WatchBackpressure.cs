@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Handlers;
 /// </summary>
 internal sealed class WatchBackpressure(WatchSubscription subscription)
 {
-    // An event that resets itself: one signal is enough, further ones say nothing new.
+    // An auto-reset event: several signals count as one.
     private readonly Channel<bool> _taken = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 

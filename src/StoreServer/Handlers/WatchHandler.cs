@@ -39,7 +39,7 @@ internal sealed class WatchHandler(ServedStore store, ReadGates gates) : IStream
             Task<RpcStatus> first = await Task.WhenAny(receiving, sending);
             RpcStatus status = await first;
             await ended.CancelAsync();
-            // The writer is this call's until its task is over; a reader that waits is ended by the call's end.
+            // The sender uses the call's writer, so it must end first. A waiting read ends with the call.
             await sending;
             return store.Stopping.IsCancellationRequested ? ErrorStatus.Of(StoreError.Stopped) : status;
         }

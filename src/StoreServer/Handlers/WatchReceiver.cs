@@ -12,7 +12,9 @@ namespace Keelson.StoreServer.Handlers;
 internal sealed class WatchReceiver(
     WatchSubscription subscription, WatchBackpressure room, WatchPermits permits)
 {
-    /// <summary>Ends with the stream's fault; a client that only closed its half is waited for.</summary>
+    /// <summary>
+    /// Returns the stream's error. If the client only closes its sending half, waits for cancellation.
+    /// </summary>
     public async Task<RpcStatus> RunAsync(IMessageReader requests, CancellationToken cancellationToken)
     {
         try

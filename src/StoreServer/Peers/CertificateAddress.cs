@@ -5,12 +5,14 @@ using System.Security.Cryptography.X509Certificates;
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>
-/// Whether a certificate names the address that its owner connects from, itself or by a host name that DNS translates
-/// (etcd 3.5, client/pkg/transport/listener_tls.go: checkCertSAN).
+/// Checks that a certificate names the address that its owner connects from, directly or by a host name that resolves
+/// to it (etcd 3.5, client/pkg/transport/listener_tls.go: checkCertSAN).
 /// </summary>
 internal static class CertificateAddress
 {
-    /// <summary>Null if it does, or if it names nothing.</summary>
+    /// <summary>
+    /// Why the address does not match; null if it does, or if the certificate names no host or address.
+    /// </summary>
     public static async Task<string?> FindFaultAsync(
         X509Certificate2 certificate, IPAddress remote, CancellationToken cancellationToken)
     {

@@ -19,7 +19,7 @@ internal readonly record struct HelloResponse(ushort Version, PeerRefusal Refusa
             Refusal == PeerRefusal.None ? PeerFrameKind.Welcome : PeerFrameKind.Refusal, payload);
     }
 
-    /// <summary>False when this is no answer, or one that contradicts itself.</summary>
+    /// <summary>False if the frame is not a hello response, or its kind contradicts its content.</summary>
     public static bool TryRead(PeerFrame frame, out HelloResponse answer)
     {
         answer = default;

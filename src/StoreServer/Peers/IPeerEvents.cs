@@ -8,14 +8,14 @@ namespace Keelson.StoreServer.Peers;
 internal interface IPeerEvents
 {
     /// <summary>
-    /// From a member of this cluster to this one. While the call lasts nothing more is read from that connection.
+    /// A message from another member of this cluster. Its connection is not read until the call returns.
     /// </summary>
     void Received(Message message);
 
-    /// <summary>The same about a state; on a connection of its own, so it may take its time.</summary>
+    /// <summary>The same for a state transfer. It has its own connection, so the call may take long.</summary>
     void Received(StateMessage message);
 
-    /// <summary>What was sent to the member last may be lost; said once per outage.</summary>
+    /// <summary>Recent messages to the member may be lost. Called once per outage.</summary>
     void Unreachable(MemberId member);
 
     /// <summary>The member's port refuses connections, so its process has ended. Called once per outage.</summary>

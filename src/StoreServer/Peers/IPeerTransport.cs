@@ -7,12 +7,12 @@ namespace Keelson.StoreServer.Peers;
 internal interface IPeerTransport
 {
     /// <summary>
-    /// To <see cref="Message.To"/>. Dropped when it cannot be reached or its queue is full, which is reported once per
-    /// outage (<see cref="IPeerEvents.Unreachable"/>).
+    /// Sends to <see cref="Message.To"/>. The message is dropped if that member is unreachable or its queue is full,
+    /// which is reported once per outage (<see cref="IPeerEvents.Unreachable"/>).
     /// </summary>
     void Send(Message message);
 
-    /// <summary>The same about a state.</summary>
+    /// <summary>The same for a message of a state transfer.</summary>
     void Send(StateMessage message);
 
     /// <summary>Sets the current members except this one.</summary>

@@ -12,10 +12,10 @@ internal sealed class PeerCaller(PeerOptions options)
 
     /// <param name="to">The receiver; 0 for any member that listens there.</param>
     /// <param name="url">Where it listens.</param>
-    /// <param name="request">What it is asked.</param>
-    /// <param name="cancellationToken">Ends the waiting, not what the other member does.</param>
-    /// <exception cref="PeerUnreachableException">It was not asked.</exception>
-    /// <exception cref="IOException">It did not answer: what it was asked to do may have happened.</exception>
+    /// <param name="request">The request to send.</param>
+    /// <param name="cancellationToken">Ends the wait, but does not cancel the request on the other member.</param>
+    /// <exception cref="PeerUnreachableException">The request was not sent.</exception>
+    /// <exception cref="IOException">No response came; the request may have taken effect.</exception>
     public async Task<PeerResponse> AskAsync(
         MemberId to, EndpointUrl url, PeerRequest request, CancellationToken cancellationToken)
     {

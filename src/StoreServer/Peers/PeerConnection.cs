@@ -48,7 +48,7 @@ internal sealed class PeerConnection
     /// <summary>Bytes that wait to be sent.</summary>
     public long QueuedBytes => _queue.Bytes;
 
-    /// <summary>How long the connection has been there; null without one.</summary>
+    /// <summary>How long the connection has been up; null without one.</summary>
     public TimeSpan? Connected => Volatile.Read(ref _connection) is null
         ? null
         : Options.Time.GetElapsedTime(Volatile.Read(ref _connectedAt));

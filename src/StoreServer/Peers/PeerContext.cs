@@ -2,5 +2,5 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Peers;
 
-/// <summary>What everything between members shares.</summary>
+/// <summary>What all peer connections share.</summary>
 internal sealed record PeerContext(PeerOptions Options, PeerMetrics Metrics, ILogger Logger);

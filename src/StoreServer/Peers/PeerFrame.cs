@@ -7,8 +7,8 @@ namespace Keelson.StoreServer.Peers;
 internal readonly record struct PeerFrame(PeerFrameKind Kind, byte[] Payload)
 {
     /// <summary>
-    /// Fills in the header before a payload that stands behind it already. The header has a checksum of its own: a
-    /// length that was damaged must not be waited for.
+    /// Fills in the header of a frame whose payload is already in place. The header has its own checksum, so that a
+    /// reader never waits for a damaged length.
     /// </summary>
     public static void Seal(PeerFrameKind kind, Span<byte> frame)
     {
@@ -41,7 +41,7 @@ internal readonly record struct PeerFrame(PeerFrameKind Kind, byte[] Payload)
         return Encode(kind, payload);
     }
 
-    /// <summary>False when this is no ping and no pong.</summary>
+    /// <summary>False unless this is a valid ping or pong of the given kind.</summary>
     public bool TryReadStamp(PeerFrameKind kind, out long stamp)
     {
         bool isStamp = Kind == kind && Payload.Length == PeerFrameLayout.PingBytes;

@@ -9,10 +9,10 @@ internal enum PeerFrameKind
     /// <summary>The first frame of a connection, from the member that opened it.</summary>
     Hello = 1,
 
-    /// <summary>The answer: messages may follow.</summary>
+    /// <summary>Accepts the hello: messages may follow.</summary>
     Welcome = 2,
 
-    /// <summary>The other answer, and the last frame.</summary>
+    /// <summary>Rejects the hello; the last frame.</summary>
     Refusal = 3,
 
     /// <summary>A message of consensus (docs/formats/raft-message.md).</summary>
@@ -21,10 +21,10 @@ internal enum PeerFrameKind
     /// <summary>Checks the connection; sent by the member that opened it.</summary>
     Ping = 5,
 
-    /// <summary>The answer, with the same stamp; with 0 that bytes are arriving.</summary>
+    /// <summary>Answers a ping with its stamp. Stamp 0 only reports that bytes are arriving.</summary>
     Pong = 6,
 
-    /// <summary>A question for a state, or a piece of it (docs/formats/catch-up.md).</summary>
+    /// <summary>A request for a state, or a piece of one (docs/formats/catch-up.md).</summary>
     State = 7,
 
     /// <summary>The request on a single-request connection.</summary>

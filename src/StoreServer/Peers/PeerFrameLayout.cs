@@ -1,6 +1,8 @@
 namespace Keelson.StoreServer.Peers;
 
-/// <summary>Where things are in what members send each other; docs/formats/peer.md draws it, a test compares.</summary>
+/// <summary>
+/// Offsets and sizes in the frames between members. A test compares them with the diagrams in docs/formats/peer.md.
+/// </summary>
 internal static class PeerFrameLayout
 {
     public const int PayloadLengthOffset = 0;

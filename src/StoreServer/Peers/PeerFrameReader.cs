@@ -4,7 +4,7 @@ namespace Keelson.StoreServer.Peers;
 /// Reads frames from a stream. One read may return many small frames. For a large one, memory is allocated only as its
 /// bytes arrive, so an announced length alone costs nothing.
 /// </summary>
-/// <remarks>Payloads are new arrays: what consensus keeps of a message is a part of them.</remarks>
+/// <remarks>Each payload is a new array, because consensus keeps slices of it.</remarks>
 internal sealed class PeerFrameReader(Stream stream)
 {
     private const int BufferBytes = 64 * 1024;
@@ -25,7 +25,7 @@ internal sealed class PeerFrameReader(Stream stream)
     /// <summary>Whether it waits for bytes at the moment; from any thread.</summary>
     public bool IsWaiting => Volatile.Read(ref _waiting) != 0;
 
-    /// <summary>The next frame; null at an end between two.</summary>
+    /// <summary>The next frame; null if the stream ends between frames.</summary>
     /// <exception cref="PeerProtocolException">These bytes are no frame.</exception>
     /// <exception cref="IOException">The connection is lost, or ends inside a frame.</exception>
     public async ValueTask<PeerFrame?> ReadAsync(CancellationToken cancellationToken)

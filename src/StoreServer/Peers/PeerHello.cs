@@ -35,7 +35,7 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
     }
 
     /// <summary>
-    /// False when this is no hello. Later versions may append to it: what is here is where it is for ever.
+    /// False if the frame is not a hello. Later versions may append fields, but the existing ones never move.
     /// </summary>
     public static bool TryRead(PeerFrame frame, out PeerHello hello)
     {
@@ -65,7 +65,7 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
         return true;
     }
 
-    /// <summary>What is wrong with it for this member.</summary>
+    /// <summary>Why this member must refuse the hello, if it must.</summary>
     public PeerRefusal Judge(ClusterId cluster, MemberId self) =>
         Version != PeerFrameLayout.ProtocolVersion ? PeerRefusal.Version
         : Lane == PeerLane.Request && Cluster.Value == 0 && To.Value == 0 ? PeerRefusal.None

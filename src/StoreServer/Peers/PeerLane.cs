@@ -1,18 +1,20 @@
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>
-/// The connections from one member to another, so that a heartbeat never waits behind megabytes (decision 7), and
-/// those for a single request; the values are on the wire.
+/// The kinds of connections from one member to another. They are separate so that a heartbeat never waits behind
+/// megabytes (decision 7). The values are on the wire.
 /// </summary>
 internal enum PeerLane
 {
-    /// <summary>Votes, heartbeats, reads, answers: small, and late is as good as lost.</summary>
+    /// <summary>Votes, heartbeats, reads and responses: small, and useless if they are late.</summary>
     Urgent = 1,
 
     /// <summary>Appends and forwarded proposals, each kind in its order.</summary>
     Bulk = 2,
 
-    /// <summary>A state for a member that the log does not reach any more; only while there is one to send.</summary>
+    /// <summary>
+    /// State transfers to a member that is too far behind for the log; opened only when one is needed.
+    /// </summary>
     State = 3,
 
     /// <summary>

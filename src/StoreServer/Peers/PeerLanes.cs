@@ -8,8 +8,9 @@ internal static class PeerLanes
     public const int Count = 2;
 
     /// <summary>
-    /// An append without entries must not overtake those with: the receiver would not hold what it follows. Forwarded
-    /// proposals are as large, and a leader remembers only so many numbers of a process (docs/raft.md, Forwarding).
+    /// An empty append must not overtake appends with entries: the receiver would lack its previous entry. Forwarded
+    /// proposals are just as large, and a leader remembers only a limited number of each process's proposal numbers
+    /// (docs/raft.md, Forwarding).
     /// </summary>
     public static PeerLane Of(MessageKind kind) => kind is MessageKind.Append or MessageKind.Snapshot
         or MessageKind.Forward

@@ -59,7 +59,7 @@ internal sealed class PeerListener : IAsyncDisposable
         return listener;
     }
 
-    /// <summary>Closes what a member has connected: it is none any more.</summary>
+    /// <summary>Closes the connections of a member that was removed.</summary>
     public void Disconnect(MemberId member)
     {
         List<PeerReceiver> gone;
@@ -135,7 +135,7 @@ internal sealed class PeerListener : IAsyncDisposable
         }
 
         _isFull = false;
-        // The connection's end waits for the set to hold it.
+        // Under the lock, so that Forget cannot run before the task is in the set.
         lock (_lock)
         {
             Task serving = Task.Run(() => ServeAsync(socket, url));
@@ -153,7 +153,7 @@ internal sealed class PeerListener : IAsyncDisposable
         }
     }
 
-    // Whatever a connection brings, also a bug, ends that connection only.
+    // Any exception, even one from a bug, ends only this connection.
     private async Task ServeAsync(Socket socket, EndpointUrl url)
     {
         PeerReceiver? receiver = null;
@@ -194,7 +194,7 @@ internal sealed class PeerListener : IAsyncDisposable
         try
         {
             bool isAdmitted = await AdmitAsync(receiver, either.Token);
-            // Consensus takes messages in microseconds; a state goes to the disk.
+            // Consensus messages take microseconds and may run on the socket thread; a state is written to disk.
             incoming.ContinuesAtOnce = isAdmitted && receiver.Hello.Lane is PeerLane.Urgent or PeerLane.Bulk;
             return isAdmitted ? receiver : null;
         }
@@ -218,14 +218,14 @@ internal sealed class PeerListener : IAsyncDisposable
         await receiver.AnswerAsync(refusal, cancellationToken);
         if (isKept && !_events.Admits(receiver.Hello))
         {
-            // Removed meanwhile: it was not among those that were disconnected.
+            // The member was removed meanwhile, and Disconnect missed this connection.
             throw new PeerProtocolException("no member any more");
         }
 
         return refusal == PeerRefusal.None;
     }
 
-    // A member that connects again knows that its former connection is gone before this one does.
+    // Closes the previous connection: a member that reconnects has noticed its loss before this member has.
     private void Add(PeerReceiver receiver)
     {
         PeerReceiver? former;

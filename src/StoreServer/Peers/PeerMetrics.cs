@@ -33,7 +33,7 @@ internal sealed class PeerMetrics(Meter meter, MemberId self)
         }
     }
 
-    /// <summary>Shows from now on whether a member is one of this one's peers, and whether it is connected.</summary>
+    /// <summary>Starts exporting whether a member is a known peer, and whether it is connected.</summary>
     public void Follow(MemberId member, Func<bool> isKnown, Func<bool> isConnected)
     {
         lock (_lock)

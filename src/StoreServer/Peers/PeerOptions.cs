@@ -12,13 +12,13 @@ internal sealed record PeerOptions
 
     public required MemberId Self { get; init; }
 
-    /// <summary>Where this member listens, as the others see it; with commas between them.</summary>
+    /// <summary>This member's advertised peer URLs, separated by commas.</summary>
     public string Urls { get; init; } = "";
 
     /// <summary>From where this member connects to others; null lets the platform choose.</summary>
     public IPAddress? LocalAddress { get; init; }
 
-    /// <summary>Draws the backoff between attempts; called under a lock.</summary>
+    /// <summary>The source of jitter for the backoff between attempts; called under a lock.</summary>
     public required IRandom Random { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -27,12 +27,12 @@ internal sealed record PeerOptions
     public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// A connection on which nothing arrives for so many ticks is dead. Counted, not measured: a process that stood
-    /// still reads what has arrived meanwhile before it judges.
+    /// A connection on which nothing arrives for this many ticks is dead. Ticks are counted instead of time, so that a
+    /// process that was paused first reads what arrived meanwhile.
     /// </summary>
     public int SilentTicksMax { get; init; } = 8;
 
-    /// <summary>Connecting, securing and the handshake together.</summary>
+    /// <summary>The time limit for connecting, TLS and the hello together.</summary>
     public TimeSpan ConnectMax { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The first pause after a connection was lost; it doubles up to <see cref="RetryMax"/>.</summary>
@@ -48,13 +48,13 @@ internal sealed record PeerOptions
 
     public long UrgentBytesMax { get; init; } = 4L << 20;
 
-    /// <summary>More than consensus has under way to one member (RaftOptions.AppendBytesInFlightMax).</summary>
+    /// <summary>More than consensus has in flight to one member (RaftOptions.AppendBytesInFlightMax).</summary>
     public long BulkBytesMax { get; init; } = 64L << 20;
 
     /// <summary>A larger message is neither sent nor taken.</summary>
     public int MessageBytesMax { get; init; } = 256 << 20;
 
-    /// <summary>Connections that others may have here, handshakes included.</summary>
+    /// <summary>The maximum number of incoming connections, including those in their handshake.</summary>
     public int AcceptedMax { get; init; } = 256;
 
     /// <summary>Makes the stream to a member's URL a secure one; see <see cref="PeerTls"/>.</summary>

@@ -64,7 +64,7 @@ internal sealed class PeerOutage(MemberId member, IPeerEvents events, PeerContex
 
     private void ReportEnd() => events.Ended(member);
 
-    /// <summary>The member does not know this one any more.</summary>
+    /// <summary>The member reports that this one was removed from the cluster.</summary>
     public void ReportExpelled() => events.Expelled(member);
 
     private void Report() => events.Unreachable(member);

@@ -7,8 +7,8 @@ using Keelson.StoreServer.Logging;
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>
-/// One connection that another member has made: shakes hands, hands on messages, answers pings. While a message is
-/// handed on nothing more is read, so the sender's queue, not this member's memory, grows.
+/// An incoming connection from another member: does the handshake, delivers messages and answers pings. Nothing is read
+/// while a message is delivered, so the sender's queue grows and not this member's memory.
 /// </summary>
 internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContext context)
 {
@@ -51,7 +51,9 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     /// <summary>Closes the connection; pending reads and writes fail.</summary>
     public void Abort() => stream.Dispose();
 
-    /// <summary>Returns why the other side is refused; it waits for <see cref="AnswerAsync"/>.</summary>
+    /// <summary>
+    /// Reads the hello and returns the reason to refuse it, if any. <see cref="AnswerAsync"/> must follow.
+    /// </summary>
     public async Task<PeerRefusal> ReadHelloAsync(CancellationToken cancellationToken)
     {
         PeerFrame frame = await _reader.ReadAsync(cancellationToken)
@@ -162,7 +164,7 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
 
     private bool IsOurs(MemberId from, MemberId to) => from == Hello.From && to == context.Options.Self;
 
-    // Its checksum is right, so the connection is; a later version may say what this one does not know.
+    // The checksum was right, so the connection stays: a newer version may send messages that this one cannot read.
     private void Drop(string reason)
     {
         _metrics!.ReceiveFailed();

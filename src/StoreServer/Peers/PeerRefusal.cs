@@ -3,10 +3,10 @@ namespace Keelson.StoreServer.Peers;
 /// <summary>Why a connection of another member is refused; the values are on the wire.</summary>
 internal enum PeerRefusal
 {
-    /// <summary>It is not.</summary>
+    /// <summary>It is accepted.</summary>
     None = 0,
 
-    /// <summary>The protocol's version is another one.</summary>
+    /// <summary>The protocol versions differ.</summary>
     Version = 1,
 
     /// <summary>It belongs to another cluster.</summary>

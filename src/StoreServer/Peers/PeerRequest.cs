@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.Peers;
 
-/// <summary>One question of a member to another.</summary>
+/// <summary>A request from one member to another.</summary>
 internal readonly record struct PeerRequest(PeerRequestKind Kind, ReadOnlyMemory<byte> Message)
 {
     public byte[] Encode()
@@ -11,7 +11,7 @@ internal readonly record struct PeerRequest(PeerRequestKind Kind, ReadOnlyMemory
         return PeerFrame.Encode(PeerFrameKind.Request, payload);
     }
 
-    /// <summary>False when this is no request; one of an unknown kind is.</summary>
+    /// <summary>False if the frame is not a request. An unknown kind of request is accepted.</summary>
     public static bool TryRead(PeerFrame frame, out PeerRequest request)
     {
         bool isRequest = frame.Kind == PeerFrameKind.Request && frame.Payload.Length >= PeerFrameLayout.RequestBytes;

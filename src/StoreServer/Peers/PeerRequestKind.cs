@@ -8,7 +8,7 @@ internal enum PeerRequestKind
     /// <summary>Returns the member list. The only request accepted from non-members, which need it to join.</summary>
     MemberList = 1,
 
-    /// <summary>For the leader, as the others.</summary>
+    /// <summary>Sent to the leader, like the next three.</summary>
     MemberAdd = 2,
 
     MemberRemove = 3,

@@ -52,7 +52,7 @@ internal sealed class PeerSendQueue(int messagesMax, long bytesMax)
         return true;
     }
 
-    /// <summary>The next message, when it takes no more than so many bytes.</summary>
+    /// <summary>Takes the next message, unless it is larger than the given size.</summary>
     public bool TryTake(int bytesMax, out PeerMessage message)
     {
         lock (_lock)
@@ -68,7 +68,7 @@ internal sealed class PeerSendQueue(int messagesMax, long bytesMax)
         }
     }
 
-    /// <summary>What waits is of no use any more.</summary>
+    /// <summary>Drops all waiting messages.</summary>
     public void Clear()
     {
         lock (_lock)
@@ -78,7 +78,7 @@ internal sealed class PeerSendQueue(int messagesMax, long bytesMax)
         }
     }
 
-    /// <summary>There is something to do besides messages.</summary>
+    /// <summary>Wakes the sender without adding a message.</summary>
     public void Signal() => _signal.Writer.TryWrite(true);
 
     /// <summary>Returns when something was added or signalled since the last time.</summary>

@@ -30,7 +30,7 @@ internal sealed class PeerSender : IAsyncDisposable
     /// <summary>Bytes that wait to be sent.</summary>
     public long QueuedBytes => _urgent.QueuedBytes + _bulk.QueuedBytes;
 
-    /// <summary>How long both lanes have been there; null while one is not.</summary>
+    /// <summary>How long both lanes have been connected; null while one is not.</summary>
     public TimeSpan? Connected => _urgent.Connected is { } urgent && _bulk.Connected is { } bulk
         ? urgent < bulk ? urgent : bulk
         : null;

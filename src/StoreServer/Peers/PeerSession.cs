@@ -8,14 +8,14 @@ namespace Keelson.StoreServer.Peers;
 /// </summary>
 internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSendQueue queue, PeerConnection link)
 {
-    /// <summary>Small messages travel together up to so many bytes.</summary>
+    /// <summary>Small messages are combined into writes of up to this size.</summary>
     private const int BatchBytes = 64 * 1024;
 
     private int _silentTicks;
     private int _pingDue;
     private long _pinged;
 
-    /// <summary>Time passed. False when nothing has been heard for too long.</summary>
+    /// <summary>Called at each tick. False when nothing has been received for too long.</summary>
     public bool Tick()
     {
         Volatile.Write(ref _pingDue, 1);
@@ -74,7 +74,7 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
         await stream.WriteAsync(PeerFrame.EncodeStamp(PeerFrameKind.Ping, stamp), cancellationToken);
     }
 
-    // A message, and the small ones behind it that fit beside it.
+    // Sends a message, and in the same write the following ones that fit.
     private async Task SendAsync(PeerMessage message, CancellationToken cancellationToken)
     {
         int first = PeerFrameLayout.HeaderBytes + message.Bytes;

@@ -17,7 +17,7 @@ internal static class PeerSocket
         {
             if (options.LocalAddress is { } local && !url.IsUnix)
             {
-                // A socket for both families takes addresses of the older one in the newer one's form.
+                // A dual-stack socket needs IPv4 addresses mapped to IPv6.
                 bool isDual = socket.AddressFamily == AddressFamily.InterNetworkV6;
                 socket.Bind(new IPEndPoint(isDual ? local.MapToIPv6() : local, 0));
             }

@@ -3,7 +3,7 @@ namespace Keelson.StoreServer.Peers;
 /// <summary>The two directions of one connection, which end together.</summary>
 internal static class StreamDirections
 {
-    /// <summary>Runs both until one ends, and ends as that one did.</summary>
+    /// <summary>Runs both until one ends, and completes with that one's result.</summary>
     public static async Task RunAsync(
         Stream stream,
         Func<CancellationToken, Task> read,

@@ -7,8 +7,8 @@ using Keelson.StoreServer.Metrics;
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>
-/// Whole states that went to one member, or came from it, under the names of etcd's snapshots (3.6,
-/// rafthttp/metrics.go). They are counted by the pieces that pass.
+/// Metrics of the state transfers to or from one member, under the names of etcd's snapshot metrics (3.6,
+/// rafthttp/metrics.go). They are derived from the pieces that pass.
 /// </summary>
 internal sealed class TransferSeries
 {
@@ -28,7 +28,7 @@ internal sealed class TransferSeries
     /// <param name="meter">Where the instruments are made.</param>
     /// <param name="direction">send or receive.</param>
     /// <param name="member">The label with the other member.</param>
-    /// <param name="time">How long transfers take.</param>
+    /// <param name="time">The clock that times transfers.</param>
     public TransferSeries(Meter meter, string direction, KeyValuePair<string, object?> member, TimeProvider time)
     {
         _time = time;
@@ -45,7 +45,7 @@ internal sealed class TransferSeries
             $"Total number of inflight snapshot {direction}s", Labels.Of(member));
     }
 
-    /// <summary>An answer of whoever has the state.</summary>
+    /// <summary>Records a response of the member that sends the state.</summary>
     public void Take(StateMessage answer)
     {
         lock (_lock)

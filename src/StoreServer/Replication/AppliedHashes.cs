@@ -4,8 +4,8 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Replication;
 
 /// <summary>
-/// Which hash this member's state had behind each of the last few thousand entries. Written by the apply loop, read by
-/// the commit loop.
+/// The hash of this member's state after each of the last few thousand entries. Written by the apply loop, read by the
+/// commit loop.
 /// </summary>
 internal sealed class AppliedHashes
 {
@@ -38,7 +38,7 @@ internal sealed class AppliedHashes
         }
     }
 
-    /// <summary>Null for an entry that is not applied yet, or long since.</summary>
+    /// <summary>Null for an entry that is not applied yet, or was applied too long ago.</summary>
     public ulong? Find(LogIndex index)
     {
         lock (_lock)

@@ -13,7 +13,7 @@ namespace Keelson.StoreServer.Replication;
 /// </summary>
 internal sealed class BatchDispatch(RaftCore core, LocalBatches own, ClusterClock clock)
 {
-    /// <summary>Batches in flight to another member that leads.</summary>
+    /// <summary>The maximum number of batches in flight to a remote leader.</summary>
     private const int ForwardedMax = 8;
 
     private readonly List<(BatchOrigin Origin, Batch Batch)> _overdue = [];
@@ -42,7 +42,7 @@ internal sealed class BatchDispatch(RaftCore core, LocalBatches own, ClusterCloc
             Batch batch = own.First;
             BatchOrigin origin = own.NextOrigin;
             batch.Writer.Finish(clock.Now, origin);
-            // Consensus keeps it for members that are behind, longer than the batch is in use.
+            // A copy, because consensus keeps it for lagging members after the batch is reused.
             byte[] payload = batch.Writer.Payload.ToArray();
             ProposalResult result = core.Role == RaftRole.Leader
                 ? core.Propose(core.Term, payload, out _)
@@ -56,7 +56,7 @@ internal sealed class BatchDispatch(RaftCore core, LocalBatches own, ClusterCloc
         }
     }
 
-    /// <summary>What a leader was sent may be lost; it takes it once, however often it comes.</summary>
+    /// <summary>Resends forwarded batches that may be lost. The leader appends each only once.</summary>
     public void SendOverdueAgain()
     {
         if (core.Role == RaftRole.Leader || own.Given == 0)
@@ -74,7 +74,7 @@ internal sealed class BatchDispatch(RaftCore core, LocalBatches own, ClusterCloc
         _overdue.Clear();
     }
 
-    /// <summary>Another member's batch, for this leader's log; it gets the leader's time.</summary>
+    /// <summary>Appends another member's batch to this leader's log, stamped with the leader's time.</summary>
     public void TakeForwarded(ForwardedProposal proposal)
     {
         byte[] payload = proposal.Payload.ToArray();
@@ -97,7 +97,7 @@ internal sealed class BatchDispatch(RaftCore core, LocalBatches own, ClusterCloc
         }
     }
 
-    /// <summary>A leader did not take it: it waits for the next one, if it is this process'.</summary>
+    /// <summary>A leader refused a batch. If it came from this process, it waits to be sent again.</summary>
     public void TakeRefused(RefusedProposal refused)
     {
         if (refused.Incarnation == own.Incarnation)

@@ -9,10 +9,10 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Replication;
 
 /// <summary>
-/// What consensus committed, as the batches that apply takes: one that was gathered here comes back with its callers.
+/// Turns committed entries into batches for the apply loop. A batch proposed here comes back with its callers.
 /// </summary>
-/// <param name="own">What was gathered here.</param>
-/// <param name="batches">For all others.</param>
+/// <param name="own">The batches proposed here.</param>
+/// <param name="batches">Supplies batches for all other entries.</param>
 /// <param name="term">Of the last entry that was applied.</param>
 internal sealed class CommittedEntries(LocalBatches own, BatchPool batches, Term term)
 {
@@ -54,7 +54,7 @@ internal sealed class CommittedEntries(LocalBatches own, BatchPool batches, Term
         return batch;
     }
 
-    /// <summary>The change itself, and in the same batch what it makes of the configuration.</summary>
+    /// <summary>One batch with the change's own requests and a request that stores the new configuration.</summary>
     private Batch ToConfiguration(Entry entry)
     {
         bool valid = ConfigurationCodec.TryDecode(

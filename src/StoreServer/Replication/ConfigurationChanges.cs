@@ -25,7 +25,7 @@ internal sealed class ConfigurationChanges(Action wake)
         return request.Outcome;
     }
 
-    /// <summary>How far the others are; null when this member does not lead. Any thread.</summary>
+    /// <summary>The other members' replication progress; null when this member does not lead. Any thread.</summary>
     public Task<LeaderView?> LookAsync()
     {
         var look = new TaskCompletionSource<LeaderView?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -48,7 +48,7 @@ internal sealed class ConfigurationChanges(Action wake)
         }
     }
 
-    /// <summary>The commit loop: these entries are committed; they come in the log's order.</summary>
+    /// <summary>Called with committed entries, in log order. Commit loop.</summary>
     public void Committed(IReadOnlyList<Entry> entries)
     {
         if (_proposed.Count > 0)
@@ -99,7 +99,7 @@ internal sealed class ConfigurationChanges(Action wake)
         }
     }
 
-    /// <summary>One that is in the log.</summary>
+    /// <summary>A change that is in the log.</summary>
     private sealed record Proposed(EntryId Id, ConfigurationRequest Request)
     {
         private bool _isJoint;
@@ -120,7 +120,7 @@ internal sealed class ConfigurationChanges(Action wake)
 
             if (entry.Index > Id.Index)
             {
-                // A state was installed that ends behind it.
+                // A snapshot was installed that skipped the change's entry.
                 return Answer(ConfigurationOutcome.Unknown);
             }
 

@@ -16,12 +16,12 @@ namespace Keelson.StoreServer.Replication;
 /// <param name="Configuration">The configuration.</param>
 internal readonly record struct ConfigurationSetting(LogIndex Since, Configuration Configuration)
 {
-    /// <summary>With what its name begins, and no other one.</summary>
+    /// <summary>The prefix of this setting's name, which no other setting uses.</summary>
     public const string Prefix = "raft/";
 
     private static ReadOnlySpan<byte> Name => "raft/configuration"u8;
 
-    /// <summary>As of a store's state; <paramref name="bootstrap"/> when that says nothing.</summary>
+    /// <summary>Reads it from a store's state; <paramref name="bootstrap"/> if the state has none.</summary>
     public static ConfigurationSetting Read(StoreParts parts, Configuration bootstrap)
     {
         using EpochPin pin = parts.Epochs.Enter();

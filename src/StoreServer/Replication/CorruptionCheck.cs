@@ -11,8 +11,8 @@ namespace Keelson.StoreServer.Replication;
 /// corrupt, even if it is the leader. Owned by the commit loop.
 /// </summary>
 /// <remarks>
-/// etcd compares hashes of the whole history (3.5, etcdserver/corrupt.go), at the start, when compacting or when told
-/// to, because that costs a walk through it; this costs two small messages a member and second.
+/// etcd compares hashes of the whole history (3.5, etcdserver/corrupt.go). That needs a full scan, so it does so only
+/// at the start, when compacting or on request. This check costs two small messages per member and second.
 /// </remarks>
 internal sealed class CorruptionCheck(MemberId self, AppliedHashes applied, Action<Message> send)
 {
@@ -20,13 +20,13 @@ internal sealed class CorruptionCheck(MemberId self, AppliedHashes applied, Acti
     private LogIndex _asked;
     private Message? _question;
 
-    /// <summary>A majority has another state than this member.</summary>
+    /// <summary>Whether a majority has a different state from this member's.</summary>
     public bool IsOutvoted { get; private set; }
 
     /// <summary>All members responded and no hash has a majority, so the correct state is unknown.</summary>
     public bool IsUndecided { get; private set; }
 
-    /// <summary>The leader: begins a comparison, unless nothing has happened since the last one.</summary>
+    /// <summary>On the leader: starts a comparison, unless nothing has changed since the last one.</summary>
     public void Ask(Term term, Configuration configuration)
     {
         LogIndex index = applied.Last;

@@ -35,13 +35,13 @@ internal static class ErrorStatus
         StoreError.NoSpace => EtcdErrors.NoSpace,
         StoreError.Corrupt => EtcdErrors.Corrupt,
         StoreError.RequestTooLarge => EtcdErrors.RequestTooLarge,
-        // How much larger is not known: it was given up where it passed the limit.
+        // The real size is unknown: the response was abandoned when it passed the limit.
         StoreError.AnswerTooLarge => RpcStatus.MessageTooLarge(int.MaxValue + 1L),
         StoreError.TooManyRequests => EtcdErrors.TooManyRequests,
         StoreError.Stopped => EtcdErrors.ServerStopped,
         StoreError.TimedOut => EtcdErrors.RequestTimedOut,
         StoreError.Canceled => EtcdErrors.RequestCanceled,
-        // Of all settings, clients' requests depend on users and roles alone.
+        // Users and roles are the only settings that client requests are conditional on.
         StoreError.ConditionFailed => EtcdErrors.AuthRevisionOld,
         _ => throw new UnreachableException($"store error {error} has no status"),
     };
@@ -52,7 +52,7 @@ internal static class ErrorStatus
         StoreError.TimedOut when kind == RequestKind.LeaseKeepAlive => OfLeaseTimeout(replica),
         StoreError.TimedOut => replica.FindTimeoutCause() switch
         {
-            // etcd has not proposed it by then, and passes on what ended the waiting (raft/node.go: stepWait).
+            // etcd has not proposed it by then, and returns the context's error (raft/node.go: stepWait).
             TimeoutCause.NoLeader => RpcStatus.DeadlineExceeded,
             TimeoutCause.LeaderFailure => EtcdErrors.TimedOutLeaderFailure,
             TimeoutCause.ConnectionLost => EtcdErrors.TimedOutConnectionLost,
@@ -61,7 +61,7 @@ internal static class ErrorStatus
         _ => Of(error),
     };
 
-    /// <summary>etcd's leases live with the leader: calls about them wait for one (v3_server.go, waitLeader).</summary>
+    /// <summary>etcd keeps leases on the leader, so lease calls wait for one (v3_server.go, waitLeader).</summary>
     public static RpcStatus OfLeaseTimeout(Replica replica) =>
         replica.Status.Leader.Value == 0 ? EtcdErrors.NoLeader : EtcdErrors.RequestTimedOut;
 }

@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Replication;
 /// <param name="Members">The others.</param>
 internal sealed record LeaderView(LogIndex Last, IReadOnlyList<MemberProgress> Members)
 {
-    /// <summary>What a member has of the log; 0 for one that is not sent any.</summary>
+    /// <summary>A member's match index; 0 for one that the leader does not replicate to.</summary>
     public LogIndex MatchOf(MemberId member) =>
         Members.FirstOrDefault(each => each.Member == member)?.Match ?? default;
 }

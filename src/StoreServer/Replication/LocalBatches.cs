@@ -6,14 +6,14 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Replication;
 
 /// <summary>
-/// The batches that were gathered here and have not come back committed: those that wait for a leader, and those that
-/// were given to one. Each time that one is given it gets a new number, so that what became of an earlier attempt is
-/// never mixed up with this one.
+/// The batches proposed here that are not committed yet: those that wait for a leader, and those that were given to
+/// one. A batch gets a new number each time it is given, so that the outcome of an earlier attempt is never mistaken
+/// for that of the current one.
 /// </summary>
 /// <remarks>
-/// A batch that was given to the leader of a term becomes an entry of that term or none. So when an entry of a later
-/// term is committed, what has not come before it never will, and may be given to the next leader: nothing is lost, and
-/// nothing happens twice, though the leader changed (Raft, section 8, leaves that to clients).
+/// A batch given to the leader of a term becomes an entry of that term or none at all. So once an entry of a later term
+/// is committed, a batch that has not been committed never will be, and may be given to the next leader. A leader
+/// change therefore loses nothing and repeats nothing (Raft, section 8, leaves that to clients).
 /// </remarks>
 internal sealed class LocalBatches(ulong incarnation)
 {
@@ -33,14 +33,14 @@ internal sealed class LocalBatches(ulong incarnation)
     /// <summary>The one that has waited longest.</summary>
     public Batch First => _waiting.First().Value;
 
-    /// <summary>What it is called when it is given.</summary>
+    /// <summary>The id that the next batch gets when it is given to a leader.</summary>
     public BatchOrigin NextOrigin => new(incarnation, _numbers + 1);
 
     /// <summary>Takes a batch over.</summary>
     public void Add(Batch batch) => _waiting.Add(++_arrivals, batch);
 
     /// <summary>
-    /// The first waiting one, as <see cref="NextOrigin"/>, is the business of that term's leader now.
+    /// Records that the first waiting batch was given to that term's leader as <see cref="NextOrigin"/>.
     /// </summary>
     /// <param name="term">The leader's.</param>
     /// <param name="now">This member's time.</param>
@@ -52,8 +52,8 @@ internal sealed class LocalBatches(ulong incarnation)
     }
 
     /// <summary>
-    /// What was given to that term's leader before <paramref name="before"/> and has not come back: it may be lost.
-    /// Counts as given at <paramref name="now"/> again.
+    /// Collects the batches that were sent to that term's leader before <paramref name="before"/> and may be lost. They
+    /// count as sent again at <paramref name="now"/>.
     /// </summary>
     public void TakeOverdue(Term term, long before, long now, List<(BatchOrigin Origin, Batch Batch)> overdue)
     {
@@ -76,7 +76,7 @@ internal sealed class LocalBatches(ulong incarnation)
             return false;
         }
 
-        // Nothing comes twice, and nothing that was given up as lost comes at all.
+        // No batch is committed twice, and none is committed after it was declared lost.
         Invariant.Require(_given.Remove(origin.Number, out LocalBatch? own));
         batch = own.Batch;
         return true;
@@ -92,7 +92,9 @@ internal sealed class LocalBatches(ulong incarnation)
         }
     }
 
-    /// <summary>An entry of this term is committed: what earlier leaders were given and did not come is lost.</summary>
+    /// <summary>
+    /// An entry of this term is committed: uncommitted batches given to earlier leaders are lost, and wait again.
+    /// </summary>
     public void TermBegan(Term term)
     {
         foreach ((long number, LocalBatch own) in _given.Where(each => each.Value.Term < term).ToList())
@@ -102,7 +104,7 @@ internal sealed class LocalBatches(ulong incarnation)
         }
     }
 
-    /// <summary>Gives all of them up.</summary>
+    /// <summary>Fails all batches.</summary>
     public void Fail(Exception failure)
     {
         foreach (Batch batch in _waiting.Values.Concat(_given.Values.Select(own => own.Batch)))

@@ -5,15 +5,15 @@ using Keelson.Store.Log;
 
 namespace Keelson.StoreServer.Replication;
 
-/// <summary>Records of the log as consensus' entries.</summary>
+/// <summary>Converts log records to Raft entries.</summary>
 internal static class LogEntries
 {
     /// <summary>The entries from <paramref name="first"/> on that are at these places.</summary>
     /// <param name="disk">Where the log is.</param>
     /// <param name="first">The first one's index.</param>
     /// <param name="places">One for each entry.</param>
-    /// <param name="bytesMax">Fewer of them when they are larger, but always the first one.</param>
-    /// <exception cref="DiskException">The log says something else than when it was written.</exception>
+    /// <param name="bytesMax">Limits the total size; the first entry is always read.</param>
+    /// <exception cref="DiskException">The log no longer contains what was written.</exception>
     public static List<Entry> Read(IDisk disk, LogIndex first, IEnumerable<EntryLocation> places, int bytesMax)
     {
         var entries = new List<Entry>();

@@ -26,7 +26,7 @@ internal sealed class LogEntryLoader(OrderContext context, EntryLocations places
     private ILoop? _loop;
     private volatile Exception? _failure;
 
-    /// <summary>The commit loop: these are needed.</summary>
+    /// <summary>Requests a range of entries. Commit loop.</summary>
     public void Want(EntryRange range)
     {
         // Locations are looked up now, since the log may be truncated before the disk is read.
@@ -53,7 +53,7 @@ internal sealed class LogEntryLoader(OrderContext context, EntryLocations places
     {
         while (_read.TryDequeue(out Reading? reading))
         {
-            // A segment that was given up meanwhile holds something else now, or nothing.
+            // A segment that was released meanwhile has been reused or deleted.
             bool isGone = reading.Range.First < places.First;
             if (reading.Failure is not null && !isGone)
             {
@@ -72,7 +72,7 @@ internal sealed class LogEntryLoader(OrderContext context, EntryLocations places
     /// <summary>The commit loop has ended: nothing more is read.</summary>
     public void End() => _loop?.Dispose();
 
-    // One step reads and the next one tells: in virtual time a step's end is when its disk calls are done.
+    // One step reads and the next one reports: in simulated time, a step's disk calls complete only when it ends.
     private TimeSpan Step()
     {
         if (_underWay is not null)

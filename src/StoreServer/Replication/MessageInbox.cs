@@ -4,7 +4,8 @@ using Keelson.Raft.Messages;
 namespace Keelson.StoreServer.Replication;
 
 /// <summary>
-/// Messages that arrived and were not looked at. Bounded: what does not fit is lost, as on the network, and sent again.
+/// Received messages that are not processed yet. Bounded: one that does not fit is dropped, as on a network, and is
+/// sent again.
 /// </summary>
 internal sealed class MessageInbox
 {

@@ -8,8 +8,8 @@ using Keelson.Store.Log;
 namespace Keelson.StoreServer.Replication;
 
 /// <summary>
-/// Makes durable what consensus wants to be: its writes become records, records gather in log writes of which several
-/// overlap, and come back as writes that are done, in order.
+/// Persists Raft's writes. Each becomes log records, the records are combined into log writes, several of which may be
+/// in flight, and completed writes are reported in order.
 /// </summary>
 internal sealed class RaftLogWriter
 {
@@ -25,13 +25,13 @@ internal sealed class RaftLogWriter
         _writing = writing;
     }
 
-    /// <summary>True when nothing more can be written before something is durable or a segment is there.</summary>
+    /// <summary>True when nothing more can be written until a write completes or a new segment is ready.</summary>
     public bool IsFull => _unstaged.Count > 0 || _log.WritesInFlight >= LogOptions.WritesInFlightMax;
 
     /// <summary>Nothing is on its way to the disk.</summary>
     public bool IsIdle => _unstaged.Count == 0 && _log.IsIdle;
 
-    /// <summary>Takes over what has to become durable.</summary>
+    /// <summary>Queues the hard state and entries that must become durable.</summary>
     public void Add(Ready ready)
     {
         int entries = ready.Entries.Count;
@@ -48,7 +48,7 @@ internal sealed class RaftLogWriter
         }
     }
 
-    /// <summary>Writes as much as may be under way.</summary>
+    /// <summary>Starts as many log writes as may be in flight.</summary>
     /// <param name="mayWait">The caller has nothing else to do while a small write is performed.</param>
     public void Flush(bool mayWait)
     {
@@ -120,7 +120,9 @@ internal sealed class RaftLogWriter
         }
     }
 
-    /// <summary>One record to be; <see cref="Write"/> of the last one of a write is its number.</summary>
+    /// <summary>
+    /// A record to be staged. <see cref="Write"/> is the number of the Raft write that it ends, otherwise 0.
+    /// </summary>
     private readonly record struct Piece
     {
         public Store.Log.HardStateRecord? HardState { get; init; }

@@ -31,7 +31,7 @@ internal sealed class ReadBarrier
     private long _failed;
     private long _repeated;
 
-    /// <param name="threads">Where reads go on.</param>
+    /// <param name="threads">Runs the reads' continuations.</param>
     /// <param name="clock">This member's time.</param>
     /// <param name="wake">Wakes the commit loop.</param>
     /// <param name="applied">How far this member has applied.</param>
@@ -44,26 +44,27 @@ internal sealed class ReadBarrier
     }
 
     /// <summary>
-    /// Questions have higher numbers. Another one for each process: an answer to the last one's may still be under way.
+    /// Tokens start above this number. It differs for each process, because a response to the previous process may
+    /// still be in flight.
     /// </summary>
     public long NumbersAfter
     {
         init => _lastToken = value;
     }
 
-    /// <summary>How long to wait for the leader's word before asking again: a message may be lost.</summary>
+    /// <summary>How long to wait for the read index before asking again: a message may be lost.</summary>
     public required long RetryMilliseconds { get; init; }
 
     /// <summary>How long a read waits at most.</summary>
     public required long TimeoutMilliseconds { get; init; }
 
-    /// <summary>Questions that the leader did not answer in time.</summary>
+    /// <summary>Read index requests that the leader did not answer in time.</summary>
     public long Failed => Volatile.Read(ref _failed);
 
-    /// <summary>Questions that were repeated because no response came.</summary>
+    /// <summary>Read index requests that were repeated because no response came.</summary>
     public long Repeated => Volatile.Read(ref _repeated);
 
-    /// <summary>When <see cref="TakeQuestions"/> has something to do of its own accord.</summary>
+    /// <summary>When <see cref="TakeQuestions"/> must run even without a wake-up.</summary>
     public long DueMilliseconds =>
         _isAwaited ? _clock.LocalMilliseconds + RetryMilliseconds : IBatchOrder.NeverDue;
 
@@ -152,7 +153,7 @@ internal sealed class ReadBarrier
         }
     }
 
-    /// <summary>The apply loop: the state is this far.</summary>
+    /// <summary>Called by the apply loop with the new applied index.</summary>
     public void Published(LogIndex applied)
     {
         lock (_lock)

@@ -18,10 +18,10 @@ internal sealed record ReadGroup(long Token) : IThreadPoolWorkItem
     /// <summary>When the leader was last asked.</summary>
     public long AskedMilliseconds { get; set; }
 
-    /// <summary>How far to apply, once it is known.</summary>
+    /// <summary>The read index, once it is known: the reads wait until it is applied.</summary>
     public LogIndex? Index { get; set; }
 
-    /// <summary>What became of it; set before it is executed.</summary>
+    /// <summary>The outcome; set before the group is executed.</summary>
     public StoreError Error { get; set; }
 
     /// <summary>Adds a read; only before the request is sent.</summary>

@@ -115,7 +115,7 @@ internal sealed class Replica
         return taken;
     }
 
-    /// <summary>What was sent to this member last may be lost.</summary>
+    /// <summary>Recent messages to this member may be lost.</summary>
     public void ReportUnreachable(MemberId member)
     {
         Unreachable.Enqueue((member, false));
@@ -161,8 +161,8 @@ internal sealed class Replica
     }
 
     /// <summary>
-    /// Another member should lead, because this one cannot read what a member that is behind needs. That one would stay
-    /// behind as long as this one leads.
+    /// Transfers leadership because this member cannot read what a lagging member needs. That member would stay behind
+    /// as long as this one leads.
     /// </summary>
     public void GiveWay()
     {
@@ -172,10 +172,10 @@ internal sealed class Replica
 
     public void NoteLateHeartbeat() => Volatile.Write(ref _lateHeartbeats, _lateHeartbeats + 1);
 
-    /// <summary>The commit loop: so much is committed.</summary>
+    /// <summary>Called by the commit loop with the commit index.</summary>
     public void NoteCommitted(LogIndex committed) => Volatile.Write(ref _committed, committed.Value);
 
-    /// <summary>The commit loop: role, term, leader or configuration are new.</summary>
+    /// <summary>Called by the commit loop when role, term, leader or configuration has changed.</summary>
     public void NoteStatus(ReplicaStatus status)
     {
         if (status.Leader.Value != 0 && status.Leader != _lastLeader)
@@ -214,9 +214,7 @@ internal sealed class Replica
         _options.Published(state);
     }
 
-    /// <summary>
-    /// Called after the loops have ended: fails everything that still waits, and at once what comes later.
-    /// </summary>
+    /// <summary>Called after the loops have ended: fails all waiting requests. Later ones fail immediately.</summary>
     public void Close()
     {
         _isClosed = true;

@@ -15,10 +15,12 @@ internal sealed record ReplicaOptions
     /// </summary>
     public required Configuration Bootstrap { get; init; }
 
-    /// <summary>The others are lost for ever: it begins alone, whatever its log says of them.</summary>
+    /// <summary>
+    /// The other members are lost for good: this one starts alone, whatever configuration its log has.
+    /// </summary>
     public bool DecidesAlone { get; init; }
 
-    /// <summary>Takes a message to another member; returns at once, and may lose it.</summary>
+    /// <summary>Sends a message to another member; returns at once, and may lose it.</summary>
     public required Action<Message> Send { get; init; }
 
     /// <summary>How long another member has been connected without a break; null while it is not.</summary>
@@ -31,19 +33,19 @@ internal sealed record ReplicaOptions
     public Action<StoreState> Published { get; init; } = static _ => { };
 
     /// <summary>
-    /// The leader's log does not reach back to this member's end: a state must come from it. Said again until one has;
-    /// on the commit loop.
+    /// Called when the leader's log no longer reaches back to the end of this member's, so the leader must send its
+    /// state. Repeated until one has arrived; on the commit loop.
     /// </summary>
     public Action<MemberId> Behind { get; init; } = static _ => { };
 
     /// <summary>
-    /// This member's log reaches as far as every state that it was <see cref="Behind"/>. Said again and again, on the
-    /// commit loop.
+    /// Called when this member's log has reached every state for which it was <see cref="Behind"/>. Repeated regularly,
+    /// on the commit loop.
     /// </summary>
     public Action CaughtUp { get; init; } = static () => { };
 
     /// <summary>
-    /// A majority has another state than this member, which from now on is silent; on the commit loop.
+    /// Called when a majority has a different state from this member, which then stays silent; on the commit loop.
     /// </summary>
     public Action<LogIndex> Outvoted { get; init; } = static _ => { };
 
@@ -53,8 +55,8 @@ internal sealed record ReplicaOptions
     public Action Undecided { get; init; } = static () => { };
 
     /// <summary>
-    /// This leader refuses what a member forwards, because that has a newer program; on the commit loop. Said once for
-    /// each change of that member.
+    /// Called when this leader refuses a forwarded batch because its sender runs a newer version; on the commit loop.
+    /// Not repeated while the sender is the same.
     /// </summary>
     public Action<MemberId> Outdated { get; init; } = static _ => { };
 
@@ -64,7 +66,8 @@ internal sealed record ReplicaOptions
     public Func<LogIndex?> LogNeededAfter { get; init; } = static () => null;
 
     /// <summary>
-    /// Segments of the log that are kept for members which come back: 64 MiB each. Below it a state has to be sent.
+    /// Log segments of 64 MiB that are kept for members that come back. One that is further behind needs a state
+    /// transfer.
     /// </summary>
     public int LogSegmentsKept { get; init; } = 8;
 
@@ -80,10 +83,10 @@ internal sealed record ReplicaOptions
     /// </summary>
     public long WindowBytesMax { get; init; } = 32L << 20;
 
-    /// <summary>How long a batch that another member leads on may be unheard of before it is sent again.</summary>
+    /// <summary>How long a forwarded batch may go unanswered before it is sent again.</summary>
     public long ResendMilliseconds => HeartbeatMilliseconds * Math.Max(1, ElectionTicks / 2);
 
-    /// <summary>How long a read waits for the leader's word, as any request for its outcome.</summary>
+    /// <summary>How long a read waits for its read index; the same as any request waits for its outcome.</summary>
     public long RequestTimeoutMilliseconds { get; init; } = 7000;
 
     public long ElectionMilliseconds => ElectionTicks * HeartbeatMilliseconds;

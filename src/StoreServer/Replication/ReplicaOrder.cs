@@ -12,14 +12,14 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Replication;
 
 /// <summary>
-/// The order of a member of a cluster: brings messages, time and news of the disk to consensus, and does what it says.
+/// Orders the batches of a cluster member: feeds messages, ticks and completed writes to Raft, and acts on its output.
 /// </summary>
 internal sealed class ReplicaOrder : IBatchOrder
 {
     /// <summary>The memory for log entries in a single-member cluster, where no other member reads them.</summary>
     private const long AloneWindowBytes = 1 << 20;
 
-    /// <summary>After a pause of so long the log's last records are proven durable.</summary>
+    /// <summary>After this long without a write, a watermark proves the log's last records durable.</summary>
     private const long SettleMilliseconds = 100;
 
     /// <summary>
@@ -149,20 +149,22 @@ internal sealed class ReplicaOrder : IBatchOrder
         _context.Segments.Exchange(_context.Parts.Log, HeldLog);
         if (_log.IsFull)
         {
-            // The segment that the rest waits for may just have come, and nobody wakes the commit loop for it again.
+            // The awaited segment may have just arrived, and nobody wakes the commit loop for it again.
             Advance();
         }
 
         _core.CompactThrough(_places.First.Previous);
     }
 
-    /// <summary>The log has the entry, or begins behind it. Not beside the commit loop.</summary>
+    /// <summary>
+    /// Whether the log has the entry or begins after it. Must not run concurrently with the commit loop.
+    /// </summary>
     public bool Holds(EntryId entry) => _core.Holds(entry);
 
     /// <summary>
-    /// The loops have ended: whether log and state may be replaced by a state as of this entry. Not when the log has
-    /// the entry: another leader may have had it all the same, and what was acknowledged from it must stay. A state
-    /// that is wrong may go when the new one holds all that this log does.
+    /// Whether log and state may be replaced by a state as of this entry; called after the loops have ended. Not if the
+    /// log has the entry: another leader may have replicated it meanwhile, and what this member acknowledged must stay.
+    /// A corrupt state may still be replaced if the new one covers this whole log.
     /// </summary>
     public bool MayBeReplacedBy(EntryId last) =>
         !_core.Covers(last) || (Replica.IsOutvoted && last.Index >= _core.Last.Index);
@@ -209,7 +211,7 @@ internal sealed class ReplicaOrder : IBatchOrder
             }
             else if (_core.WouldInstall(message))
             {
-                // The state comes on a stream of its own, and another engine begins behind it.
+                // The state arrives on its own connection, and a new engine starts from it.
                 _behindUntil = message.Previous.Index;
                 _options.Behind(message.From);
             }
@@ -344,7 +346,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         _questions.Clear();
     }
 
-    /// <summary>Does what consensus wants, until it wants nothing more.</summary>
+    /// <summary>Processes Raft's output until there is none left.</summary>
     private void Advance()
     {
         bool again = true;

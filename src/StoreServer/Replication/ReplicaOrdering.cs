@@ -22,7 +22,7 @@ internal sealed class ReplicaOrdering(ReplicaOptions options) : IOrdering
     /// </summary>
     public bool MayReplay(StoreParts parts, in LogEntryView entry)
     {
-        // It stays what the root says until such an entry comes.
+        // The root's configuration holds until a configuration entry comes.
         _isAlone ??= ConfigurationSetting.Read(parts, options.Bootstrap).Configuration.IsAlone(options.Self);
         return _isAlone.Value && !entry.IsConfiguration;
     }

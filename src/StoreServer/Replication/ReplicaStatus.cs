@@ -14,6 +14,6 @@ internal sealed record ReplicaStatus(RaftRole Role, Term Term, MemberId Leader, 
     /// <summary>Whether it leads a cluster without any other member, learners included.</summary>
     public required bool IsAlone { get; init; }
 
-    /// <summary>The entry that made the configuration what it is: what comes later follows it.</summary>
+    /// <summary>The index of the entry that set the configuration, which applies to all later entries.</summary>
     public LogIndex Since { get; init; }
 }

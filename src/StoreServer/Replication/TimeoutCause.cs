@@ -1,9 +1,9 @@
 namespace Keelson.StoreServer.Replication;
 
-/// <summary>What a proposal without an outcome may have suffered from.</summary>
+/// <summary>The likely reason why a proposal timed out.</summary>
 internal enum TimeoutCause
 {
-    /// <summary>Nothing that is known.</summary>
+    /// <summary>No reason is known.</summary>
     Unknown = 0,
 
     /// <summary>There was no leader during the whole request.</summary>

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Replication;
 /// <summary>Why a proposal may have timed out, as etcd finds it (3.5, v3_server.go: parseProposeCtxErr).</summary>
 internal static class TimeoutCauses
 {
-    /// <param name="status">The cluster at the end of the waiting.</param>
+    /// <param name="status">The cluster's status when the wait ended.</param>
     /// <param name="leaderMilliseconds">For how long the leader has been the same, or none was known.</param>
     /// <param name="options">The member's.</param>
     public static TimeoutCause Of(ReplicaStatus status, long leaderMilliseconds, ReplicaOptions options)
@@ -16,7 +16,7 @@ internal static class TimeoutCauses
             return leaderMilliseconds >= waited ? TimeoutCause.NoLeader : TimeoutCause.Unknown;
         }
 
-        // The leader before was lost at most two election times before this one was there.
+        // The previous leader was lost at most two election timeouts before this one was elected.
         if (leaderMilliseconds < waited && waited < leaderMilliseconds + (2 * options.ElectionMilliseconds))
         {
             return TimeoutCause.LeaderFailure;

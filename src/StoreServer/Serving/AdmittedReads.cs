@@ -5,13 +5,13 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Reads that may return much. They are measured, then wait for the memory of their answer, and compute only in their
-/// turn.
+/// Reads that may have large responses. Each is measured, waits for memory for its response, and then waits for its
+/// turn to run.
 /// </summary>
 internal sealed class AdmittedReads(ReadGates gates)
 {
     /// <param name="call">Ends the wait.</param>
-    /// <param name="keys">How many it passes, as far as is known.</param>
+    /// <param name="keys">How many keys the read visits, as far as is known.</param>
     /// <param name="measure">The size of the answer, or why there will be none.</param>
     /// <param name="read">Writes the answer.</param>
     public async ValueTask<RpcStatus> ReadAsync(
@@ -19,7 +19,7 @@ internal sealed class AdmittedReads(ReadGates gates)
     {
         // Not on the thread of the connection, whose other calls would wait.
         await Task.Yield();
-        // A client that has given up sends the same again, and the server would read for nobody.
+        // A client that has given up retries, so this read would be wasted.
         call.CancellationToken.ThrowIfCancellationRequested();
         (RpcStatus status, ResponseSize size) = await MeasureAsync(call, keys, measure);
         if (!status.IsOK)

@@ -7,8 +7,8 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Requests that write and may return much: what they delete or replace, what they read beside. They are measured and
-/// admitted as lists are, before anything is written.
+/// Writes that may have large responses, with deleted or replaced values or the results of reads. Like lists, they are
+/// measured and admitted before anything is written.
 /// </summary>
 internal sealed class AdmittedWrites(ServedStore store, ReadGates gates)
 {
@@ -21,7 +21,7 @@ internal sealed class AdmittedWrites(ServedStore store, ReadGates gates)
             return ErrorStatus.Of(StoreError.RequestTooLarge);
         }
 
-        // To measure many keys takes long, and the thread that has read the request serves other clients too.
+        // Measuring many keys takes long, and the thread that read the request serves other clients too.
         await Task.Yield();
         try
         {

@@ -12,16 +12,16 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Compacts by itself: by count, keeping the last N revisions, looked at every five minutes; or by time, keeping what
-/// was written within the window, once per window and at least once an hour (etcd 3.5, v3compactor).
+/// Compacts automatically. By count, it keeps the last N revisions and checks every five minutes. By time, it keeps
+/// what was written within the window, and compacts once per window and at least once an hour (etcd 3.5, v3compactor).
 /// </summary>
 /// <remarks>
-/// How old a revision is says the history. etcd remembers it in the process, so that nothing is forgotten where
-/// restarts are more frequent than the window.
+/// The age of a revision is read from the history. etcd tracks it in memory, and so never compacts if it restarts more
+/// often than once per window.
 /// </remarks>
 internal sealed class AutoCompactor
 {
-    /// <summary>etcd looks ten times within a period, so that the window is kept to a tenth.</summary>
+    /// <summary>etcd checks ten times per period, so the window is accurate to a tenth.</summary>
     private const int LooksPerPeriod = 10;
 
     private static readonly TimeSpan CountInterval = TimeSpan.FromMinutes(5);
@@ -63,7 +63,7 @@ internal sealed class AutoCompactor
         }
     }
 
-    /// <summary>One look at the clock and the revision.</summary>
+    /// <summary>Checks once, and compacts if that is due.</summary>
     public async Task StepAsync()
     {
         if (_store.Replica.Status.Role != RaftRole.Leader)
@@ -86,7 +86,7 @@ internal sealed class AutoCompactor
         RequestOutcome outcome = await _store.ProposeAsync(
             RequestKind.Compact, request.WrittenMemory, body: null, LocalCall.OfServer);
         request.Release();
-        // A compaction by hand may have gone further meanwhile; a full queue is tried again at the next look.
+        // A manual compaction may have gone further meanwhile; after a full queue the next check tries again.
         if (outcome.Error == StoreError.None)
         {
             _lastCompaction = _time.GetTimestamp();

@@ -27,7 +27,7 @@ internal sealed class ClientGate(
         requests.Count(route, call);
         Replica replica = member.Replica;
         bool hasLeader = replica.Status.Leader.Value != 0;
-        // Unary calls are not even looked at while all is well.
+        // Unary calls need no checks while there is a leader.
         if (hasLeader && route.Stream is null)
         {
             return RpcStatus.OK;
@@ -64,7 +64,7 @@ internal sealed class ClientGate(
         }
     }
 
-    /// <summary>Looks for a leader once per election time until the node stops.</summary>
+    /// <summary>Checks for a leader once per election timeout until the node stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(electionTime, time);
@@ -93,7 +93,7 @@ internal sealed class ClientGate(
     {
         lock (_lock)
         {
-            // Each may leave while it is ended.
+            // A copy, because a cancelled call may remove itself from the set.
             foreach (RpcCall call in _streams.ToList())
             {
                 call.Cancel(EtcdErrors.NoLeader);

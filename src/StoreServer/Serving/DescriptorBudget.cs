@@ -4,9 +4,10 @@ using Keelson.Rpc.Metrics;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// How the process's file descriptors are shared out, so that connections never take those which the log and the
-/// checkpoints need. As etcd: 150 stay for files, the rest are connections (etcd 3.5, embed/etcd.go,
-/// reservedInternalFDNum); here also what the runtime has open, and history segments, which etcd does not have.
+/// Divides the process's file descriptors, so that connections never take those that the log and checkpoints need. As
+/// in etcd, 150 are reserved for files and the rest are for connections (etcd 3.5, embed/etcd.go,
+/// reservedInternalFDNum). Also reserved are those the runtime has open, and those for history segments, which etcd
+/// does not have.
 /// </summary>
 /// <param name="Limit">Open files that the process may have; zero when there is no limit.</param>
 internal readonly record struct DescriptorBudget(long Limit)
@@ -17,7 +18,9 @@ internal readonly record struct DescriptorBudget(long Limit)
     /// </summary>
     public const int ReservedCount = 150;
 
-    /// <summary>Connections to each server of HTTP alone: scrapes and probes get through when clients do not.</summary>
+    /// <summary>
+    /// Connections for each HTTP-only server, so that scrapes and probes get through when clients do not.
+    /// </summary>
     public const int HttpConnectionsMax = 64;
 
     private const int ClientConnectionsMin = 32;
@@ -33,10 +36,10 @@ internal readonly record struct DescriptorBudget(long Limit)
     public static DescriptorBudget OfThisProcess() =>
         new(ProcessFiles.AreKnown ? ProcessFiles.ReadLimit() : 0);
 
-    /// <summary>Connections of clients.</summary>
-    /// <param name="open">Files that are open before there are any.</param>
-    /// <param name="httpServers">Servers of HTTP alone.</param>
-    /// <exception cref="IOException">The limit leaves hardly any.</exception>
+    /// <summary>The maximum number of client connections.</summary>
+    /// <param name="open">The number of files that are open before any client connects.</param>
+    /// <param name="httpServers">The number of HTTP-only servers.</param>
+    /// <exception cref="IOException">The limit leaves too few for clients.</exception>
     public int ClientConnectionsMax(long open, int httpServers)
     {
         if (Limit == 0)
@@ -55,7 +58,9 @@ internal readonly record struct DescriptorBudget(long Limit)
         return (int)Math.Min(Limit - taken, int.MaxValue);
     }
 
-    /// <summary>The lowest limit that will do: history's share grows with it.</summary>
+    /// <summary>
+    /// The lowest sufficient limit. It is searched for, because the history's share grows with the limit.
+    /// </summary>
     private static long Needed(long takenBesidesHistory)
     {
         long shared = takenBesidesHistory + ClientConnectionsMin;

@@ -6,20 +6,20 @@ namespace Keelson.StoreServer.Serving;
 /// </summary>
 /// <param name="capacity">How many run.</param>
 /// <param name="waitingMax">
-/// How many wait. A client may have as many places as are free, so that there is always one for somebody else
-/// (Choudhury and Hahne, "Dynamic queue length thresholds", 1998).
+/// How many may wait. A client may hold only as many places as are still free, so there is always one for another
+/// client (Choudhury and Hahne, "Dynamic queue length thresholds", 1998).
 /// </param>
 internal sealed class FairGate(int capacity, int waitingMax)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Queue<Waiter>> _waiters = new(StringComparer.Ordinal);
 
-    /// <summary>Those with waiting requests; the first is next.</summary>
+    /// <summary>The clients with waiting requests; the first is next.</summary>
     private readonly Queue<string> _clients = new();
     private int _free = capacity;
     private int _waiting;
 
-    /// <summary>Requests that wait, given up ones among them until their turn.</summary>
+    /// <summary>The number of waiting requests. Cancelled ones count until their turn comes.</summary>
     public int Waiting
     {
         get
@@ -92,7 +92,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
         }
     }
 
-    /// <summary>The client whose request it was comes after all others.</summary>
+    /// <summary>Takes the next request, and moves its client to the end of the queue.</summary>
     private Waiter TakeNextLocked()
     {
         string client = _clients.Dequeue();

@@ -19,7 +19,7 @@ internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogge
     private Revision _compared;
 
     /// <summary>--initial-corrupt-check.</summary>
-    /// <exception cref="IOException">Another member has another history; in etcd's words.</exception>
+    /// <exception cref="IOException">Another member has a different history. The message is etcd's.</exception>
     public async Task CheckStartAsync(CancellationToken stopping)
     {
         if (!store.Options.ChecksHistoryAtStart)
@@ -97,7 +97,7 @@ internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogge
         }
         catch (StoreException exception)
         {
-            // A later compaction may have been quicker.
+            // A later compaction may have removed the revision meanwhile.
             logger.CannotCompareHistory(exception.Message);
         }
     }

@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Serving;
 internal sealed class LocalCall(string method, CancellationToken cancellation, RpcCall? caller = null)
     : RpcCall, IPermittedCall
 {
-    /// <summary>What the server does of its own accord.</summary>
+    /// <summary>For requests that the server itself starts.</summary>
     public static LocalCall OfServer { get; } = new("", CancellationToken.None);
 
     public override string Method => method;
@@ -26,7 +26,7 @@ internal sealed class LocalCall(string method, CancellationToken cancellation, R
 
     public override RpcStatus CancellationStatus => RpcStatus.Canceled;
 
-    /// <summary>This process has the data, so that it needs no user.</summary>
+    /// <summary>The server's own calls need no user, since this process owns the data.</summary>
     public long Permit => caller is null ? AccessPermit.Owner : AccessPermit.None;
 
     public ReadOnlyMemory<byte> Conditions => default;
@@ -39,6 +39,6 @@ internal sealed class LocalCall(string method, CancellationToken cancellation, R
 
     public override string? GetMetadata(string key) => caller?.GetMetadata(key);
 
-    /// <summary>Only streams are ended from the server's side, and here are none.</summary>
+    /// <summary>Only streams are cancelled by the server, and a local call is never one.</summary>
     public override void Cancel(RpcStatus reason) => throw new NotSupportedException();
 }

@@ -4,14 +4,16 @@ using Google.Protobuf;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Hashes passwords with bcrypt, as etcd does. That takes long on purpose. It is done for few callers at a time,
-/// because the others' requests need the processor too, and for each user in turn: whoever tries one's passwords does
-/// not keep the others out.
+/// Hashes passwords with bcrypt, as etcd does, which is slow on purpose. Only a few hashes run at a time, because other
+/// requests need the processor too. Users take turns, so that guessing one user's password does not lock out the
+/// others.
 /// </summary>
-/// <param name="cost">Each step more doubles the time; etcd replaces what bcrypt does not know.</param>
+/// <param name="cost">
+/// Each increment doubles the time. As in etcd, a cost outside bcrypt's range is replaced by the default.
+/// </param>
 internal sealed class Passwords(long cost)
 {
-    /// <summary>What lies behind these bytes would not count.</summary>
+    /// <summary>bcrypt would ignore any further bytes.</summary>
     public const int BytesMax = 72;
 
     private const int WaitingMax = 1000;
@@ -34,10 +36,11 @@ internal sealed class Passwords(long cost)
                 await Task.Run(() => BCrypt.Net.BCrypt.HashPassword(password, _cost), cancellation));
     }
 
-    /// <param name="user">Who wants in; those who do not exist wait behind each other.</param>
-    /// <param name="password">What the caller says.</param>
+    /// <param name="user">The user who logs in. All unknown users share one queue.</param>
+    /// <param name="password">The password that the caller gave.</param>
     /// <param name="hash">
-    /// Of the right one; null for a user who does not exist. That takes as long: who has an account is not to be told.
+    /// The stored hash; null for an unknown user. That check takes just as long, so that timing does not reveal which
+    /// users exist.
     /// </param>
     /// <param name="cancellation">The caller left.</param>
     /// <inheritdoc cref="HashAsync"/>
@@ -63,7 +66,7 @@ internal sealed class Passwords(long cost)
         }
         catch (Exception exception) when (exception is BCrypt.Net.SaltParseException or ArgumentException)
         {
-            // A restored backup may have anything.
+            // A restored backup may contain an invalid hash.
             return false;
         }
     }

@@ -108,11 +108,11 @@ internal sealed class ProposedCall : IValueTaskSource<RpcStatus>
 
         if (outcome.Error is StoreError.TimedOut or StoreError.Canceled)
         {
-            // The request may still happen, and write into the buffer.
+            // The request may still be applied, and write into the old buffer.
             Body = new ProtoBuffer();
         }
 
-        // A deadline that passes is a timeout to etcd (etcd 3.5, v3_server.go: parseProposeCtxErr).
+        // etcd reports an exceeded deadline as a timeout (etcd 3.5, v3_server.go: parseProposeCtxErr).
         bool isDeadline =
             outcome.Error == StoreError.Canceled && _call!.CancellationStatus == RpcStatus.DeadlineExceeded;
         return isDeadline ? EtcdErrors.RequestTimedOut : ErrorStatus.Of(outcome.Error, _kind, _store.Replica);

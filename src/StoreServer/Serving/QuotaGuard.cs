@@ -57,7 +57,7 @@ internal sealed class QuotaGuard
         return fitsQuota && engine.HasDiskRoom(kind, request);
     }
 
-    /// <summary>The same for so many bytes that are stored beside the keys.</summary>
+    /// <summary>The same for a number of bytes that are stored outside the key space.</summary>
     public bool Admits(StoreEngine engine, long bytes)
     {
         long quota = Bytes;
@@ -65,7 +65,7 @@ internal sealed class QuotaGuard
         return bytes == 0 || (fitsQuota && bytes < engine.DiskRoomBytes);
     }
 
-    /// <summary>A request was refused: raises the alarm unless it is raised, as patient as the request was.</summary>
+    /// <summary>Raises the alarm after a refused request, unless it is active. Uses that request's timeout.</summary>
     /// <exception cref="StoreException">Stopped.</exception>
     public async ValueTask RaiseAsync(StoreEngine engine, ProposalTimeout timeout)
     {

@@ -13,14 +13,14 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// What a call is told whose data cannot be read. Damage also raises the alarm CORRUPT for this member, as etcd's
-/// checks do, so that health probes and people learn of it.
+/// The status for a call whose data cannot be read. Damage also raises the CORRUPT alarm for this member, as etcd's
+/// checks do, so that health probes and operators learn of it.
 /// </summary>
 internal sealed class ReadFaults(MemberEngine member, MemberId self, long timeoutMilliseconds, ILogger logger)
 {
     private int _isRaising;
 
-    /// <summary>Null if the exception says nothing about the disk.</summary>
+    /// <summary>Null if the exception is not about the disk.</summary>
     public RpcStatus? Explain(Exception exception)
     {
         if (exception is StoreDamageException)
@@ -58,7 +58,7 @@ internal sealed class ReadFaults(MemberEngine member, MemberId self, long timeou
         }
         catch (Exception exception) when (exception is StoreException or DiskException)
         {
-            // The store has stopped, and says why by itself.
+            // The store has stopped, and reports the reason itself.
         }
         finally
         {

@@ -19,13 +19,13 @@ internal sealed class ReadGates(AdmissionGate answers)
     /// <summary>A read of more keys is measured first.</summary>
     private const long NarrowKeysMax = 1000;
 
-    /// <summary>Never waits: a key, a Kubernetes object, the others of its kind.</summary>
+    /// <summary>A response up to this size never waits: a key, a Kubernetes object or a short list of them.</summary>
     private const long SmallBytesMax = 64 << 10;
 
     /// <summary>The answer, its copy while it grows, and its copy in the connection's buffers.</summary>
     private const int CopiesOfAnswer = 3;
 
-    /// <summary>More than these waiting: refused with "too many requests".</summary>
+    /// <summary>The maximum number of waiting requests. Further ones are refused with "too many requests".</summary>
     private const int WaitingMax = 1000;
 
     /// <summary>Backups and hashes each read the whole history.</summary>
@@ -49,13 +49,15 @@ internal sealed class ReadGates(AdmissionGate answers)
     /// <summary>Reads of everything that wait.</summary>
     public int WholeWaiting => _whole.Waiting;
 
-    /// <summary>Clients have not read yet what they may leave unread: whatever returns a value is measured.</summary>
+    /// <summary>
+    /// Whether unread responses have used up their budget. Every request that returns values is then measured.
+    /// </summary>
     public bool IsFull => answers.Free <= 0;
 
     /// <summary>Whether a read of so many keys is measured and admitted before it begins.</summary>
     public bool IsWide(long keys) => keys > NarrowKeysMax || (keys > 0 && IsFull);
 
-    /// <summary>The same for a request that writes, which cannot be given up on the way.</summary>
+    /// <summary>The same for a write, which cannot be aborted halfway.</summary>
     public bool IsWideWrite(long keys) => keys > 1 || (keys > 0 && IsFull);
 
     /// <summary>Registers its metrics.</summary>
@@ -63,7 +65,7 @@ internal sealed class ReadGates(AdmissionGate answers)
         "keelson_unsent_answer_bytes", () => answers.Capacity - answers.Free, null,
         "Memory of answers that are being written or that clients have not read yet.");
 
-    /// <summary>A turn for a request with such an answer; null when too many wait already.</summary>
+    /// <summary>Admits a request with a response of this size; null when too many wait already.</summary>
     public async ValueTask<IDisposable?> EnterWideAsync(ResponseSize size, CancellationToken cancellation)
     {
         if (size.Bytes > SmallBytesMax)
@@ -71,12 +73,12 @@ internal sealed class ReadGates(AdmissionGate answers)
             return await answers.EnterAsync(size.Bytes * CopiesOfAnswer, cancellation);
         }
 
-        // Small responses may exceed the budget while others wait, up to once more its size.
+        // Small responses may exceed the budget while others wait, up to twice its size in total.
         return size.Bytes == 0 || answers.Free > -answers.Capacity ? NoTurn.Instance : null;
     }
 
     /// <summary>
-    /// A turn to measure or to read so many keys, to be held no longer than that; null when too many wait already.
+    /// A turn to measure or read this many keys, to be released right afterwards; null when too many wait already.
     /// </summary>
     public ValueTask<IDisposable?> EnterLongAsync(string client, long keys, CancellationToken cancellation) =>
         keys > NarrowKeysMax ? _long.EnterAsync(client, cancellation) : new ValueTask<IDisposable?>(NoTurn.Instance);

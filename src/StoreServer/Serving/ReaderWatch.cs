@@ -2,9 +2,7 @@ using Keelson.Rpc;
 
 namespace Keelson.StoreServer.Serving;
 
-/// <summary>
-/// Ends the call of a client that reads nothing for long: it would keep what only a few can have at a time.
-/// </summary>
+/// <summary>Cancels the call of a client that reads nothing for long, since it holds one of only a few slots.</summary>
 internal sealed class ReaderWatch : IAsyncDisposable
 {
     private readonly TimeSpan _patience;
@@ -21,6 +19,6 @@ internal sealed class ReaderWatch : IAsyncDisposable
     /// <summary>The client has read something.</summary>
     public void Reads() => _timer.Change(_patience, Timeout.InfiniteTimeSpan);
 
-    /// <summary>Completes when nothing ends the call any more, whose object may serve another one then.</summary>
+    /// <summary>Completes when the timer can no longer cancel the call, whose object may then be reused.</summary>
     public ValueTask DisposeAsync() => _timer.DisposeAsync();
 }

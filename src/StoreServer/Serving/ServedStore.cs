@@ -21,8 +21,8 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// What all handlers share: the engine, the node's identity, and the way of a request through the log and of its answer
-/// back. Bytes in, bytes out: no message objects.
+/// What all handlers share: the engine, the node's identity, and the code that sends a request through the log and
+/// writes its response. It works on bytes, without message objects.
 /// </summary>
 internal sealed class ServedStore
 {
@@ -51,7 +51,7 @@ internal sealed class ServedStore
 
     public required NodeIdentity Identity { get; init; }
 
-    /// <summary>This member's part in its cluster; likewise.</summary>
+    /// <summary>This member's Raft replica. Like the engine, it may change, so do not store it.</summary>
     public Replica Replica => _member.Replica;
 
     /// <summary>Says who may do what.</summary>
@@ -91,7 +91,7 @@ internal sealed class ServedStore
     /// </summary>
     public ValueTask<StoreError> ReadAsync() => Replica.ReadAsync();
 
-    /// <summary>True when the published root is so already.</summary>
+    /// <summary>True when the published root already holds everything that was acknowledged.</summary>
     public bool IsCurrent => Replica.IsCurrent;
 
     /// <summary>The same, or this call has waited for it already.</summary>
@@ -109,7 +109,7 @@ internal sealed class ServedStore
         call is not IPermittedCall { Limits.Readable: { } readable }
         || keys.All(key => readable.Contain(new KeyInterval(key, default)));
 
-    /// <summary>The same as a message, for the handlers that answer with one.</summary>
+    /// <summary>The current header as a message object, for handlers that respond with one.</summary>
     public ResponseHeader MessageHeader()
     {
         AnswerHeader header = HeaderNow();
@@ -130,7 +130,9 @@ internal sealed class ServedStore
         return header;
     }
 
-    /// <summary>The cluster's, and this member's own while its state is not the others'.</summary>
+    /// <summary>
+    /// The cluster's alarms, or only a CORRUPT alarm for this member while its state differs from the majority's.
+    /// </summary>
     public IReadOnlyList<AlarmMember> ReadAlarms()
     {
         if (Replica.IsOutvoted)
@@ -155,19 +157,21 @@ internal sealed class ServedStore
             ? new ValueTask<RpcStatus>(ErrorStatus.Of(StoreError.RequestTooLarge))
             : ProposeSmallAsync(call, kind, request, response);
 
-    /// <summary>The same for a request whose size was looked at before something was added to it.</summary>
+    /// <summary>
+    /// The same without the size check, for a request that was checked before the server added to it.
+    /// </summary>
     public ValueTask<RpcStatus> ProposeSmallAsync(
         RpcCall call, RequestKind kind, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) =>
         Quota.Admits(Engine, kind, request.Span)
             ? _proposed.Rent().Begin(call, kind, request, response)
             : RefuseAsync(call);
 
-    /// <summary>The same for callers that look at the answer themselves.</summary>
+    /// <summary>The same for callers that process the response themselves.</summary>
     /// <param name="kind">What it is.</param>
     /// <param name="request">Its message.</param>
     /// <param name="body">Receives the response's body; null to discard it.</param>
     /// <param name="call">The call that is answered; without one, the request is refused while there are users.</param>
-    /// <param name="gone">The caller waits no longer.</param>
+    /// <param name="gone">Cancelled when the caller stops waiting.</param>
     public async ValueTask<RequestOutcome> ProposeAsync(
         RequestKind kind,
         ReadOnlyMemory<byte> request,
@@ -188,16 +192,16 @@ internal sealed class ServedStore
 
         Metrics.ProposalStarted();
         Task<RequestOutcome> proposed = ProposeNow(call, kind, request, body, timeout).AsTask();
-        // Until it ended, however it did.
+        // Waits without throwing; EndOf handles a failure.
         await Task.WhenAny(proposed);
         return EndOf(new ValueTask<RequestOutcome>(proposed).GetAwaiter(), kind);
     }
 
-    /// <summary>Whether so many bytes may be stored beside the keys; NoSpace if there is no room for them.</summary>
+    /// <summary>Whether this many bytes may be stored outside the key space; NoSpace if there is no room.</summary>
     /// <param name="bytes">0 for a deletion, which is always possible.</param>
     public async ValueTask<StoreError> AdmitAsync(long bytes)
     {
-        // The kinds stand for all that store something or not.
+        // These two kinds stand in for any request that stores something, and any that does not.
         RequestKind kind = bytes > 0 ? RequestKind.LeaseGrant : RequestKind.LeaseRevoke;
         StoreError error = AlarmGuard.Check(Engine.State.Alarms, kind, default);
         return error != StoreError.None || Quota.Admits(Engine, bytes)
@@ -206,8 +210,8 @@ internal sealed class ServedStore
     }
 
     /// <summary>
-    /// Gives an admitted request to the engine. While there are users, it is applied only if they are still those by
-    /// whom it was permitted.
+    /// Passes an admitted request to the engine. With authentication on, it is applied only if users and roles have not
+    /// changed since it was authorized.
     /// </summary>
     public ValueTask<RequestOutcome> ProposeNow(
         RpcCall? call,
@@ -229,7 +233,9 @@ internal sealed class ServedStore
             : engine.ProposeAsync(kind, request, body, continuesOn, timeout);
     }
 
-    /// <summary>What became of a proposal that has ended, also by a failure of the store; counts it.</summary>
+    /// <summary>
+    /// The outcome of a completed proposal, with a store failure as an error code. Records its metrics.
+    /// </summary>
     [SuppressMessage("Usage", "VSTHRD002", Justification = "The outcome is known: nothing waits.")]
     public RequestOutcome EndOf(ValueTaskAwaiter<RequestOutcome> proposed, RequestKind kind)
     {
@@ -263,13 +269,13 @@ internal sealed class ServedStore
         return new ProposalTimeout(Options.RequestTimeoutMilliseconds, gone);
     }
 
-    /// <summary>Writes header and body behind each other.</summary>
+    /// <summary>Writes the header and then the body.</summary>
     public static void Answer(IBufferWriter<byte> response, in AnswerHeader header, ReadOnlySpan<byte> body)
     {
         ResponseWriter.Header(response, header);
         if (response is PooledBuffer buffer)
         {
-            // It grows once. Write would fill what it has, then double it again and again.
+            // Grow the buffer once. Write would fill it and then double it repeatedly.
             buffer.GetSpan(body.Length);
         }
 

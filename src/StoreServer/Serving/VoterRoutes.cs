@@ -7,9 +7,9 @@ using Keelson.StoreServer.Metrics;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Adds the handlers of client calls behind what all calls have to pass: the rule of <see cref="AccessRules"/>, and
-/// that a learner refuses them. It answers reads that may be old, and says how it is; nothing else (etcd 3.5,
-/// v3rpc/interceptor.go: isRPCSupportedForLearner).
+/// Registers the handlers of client calls behind the checks that all calls pass: their rule in
+/// <see cref="AccessRules"/>, and the refusal by a learner. A learner serves only serializable reads and its status
+/// (etcd 3.5, v3rpc/interceptor.go: isRPCSupportedForLearner).
 /// </summary>
 internal sealed class VoterRoutes(Router router, ServedStore store)
 {
@@ -22,7 +22,7 @@ internal sealed class VoterRoutes(Router router, ServedStore store)
     public void AddServerStream(string service, string method, IStreamHandler handler) => router.AddServerStream(
         service, method, Trace(new StreamHandler(store.Cluster, Protect(service, method, handler))));
 
-    /// <summary>A call that a learner serves, or refuses by itself.</summary>
+    /// <summary>Adds a call that a learner serves too, or whose handler refuses it itself.</summary>
     public void AddUnaryForAll(string service, string method, IUnaryHandler handler) =>
         router.AddUnary(service, method, Trace(Protect(service, method, handler)));
 
