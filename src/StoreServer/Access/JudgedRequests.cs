@@ -16,6 +16,8 @@ internal sealed class JudgedRequests(AccessGuard guard, AccessRule rule, JudgedC
             return null;
         }
 
+        // The check reads all keys of a lease, which is too long for a thread that reads sockets or applies batches.
+        await Task.Yield();
         Refusal = await guard.JudgeAsync(call, rule, request);
         return Refusal.IsOK ? request : null;
     }

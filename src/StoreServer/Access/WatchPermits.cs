@@ -82,6 +82,8 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
 
         if (guard.Judges(call))
         {
+            // The caller may be on the hub's thread, which all streams share.
+            await Task.Yield();
             foreach (byte[] keys in watched)
             {
                 RpcStatus status = await guard.JudgeAsync(new JudgedCall(call), AccessRules.WatchedKeys, keys);

@@ -39,14 +39,14 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         }
 
         return !range.Serializable && !store.IsCurrentFor(call)
-            ? ReadLaterAsync(call, request, response)
+            ? ReadLaterAsync(call, request, response, isOneKey: range.RangeEnd.IsEmpty)
             : ReadNow(call, range, request, response);
     }
 
     private async ValueTask<RpcStatus> ReadLaterAsync(
-        RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
+        RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response, bool isOneKey)
     {
-        StoreError error = await store.Replica.ReadAsync(isBrief: call.OnlyAnswers);
+        StoreError error = await store.Replica.ReadAsync(isBrief: isOneKey && call.OnlyAnswers);
         return error != StoreError.None
             ? ErrorStatus.Of(error)
             : await ReadNow(call, Parse(call, request.Span), request, response);

@@ -7,6 +7,9 @@ namespace Keelson.StoreServer.Replication;
 /// <param name="Token">Identifies the request.</param>
 internal sealed record ReadGroup(long Token) : IThreadPoolWorkItem
 {
+    /// <summary>Further reads go to the thread pool, since responses wait for the last brief one.</summary>
+    private const int BriefMax = 64;
+
     private readonly TaskCompletionSource<StoreError> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // A task each: of several continuations of one task, the runtime runs only the first on the completing thread.
@@ -27,7 +30,7 @@ internal sealed record ReadGroup(long Token) : IThreadPoolWorkItem
     /// <summary>Adds a read; only before the request is sent.</summary>
     public Task<StoreError> Join(bool isBrief)
     {
-        if (!isBrief)
+        if (!isBrief || _brief.Count == BriefMax)
         {
             return _done.Task;
         }

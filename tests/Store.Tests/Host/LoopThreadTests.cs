@@ -70,6 +70,47 @@ public sealed class LoopThreadTests
     }
 
     [Test]
+    public async Task StepHere_ThatBlocksPastTheDueTime_LetsTheLoopsThreadSleep()
+    {
+        string? status = null;
+        int steps = 0;
+        long wakeUps = -1;
+        long Sleeps() => long.Parse(
+            File.ReadLines(status!).First(static line => line.StartsWith("voluntary", StringComparison.Ordinal))
+                .Split(':')[1],
+            System.Globalization.CultureInfo.InvariantCulture);
+        TimeSpan Step()
+        {
+            if (Thread.CurrentThread.Name == "test")
+            {
+                status ??= Path.Combine(Directory.ResolveLinkTarget("/proc/thread-self", false)!.FullName, "status");
+                Interlocked.Increment(ref steps);
+            }
+            else
+            {
+                long before = Sleeps();
+                Thread.Sleep(300);
+                wakeUps = Sleeps() - before;
+            }
+
+            return TimeSpan.FromMilliseconds(20);
+        }
+
+        using var loop = new LoopThread("test", Step, static error => Assert.Fail(error.Message));
+        loop.Start();
+        await TestWait.UntilAsync(() => Volatile.Read(ref steps) > 0, "the loop did not start");
+        while (wakeUps < 0)
+        {
+            loop.StepHere();
+        }
+
+        // A collection suspends threads, which counts too. Without sleep there are thousands.
+        Assert.That(wakeUps, Is.LessThan(200));
+        int seen = Volatile.Read(ref steps);
+        await TestWait.UntilAsync(() => Volatile.Read(ref steps) > seen + 1, "the loop's timer has stopped");
+    }
+
+    [Test]
     public async Task StepHere_ThatWantsAnother_LeavesItToTheLoop()
     {
         int steps = 0;
