@@ -224,7 +224,7 @@ internal sealed partial class ClusterProcesses : IDisposable
         SpinWait.SpinUntil(
             () => members.Any(static one => one.HasEnded) || members.All(IsReady), TimeSpan.FromMinutes(1));
         return members.Any(static one =>
-            one.HasEnded && one.WaitForEnd().Errors.Contains("address already in use", StringComparison.Ordinal));
+            one.HasEnded && one.WaitForEnd().Errors.Contains("already in use", StringComparison.Ordinal));
     }
 
     /// <summary>Starts a member and does not wait for it.</summary>

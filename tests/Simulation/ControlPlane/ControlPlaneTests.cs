@@ -6,7 +6,7 @@ public sealed class ControlPlaneTests
     private const int SeedsMax = 50;
 
     /// <summary>Seeds that have found faults before: tried first.</summary>
-    private static readonly ulong[] TellingSeeds = [2, 21, 23, 26];
+    private static readonly ulong[] TellingSeeds = [2, 6, 21, 23, 26];
 
     private static IEnumerable<ControllerFault> PlantedFaults =>
         Enum.GetValues<ControllerFault>().Except([ControllerFault.None]);
