@@ -37,10 +37,10 @@ namespace Keelson.ApiServer;
 internal sealed class ApiServerCore : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
-    private readonly NodeLink _nodes;
+    private readonly NodeClient _nodes;
     private readonly ProxyVerb _proxy;
     private readonly WebhookCaller _caller;
-    private readonly AddedAdmission _added;
+    private readonly DynamicAdmission _dynamic;
     private readonly Authorizer _authorizer;
     private readonly Aggregator _aggregator;
     private readonly CustomResources _custom;
@@ -77,7 +77,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _addresses =
             new ServiceAddresses(new(ranges, options.NodePorts, names, _encryption), store, kinds, time, logger);
         _caller = new WebhookCaller(storage, names, time) { Connect = options.ProxyConnect };
-        _added = CreateAddedAdmission(options, storage, names, logger);
+        _dynamic = CreateDynamicAdmission(options, storage, names, logger);
         _aggregator = CreateAggregator(options, storage, names, logger);
         _custom = CreateCustomResources(storage, names, logger);
         _quotas = new NamespaceLimits(storage, time, logger);
@@ -87,7 +87,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         {
             Claims = _quotas.Before(_addresses.Writer),
         };
-        _nodes = new NodeLink(options.Certificates.ReachNodes()) { TrustsUnknown = options.TrustsUnknownNodes };
+        _nodes = new NodeClient(options.Certificates.NodeClientTls()) { TrustsUnknown = options.TrustsUnknownNodes };
         _proxy = new ProxyVerb(new ObjectReader(storage), names, _nodes, options.ProxyConnect);
         _signer = new TokenSigner(options.Certificates.LoadTokenKey(), time, options.Access.ServiceAccounts);
         _sources = new AccessSources(options.Access, options.Certificates.Clients, time, logger);
@@ -98,7 +98,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         {
             WindowBytesMax = options.EventWindowBytes,
             Follower = new ObjectFollowers(
-                _quotas.Follower, _added.Follower, _flows.Follower, policy, graph, _aggregator, _custom.Catalog),
+                _quotas.Follower, _dynamic.Follower, _flows.Follower, policy, graph, _aggregator, _custom.Catalog),
         };
         _authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub), _sources.Authorizers);
         _access = new AccessControl(
@@ -194,9 +194,9 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private AdmissionChain CreateAdmission(
         ApiServerOptions options, ObjectStorage storage, PolicyView policy, RandomNames names) => new(
     [
-        .. _added.After(
+        .. _dynamic.After(
         [
-            new LeaseTerms(storage), new NamespaceLifecycle(storage), _custom.Plugin, .. _quotas.Plugins,
+            new LeaseFencing(storage), new NamespaceLifecycle(storage), _custom.Plugin, .. _quotas.Plugins,
             new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, _time),
             .. options.TaintsNewNodes ? new[] { new NewNodeTaint() } : [],
             new PodSecurityAdmission(storage), new PodTolerations(), new PodRuntimeClass(storage),
@@ -214,10 +214,10 @@ internal sealed class ApiServerCore : IAsyncDisposable
         : new(options.ReadsInFlightMax, options.WritesInFlightMax) { Unsent = options.UnsentAnswers };
 
     private FlowControl? CreateFlowControl(ApiServerOptions options) => options.HasFlowControl
-        ? new((long)options.ReadsInFlightMax + options.WritesInFlightMax, options.ThreadsOfFlow, _metrics.Meter, _time)
+        ? new((long)options.ReadsInFlightMax + options.WritesInFlightMax, options.ThreadsPerFlow, _metrics.Meter, _time)
         : null;
 
-    private AddedAdmission CreateAddedAdmission(
+    private DynamicAdmission CreateDynamicAdmission(
         ApiServerOptions options, ObjectStorage storage, RandomNames names, ILogger logger) => new(
         new MatchServices(storage, Kinds, _time, logger)
         {
@@ -248,7 +248,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         var services = new VerbServices(storage, _hub, Writer, _time)
         {
             Tokens = new TokenIssuer(storage, _signer, _time),
-            Review = _added,
+            Review = _dynamic,
             Nodes = _nodes,
             Proxy = _proxy,
         };
@@ -290,6 +290,6 @@ internal sealed class ApiServerCore : IAsyncDisposable
             _running, _sources.RunAsync(_stop.Token), _flows.RunAsync(_stop.Token),
             _limits.RunAsync(_time, _stop.Token), _counts.RunAsync(_time, _stop.Token),
             _compactor.RunAsync(_stop.Token), _trust.RunAsync(_time, _stop.Token),
-            _added.RunAsync(Writer, _stop.Token), _audit?.RunAsync(_stop.Token) ?? Task.CompletedTask);
+            _dynamic.RunAsync(Writer, _stop.Token), _audit?.RunAsync(_stop.Token) ?? Task.CompletedTask);
     }
 }

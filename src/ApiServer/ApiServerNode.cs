@@ -17,7 +17,7 @@ namespace Keelson.ApiServer;
 public sealed class ApiServerNode : IAsyncDisposable
 {
     /// <summary>How long requests may take to finish at shutdown.</summary>
-    private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The path includes selectors, which can be long (apiserver, pkg/server/secure_serving.go: MaxHeaderBytes).
@@ -25,7 +25,7 @@ public sealed class ApiServerNode : IAsyncDisposable
     private const int HeaderBytesMax = 1 << 20;
 
     /// <summary>Idle connections are closed after this time (the same file: IdleTimeout).</summary>
-    private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(90);
 
     /// <summary>
     /// Upstream's default is 100 (the same file). Clients that watch each of many namespaces separately exceed that,
@@ -41,13 +41,13 @@ public sealed class ApiServerNode : IAsyncDisposable
     private ApiServerNode(ApiServerOptions options, CertificateFiles certificates)
     {
         _address = options.AdvertisedAddress ?? ReachableBy(options.Listen.Address);
-        KeptCertificate serving = ServingTls.Load(
-            certificates, "serving", [_address, .. options.ServiceRanges.Select(FirstAddressOf)], options.FurtherNames);
+        RotatingCertificate serving = ServingTls.Load(
+            certificates, "serving", [_address, .. options.ServiceRanges.Select(FirstAddressOf)], options.ExtraNames);
         _server = new HttpServer(new HttpServerOptions
         {
             Listen = [ListenAddress.Tcp(options.Listen, () => Tls(serving.Context))],
             HeaderBytesMax = HeaderBytesMax,
-            IdleTimeout = IdleMax,
+            IdleTimeout = IdleTimeout,
             StreamsPerConnectionMax = StreamsPerConnectionMax,
             ResponseHeaderEncoding = Encoding.UTF8,
             UnsentAnswers = options.UnsentAnswers,
@@ -110,7 +110,7 @@ public sealed class ApiServerNode : IAsyncDisposable
     public void AddNode(string name, Func<byte[]> summarize) => _core!.AddNode(name, summarize);
 
     /// <summary>Refuses new requests, waits for running ones, and ends watches.</summary>
-    public Task StopAsync() => _server.StopAsync(DrainMax);
+    public Task StopAsync() => _server.StopAsync(DrainTimeout);
 
     public async ValueTask DisposeAsync()
     {

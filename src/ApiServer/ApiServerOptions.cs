@@ -22,7 +22,7 @@ public sealed record ApiServerOptions
     public IPAddress? AdvertisedAddress { get; init; }
 
     /// <summary>DNS names and IP addresses that its certificate has beside its own.</summary>
-    public IReadOnlyList<string> FurtherNames { get; init; } = [];
+    public IReadOnlyList<string> ExtraNames { get; init; } = [];
 
     /// <summary>
     /// Accepts any certificate from a node that has not named its own. A kubelet's certificate is self-signed by
@@ -107,7 +107,7 @@ public sealed record ApiServerOptions
     public bool TaintsNewNodes { get; init; }
 
     /// <summary>How many threads may work for one flow at a time.</summary>
-    internal int ThreadsOfFlow { get; init; } = Math.Max(1, Environment.ProcessorCount / 2);
+    internal int ThreadsPerFlow { get; init; } = Math.Max(1, Environment.ProcessorCount / 2);
 
     /// <summary>For names and uids in a simulation; null for cryptographic random numbers.</summary>
     internal IRandom? Random { get; init; }

@@ -55,7 +55,7 @@ internal sealed class CelEnvironment
         catch (Exception exception)
             when (exception is InsufficientExecutionStackException or EvaluationStoppedException)
         {
-            faults.Add(SourceFaults.Nowhere, "max recursion depth exceeded");
+            faults.Add(SourceFaults.NoOffset, "max recursion depth exceeded");
         }
 
         return new CelCompilation(null, [.. faults.Each()], checker.Steps);

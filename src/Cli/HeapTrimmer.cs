@@ -27,26 +27,26 @@ internal sealed class HeapTrimmer : IDisposable
     /// <summary>Array pools release unused arrays only after several collections.</summary>
     private const int Collections = 4;
 
-    private const int PausedLooksMax = 32;
+    private const int SkippedChecksMax = 32;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
     private readonly Timer _timer;
     private long _allocated;
     private TimeSpan _computed;
-    private long _usual;
+    private long _baseline;
     private int _left;
-    private int _pausedLooks = 1;
-    private int _looks;
+    private int _skippedChecks = 1;
+    private int _checks;
 
     public HeapTrimmer()
     {
-        _timer = new Timer(_ => Look(), null, Interval, Interval);
+        _timer = new Timer(_ => Check(), null, Interval, Interval);
     }
 
     public void Dispose() => _timer.Dispose();
 
-    private void Look()
+    private void Check()
     {
         long allocated = GC.GetTotalAllocatedBytes();
         TimeSpan computed = Environment.CpuUsage.TotalTime;
@@ -63,13 +63,13 @@ internal sealed class HeapTrimmer : IDisposable
             _left--;
             Collect();
         }
-        else if (++_looks >= _pausedLooks)
+        else if (++_checks >= _skippedChecks)
         {
-            _looks = 0;
-            bool isGrown = GC.GetTotalMemory(forceFullCollection: false) - _usual > GrownBytesMin;
+            _checks = 0;
+            bool isGrown = GC.GetTotalMemory(forceFullCollection: false) - _baseline > GrownBytesMin;
             _left = isGrown ? Collections : 0;
             // If the memory grows again at once it is needed, so the next collections come less often.
-            _pausedLooks = isGrown ? Math.Min(2 * _pausedLooks, PausedLooksMax) : 1;
+            _skippedChecks = isGrown ? Math.Min(2 * _skippedChecks, SkippedChecksMax) : 1;
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class HeapTrimmer : IDisposable
             isMoved ? GCCollectionMode.Aggressive : GCCollectionMode.Forced,
             blocking: isMoved,
             compacting: isMoved);
-        _usual = GC.GetTotalMemory(forceFullCollection: false);
+        _baseline = GC.GetTotalMemory(forceFullCollection: false);
         CAllocator.Trim();
     }
 }

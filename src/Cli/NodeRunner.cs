@@ -8,14 +8,14 @@ namespace Keelson.Cli;
 internal static class NodeRunner
 {
     /// <param name="serve">The node's options; their warnings are logged.</param>
-    /// <param name="begin">
+    /// <param name="start">
     /// Called once clients are served. Starts what runs beside the store and is stopped before it; may be null.
     /// </param>
     /// <param name="opened">Is shown the node before that, even if it is no member any more; may be null.</param>
     /// <exception cref="IOException">A log file cannot be written.</exception>
     public static async Task<int> RunAsync(
         OptionsReading.Serve serve,
-        Func<StoreNode, JsonLineLogger, Task<IAsyncDisposable>>? begin = null,
+        Func<StoreNode, JsonLineLogger, Task<IAsyncDisposable>>? start = null,
         Action<StoreNode>? opened = null)
     {
         var signals = new StopSignals();
@@ -41,11 +41,11 @@ internal static class NodeRunner
             IAsyncDisposable? beside = null;
             if (!node.Removed.IsCompleted)
             {
-                beside = begin is null ? null : await begin(node, logger);
+                beside = start is null ? null : await start(node, logger);
             }
 
             // Even a removed member reports ready: systemd treats an earlier exit as a failure, and restarts it.
-            logger.LogWarnings(Systemd.SayReady());
+            logger.LogWarnings(Systemd.NotifyReady());
 
             Task first = await Task.WhenAny(signals.Received, node.Failed, node.Removed);
             if (first == node.Removed)

@@ -33,7 +33,7 @@ internal static class Program
             int exitCode = await StoreCommand.RunAsync(flags);
             if (exitCode == ExitCode.Success && StoreCommand.IsEtcd(program))
             {
-                StopSignals.PassOn();
+                StopSignals.Reraise();
             }
 
             return exitCode;

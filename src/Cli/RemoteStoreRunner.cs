@@ -24,7 +24,7 @@ internal static class RemoteStoreRunner
     /// <param name="flags">The values.</param>
     /// <param name="level">Of the log.</param>
     /// <param name="signals">End it.</param>
-    /// <param name="begin">
+    /// <param name="start">
     /// Called once the store answers, with the log of each part by its name; returns what is stopped at the end.
     /// </param>
     public static async Task RunAsync(
@@ -32,7 +32,7 @@ internal static class RemoteStoreRunner
         ParseResult flags,
         string level,
         StopSignals signals,
-        Func<IKeyValueStore, Func<string, ILogger>, Task<IAsyncDisposable>> begin)
+        Func<IKeyValueStore, Func<string, ILogger>, Task<IAsyncDisposable>> start)
     {
         using var heap = new HeapTrimmer();
         await using var output = LogTargets.Open(["stderr"], null, TimeProvider.System);
@@ -43,12 +43,12 @@ internal static class RemoteStoreRunner
             return;
         }
 
-        Task<IAsyncDisposable> starting = begin(new EtcdClient(channel, StoreCalls), logger.For);
+        Task<IAsyncDisposable> starting = start(new EtcdClient(channel, StoreCalls), logger.For);
         // Before the server has started there is nothing to stop in order; a silent store would only delay the exit.
         if (await Task.WhenAny(starting, signals.Received) == starting)
         {
             await using IAsyncDisposable server = await starting;
-            logger.LogWarnings(Systemd.SayReady());
+            logger.LogWarnings(Systemd.NotifyReady());
             await signals.Received;
         }
     }

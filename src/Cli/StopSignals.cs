@@ -38,7 +38,7 @@ internal sealed partial class StopSignals
     /// Ends the process by the signal that stopped it, as etcd does after an orderly stop. Whoever waits for it sees
     /// that; shells show 143 or 130. Does nothing if there was none.
     /// </summary>
-    public static void PassOn()
+    public static void Reraise()
     {
         const nint endsProcess = 0;
         if (_signal != 0)

@@ -10,7 +10,7 @@ internal static class Systemd
     private const string SocketVariable = "NOTIFY_SOCKET";
 
     /// <summary>Reports that clients are served. Returns a warning on failure; does nothing without systemd.</summary>
-    public static IReadOnlyList<string> SayReady()
+    public static IReadOnlyList<string> NotifyReady()
     {
         string path = Environment.GetEnvironmentVariable(SocketVariable) ?? "";
         if (path.Length == 0)

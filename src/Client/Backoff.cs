@@ -11,11 +11,11 @@ namespace Keelson.Client;
 /// <param name="name">Gives different jitter to backoffs that start at the same time.</param>
 internal sealed class Backoff(TimeProvider time, string name)
 {
-    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(800), TimeSpan.FromSeconds(30));
-    private static readonly TimeSpan WellAfter = TimeSpan.FromMinutes(2);
+    private static readonly ExponentialBackoff Delays = new(TimeSpan.FromMilliseconds(800), TimeSpan.FromSeconds(30));
+    private static readonly TimeSpan ResetAfter = TimeSpan.FromMinutes(2);
 
     private readonly Random _random = new(SeedOf(time, name));
-    private TimeSpan _next = Pause.First;
+    private TimeSpan _next = Delays.First;
     private long _last = time.GetTimestamp();
 
     /// <summary>The duration plus a random extra of up to <c>factor</c> times the duration.</summary>
@@ -23,15 +23,15 @@ internal sealed class Backoff(TimeProvider time, string name)
 
     public TimeSpan Next()
     {
-        if (time.GetElapsedTime(_last) > WellAfter)
+        if (time.GetElapsedTime(_last) > ResetAfter)
         {
-            _next = Pause.First;
+            _next = Delays.First;
         }
 
         _last = time.GetTimestamp();
-        TimeSpan pause = Jitter(_next);
-        _next = Pause.After(_next);
-        return pause;
+        TimeSpan delay = Jitter(_next);
+        _next = Delays.After(_next);
+        return delay;
     }
 
     private static int SeedOf(TimeProvider time, string name) =>

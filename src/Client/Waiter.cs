@@ -10,7 +10,8 @@ internal sealed class Waiter<TResult>()
     /// <exception cref="OperationCanceledException">The wait was given up before there was a result.</exception>
     public async Task<TResult> WaitAsync(CancellationToken cancellation)
     {
-        await using CancellationTokenRegistration ending = cancellation.Register(() => TrySetCanceled(cancellation));
+        await using CancellationTokenRegistration registration =
+            cancellation.Register(() => TrySetCanceled(cancellation));
         return await Task;
     }
 

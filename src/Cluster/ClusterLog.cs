@@ -15,5 +15,5 @@ internal static partial class ClusterLog
         81,
         LogLevel.Warning,
         "the cluster has no members at {Addresses}, which the options name; AddMemberAsync admits them")]
-    public static partial void Strangers(this ILogger logger, string addresses);
+    public static partial void UnknownMembers(this ILogger logger, string addresses);
 }

@@ -34,7 +34,7 @@ namespace Keelson.Cluster;
 /// </code></example>
 public sealed class ClusterStore : IAsyncDisposable
 {
-    private static readonly TimeSpan HealthMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(10);
 
     private readonly StoreNode _node;
     private readonly KeyValueStore _store;
@@ -92,7 +92,7 @@ public sealed class ClusterStore : IAsyncDisposable
                     $"{StoreNode.RemovedReason}: add it again, and start it with an empty directory");
             }
 
-            WarnOfStrangers(node, options);
+            WarnOfUnknownMembers(node, options);
             return new ClusterStore(node, options, member.RequestTimeoutMilliseconds);
         }
         catch (DiskException cause)
@@ -159,22 +159,22 @@ public sealed class ClusterStore : IAsyncDisposable
 
     private static ILogger LoggerOf(ClusterStoreOptions options) =>
         options.LoggerFactory is { } loggers
-            ? new FactsLogger(loggers.CreateLogger(ClusterLog.Category))
+            ? new FieldsLogger(loggers.CreateLogger(ClusterLog.Category))
             : NullLogger.Instance;
 
     /// <summary>
     /// Listing more members does not grow an existing cluster: the options apply only when a cluster is formed. The
     /// added members refuse to start if they reach this one, and form another cluster if they do not.
     /// </summary>
-    private static void WarnOfStrangers(StoreNode node, ClusterStoreOptions options)
+    private static void WarnOfUnknownMembers(StoreNode node, ClusterStoreOptions options)
     {
-        string[] strangers =
+        string[] unknown =
         [
             .. options.Members.Values.Where(address => MemberAt(node, address) is null).Select(MemberOptions.TextOf),
         ];
-        if (strangers.Length > 0)
+        if (unknown.Length > 0)
         {
-            options.LoggerFactory?.CreateLogger(ClusterLog.Category).Strangers(string.Join(", ", strangers));
+            options.LoggerFactory?.CreateLogger(ClusterLog.Category).UnknownMembers(string.Join(", ", unknown));
         }
     }
 
@@ -196,9 +196,9 @@ public sealed class ClusterStore : IAsyncDisposable
     {
         long started = Stopwatch.GetTimestamp();
         RpcStatus status = (await _node.Members.ChangeAsync(kind, request, cancellationToken)).Status;
-        while (status == EtcdErrors.Unhealthy && Stopwatch.GetElapsedTime(started) < HealthMax)
+        while (status == EtcdErrors.Unhealthy && Stopwatch.GetElapsedTime(started) < HealthTimeout)
         {
-            await Task.Delay(RetryPauses.UntilReady, cancellationToken);
+            await Task.Delay(RetryDelays.UntilReady, cancellationToken);
             status = (await _node.Members.ChangeAsync(kind, request, cancellationToken)).Status;
         }
 

@@ -54,7 +54,7 @@ public sealed class ControllerHost : IAsyncDisposable
                 new TokenSecretController(watches, options.TokenKey, options.RootCertificates)),
         ["legacy-serviceaccount-token-cleaner-controller"] = new(
             "legacy-service-account-token-cleaner",
-            static (watches, options) => new UnusedTokenCleaner(watches, options.UnusedTokenLife)),
+            static (watches, options) => new UnusedTokenCleaner(watches, options.UnusedTokenTtl)),
         ["bootstrap-signer-controller"] =
             new("bootstrap-signer", static (watches, _) => new ClusterInfoSigner(watches)),
         ["token-cleaner-controller"] = new("token-cleaner", static (watches, _) => new BootstrapTokenCleaner(watches)),
@@ -172,10 +172,10 @@ public sealed class ControllerHost : IAsyncDisposable
     /// </summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        Task asking;
+        Task discovering;
         try
         {
-            await _discovery.AskAsync(cancellation);
+            await _discovery.DiscoverAsync(cancellation);
             if (_loops is null)
             {
                 _loops = Create();
@@ -184,16 +184,16 @@ public sealed class ControllerHost : IAsyncDisposable
 
             _options.Informers.Start();
             // Start discovery first, so that the wait below ends if a kind is removed meanwhile.
-            asking = _discovery.RunAsync(cancellation);
+            discovering = _discovery.RunAsync(cancellation);
             await _options.Informers.WaitForBuiltInAsync(cancellation);
-            asking = Task.WhenAll(asking, _discovery.FillAsync(cancellation));
+            discovering = Task.WhenAll(discovering, _discovery.SyncAsync(cancellation));
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             return;
         }
 
-        await Task.WhenAll(_loops.Select(loop => loop.RunAsync(cancellation)).Append(asking));
+        await Task.WhenAll(_loops.Select(loop => loop.RunAsync(cancellation)).Append(discovering));
     }
 
     /// <summary>Writes the last events.</summary>

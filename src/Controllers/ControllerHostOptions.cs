@@ -41,7 +41,7 @@ public sealed record ControllerHostOptions
     public RSA? TokenKey { get; init; }
 
     /// <summary>How long a legacy service account token may go unused before it is invalidated.</summary>
-    public TimeSpan UnusedTokenLife { get; init; } = TimeSpan.FromDays(365);
+    public TimeSpan UnusedTokenTtl { get; init; } = TimeSpan.FromDays(365);
 
     /// <summary>Rate limits for evicting pods from nodes that are not ready.</summary>
     public EvictionLimits Evictions { get; init; } = new();

@@ -20,7 +20,7 @@ internal readonly record struct CacheExpiry(long Deadline, long Absolute, long S
     /// Moving the deadline on every read would cost a write each time. It is set later by this fraction of the sliding
     /// time, so that it needs to move only after that fraction has passed.
     /// </summary>
-    private const int SlackPart = 10;
+    private const int SlackDivisor = 10;
 
     /// <summary>
     /// The same rules as in Microsoft's memory cache: the earlier one of two absolute times counts, and a time in the
@@ -58,5 +58,5 @@ internal readonly record struct CacheExpiry(long Deadline, long Absolute, long S
         Deadline < Math.Min(Absolute, now + Sliding) ? this with { Deadline = NextDeadline(now) } : null;
 
     private long NextDeadline(long now) =>
-        Sliding == 0 ? Absolute : Math.Min(Absolute, now + Sliding + (Sliding / SlackPart));
+        Sliding == 0 ? Absolute : Math.Min(Absolute, now + Sliding + (Sliding / SlackDivisor));
 }

@@ -19,7 +19,7 @@ internal sealed class SharedLease
         Task<LeaseGrant>? grant = Volatile.Read(ref _grant);
         if (grant is not { IsCompletedSuccessfully: true })
         {
-            grant = caller.Waits ? GrantHere(caller, timeToLive) : Begin(caller, timeToLive);
+            grant = caller.Waits ? GrantBlocking(caller, timeToLive) : StartGrant(caller, timeToLive);
         }
 
         return (await grant.WaitAsync(caller.Cancellation)).Id;
@@ -29,14 +29,14 @@ internal sealed class SharedLease
     /// A blocking caller asks for a lease itself. It does not wait for a shared grant, which may need its thread, and
     /// no other caller waits for this one: a replicated store may take seconds.
     /// </summary>
-    private Task<LeaseGrant> GrantHere(CacheCaller caller, TimeSpan timeToLive)
+    private Task<LeaseGrant> GrantBlocking(CacheCaller caller, TimeSpan timeToLive)
     {
         Task<LeaseGrant> grant = caller.GrantLeaseAsync(timeToLive).AsTask();
         Volatile.Write(ref _grant, grant);
         return grant;
     }
 
-    private Task<LeaseGrant> Begin(CacheCaller caller, TimeSpan timeToLive)
+    private Task<LeaseGrant> StartGrant(CacheCaller caller, TimeSpan timeToLive)
     {
         lock (_gate)
         {

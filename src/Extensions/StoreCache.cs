@@ -25,19 +25,19 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    private CacheCaller Waiting => new(store, Waits: true, default);
+    private CacheCaller SyncCaller => new(store, Waits: true, default);
 
-    public byte[]? Get(string key) => CallerThread.Wait(() => GetAsync(Waiting, key));
+    public byte[]? Get(string key) => CallerThread.Wait(() => GetAsync(SyncCaller, key));
 
     public Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
-        GetAsync(Awaiting(token), key).AsTask();
+        GetAsync(AsyncCaller(token), key).AsTask();
 
     public bool TryGet(string key, IBufferWriter<byte> destination) =>
-        CallerThread.Wait(() => TryGetAsync(Waiting, key, destination));
+        CallerThread.Wait(() => TryGetAsync(SyncCaller, key, destination));
 
     public ValueTask<bool> TryGetAsync(
         string key, IBufferWriter<byte> destination, CancellationToken token = default) =>
-        TryGetAsync(Awaiting(token), key, destination);
+        TryGetAsync(AsyncCaller(token), key, destination);
 
     public void Set(string key, byte[] value, DistributedCacheEntryOptions options)
     {
@@ -53,28 +53,28 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
     }
 
     public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) =>
-        CallerThread.Wait(() => SetAsync(Waiting, key, value, options));
+        CallerThread.Wait(() => SetAsync(SyncCaller, key, value, options));
 
     public ValueTask SetAsync(
         string key,
         ReadOnlySequence<byte> value,
         DistributedCacheEntryOptions options,
         CancellationToken token = default) =>
-        SetAsync(Awaiting(token), key, value, options);
+        SetAsync(AsyncCaller(token), key, value, options);
 
-    public void Refresh(string key) => CallerThread.Wait(() => FindAsync(Waiting, key));
+    public void Refresh(string key) => CallerThread.Wait(() => FindAsync(SyncCaller, key));
 
     public async Task RefreshAsync(string key, CancellationToken token = default) =>
-        await FindAsync(Awaiting(token), key);
+        await FindAsync(AsyncCaller(token), key);
 
-    public void Remove(string key) => CallerThread.Wait(() => RemoveAsync(Waiting, key));
+    public void Remove(string key) => CallerThread.Wait(() => RemoveAsync(SyncCaller, key));
 
     public Task RemoveAsync(string key, CancellationToken token = default) =>
-        RemoveAsync(Awaiting(token), key).AsTask();
+        RemoveAsync(AsyncCaller(token), key).AsTask();
 
     private static ReadOnlyMemory<byte> Payload(KeyValue entry) => entry.Value.Memory[CacheExpiry.Length..];
 
-    private CacheCaller Awaiting(CancellationToken cancellation) => new(store, Waits: false, cancellation);
+    private CacheCaller AsyncCaller(CancellationToken cancellation) => new(store, Waits: false, cancellation);
 
     private async ValueTask<byte[]?> GetAsync(CacheCaller caller, string key) =>
         await FindAsync(caller, key) is { } entry ? Payload(entry).ToArray() : null;
@@ -129,7 +129,7 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
         bool isCutOff = _isCutOff;
         if (expiry.Touch(Now) is { } later && (!isCutOff || _touched.IsEmpty) && _touched.TryAdd(key, true))
         {
-            Task moving = MoveAsync(isCutOff ? Awaiting(default) : caller, key, entry, later);
+            Task moving = MoveAsync(isCutOff ? AsyncCaller(default) : caller, key, entry, later);
             await (isCutOff ? Task.CompletedTask : moving);
         }
 

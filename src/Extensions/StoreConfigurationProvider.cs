@@ -81,7 +81,7 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
         {
             // A replicated store or a disk may be unavailable for a while. A replicated store also stops without a
             // cause when it installs a snapshot from another member.
-            await Task.Delay(RetryPauses.AfterFailure, _disposed.Token);
+            await Task.Delay(RetryDelays.AfterFailure, _disposed.Token);
         }
 
         return seen;
@@ -94,7 +94,7 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
     private Revision Reload()
     {
         Revision revision = Read();
-        _ = TellAsync();
+        _ = NotifyAsync();
         return revision;
     }
 
@@ -102,7 +102,7 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
     /// A change listener may throw, as options do for an invalid setting, and must still be notified of the change that
     /// fixes it. As with file configuration, the exception ends up in a task that nobody awaits.
     /// </summary>
-    private Task TellAsync()
+    private Task NotifyAsync()
     {
         try
         {

@@ -17,7 +17,7 @@ internal static class Addresses
         public IPAddress AnyAddress => family == IPFamily.IPv4 ? IPAddress.Any : IPAddress.IPv6Any;
 
         /// <summary>The network of all its addresses, as a default route has it.</summary>
-        public IPNetwork Everywhere => new(family.AnyAddress, 0);
+        public IPNetwork AnyNetwork => new(family.AnyAddress, 0);
     }
 
     public static IPAddress? Parse(string? text) =>

@@ -45,7 +45,7 @@ public static class MachineDescription
 
     private static MachineSupport ReadSupport()
     {
-        const string Groups = PodCgroups.UsualMount;
+        const string Groups = PodCgroups.DefaultMount;
         bool isUnified = File.Exists($"{Groups}/cgroup.controllers");
         return new MachineSupport
         {

@@ -102,7 +102,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await _stop.CancelAsync();
         await _loops;
         await _workers.DisposeAsync();
-        await _agent.Drivers.Upkeep.StopAllAsync();
+        await _agent.Drivers.Loops.StopAllAsync();
         await _events.DisposeAsync();
         _stop.Dispose();
     }
@@ -165,7 +165,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         var removals = new DirectoryRemovals(_agent);
         var reports = new NodeReports(_agent, description)
         {
-            Seen = removals.See,
+            OnNodeRead = removals.Observe,
             Fingerprint = _options.Server?.CurrentFingerprint,
         };
         await reports.RegisterAsync(cancellation);
@@ -173,7 +173,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         pods.Compare();
         await _workers.AdoptAsync(cancellation);
         _options.Pods.Connect(_options.NodeName, _workers);
-        removals.See(_agent.Node.Latest);
+        removals.Observe(_agent.Node.Latest);
         _loops = Task.WhenAll(
             UntilStoppedAsync(images.RunAsync),
             UntilStoppedAsync(eviction.RunAsync),
@@ -228,7 +228,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
                 _agent.Logger.RuntimeEventsInterrupted(_agent.NodeName, exception.Message);
             }
 
-            await Task.Delay(RetryPauses.AfterFailure, _agent.Time, cancellation);
+            await Task.Delay(RetryDelays.AfterFailure, _agent.Time, cancellation);
         }
     }
 }

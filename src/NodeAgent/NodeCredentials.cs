@@ -57,10 +57,10 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
     {
         while (true)
         {
-            TimeSpan pause = CheckPeriod;
+            TimeSpan delay = CheckPeriod;
             try
             {
-                pause = await RenewIfDueAsync(client, cancellation);
+                delay = await RenewIfDueAsync(client, cancellation);
             }
             catch (Exception exception) when (exception is IOException or FormatException or ApiException
                 or UnauthorizedAccessException)
@@ -68,7 +68,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
                 options.Logger.CertificateNotRenewed(exception.Message);
             }
 
-            await Task.Delay(pause, options.Time, cancellation);
+            await Task.Delay(delay, options.Time, cancellation);
         }
     }
 

@@ -19,7 +19,7 @@ public sealed class NodePods : IObjectHandler<Pod>
     }
 
     /// <inheritdoc/>
-    public void Added(Pod value) => Hand(value, isDeleted: false);
+    public void Added(Pod value) => Dispatch(value, isDeleted: false);
 
     /// <inheritdoc/>
     public void Updated(Pod before, Pod after)
@@ -27,14 +27,14 @@ public sealed class NodePods : IObjectHandler<Pod>
         if (before.Metadata.Uid != after.Metadata.Uid)
         {
             // The deletion was missed, and another pod has the name.
-            Hand(before, isDeleted: true);
+            Dispatch(before, isDeleted: true);
         }
 
-        Hand(after, isDeleted: false);
+        Dispatch(after, isDeleted: false);
     }
 
     /// <inheritdoc/>
-    public void Deleted(Pod last) => Hand(last, isDeleted: true);
+    public void Deleted(Pod last) => Dispatch(last, isDeleted: true);
 
     /// <summary>From now on the receiver gets the pods of the node, first those that it has.</summary>
     internal void Connect(string node, IPodReceiver receiver)
@@ -60,7 +60,7 @@ public sealed class NodePods : IObjectHandler<Pod>
         }
     }
 
-    private void Hand(Pod pod, bool isDeleted)
+    private void Dispatch(Pod pod, bool isDeleted)
     {
         if (pod.Spec.NodeName.Length == 0)
         {

@@ -144,13 +144,13 @@ internal static class QuantityText
             nanos *= factor;
         }
 
-        nanos = shift >= 0 ? nanos * PowersOfTen[shift] : DivideAway(nanos, -shift);
+        nanos = shift >= 0 ? nanos * PowersOfTen[shift] : DivideRoundingUp(nanos, -shift);
         // apimachinery only caps binary quantities.
         nanos = isBinary ? Int128.Min(nanos, (Int128)long.MaxValue * PowersOfTen[NanoDigits]) : nanos;
         return true;
     }
 
-    private static Int128 DivideAway(Int128 value, int digits)
+    private static Int128 DivideRoundingUp(Int128 value, int digits)
     {
         if (digits > DigitsMax)
         {

@@ -34,7 +34,7 @@ public sealed partial class RaftCore
             Leader = default;
             _elapsed = 0;
             _earlyCampaigns = EarlyCampaignsMax;
-            DrawElectionTimeout();
+            ResetElectionTimeout();
         }
     }
 
@@ -43,9 +43,9 @@ public sealed partial class RaftCore
         _elapsed = 0;
         // A member that may not campaign must forget its leader too, or it would ignore vote requests.
         Leader = default;
-        DrawElectionTimeout();
+        ResetElectionTimeout();
         // A member that the last configuration removed may still be needed to commit it (dissertation, section 4.2.2).
-        if (!_configurations.MayDecide(Self, _log.Committed) || _snapshot is not null)
+        if (!_configurations.MayBeVoter(Self, _log.Committed) || _snapshot is not null)
         {
             return;
         }
@@ -122,7 +122,7 @@ public sealed partial class RaftCore
         Leader = leader;
         _elapsed = 0;
         _earlyCampaigns = leader.Value == 0 ? _earlyCampaigns : 0;
-        DrawElectionTimeout();
+        ResetElectionTimeout();
     }
 
     private void EnterTerm(Term term)

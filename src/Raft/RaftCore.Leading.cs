@@ -102,8 +102,8 @@ public sealed partial class RaftCore
         _elapsed = 0;
         _heartbeatElapsed = 0;
         _oldestWriteTicks = 0;
-        _forwards.Lead(_term);
-        FollowConfiguration();
+        _forwards.StartTerm(_term);
+        ApplyConfiguration();
         // A leader commits older entries only together with one of its own term (Raft, section 5.4.2).
         AppendOwn(EntryKind.Normal, default);
         SendHeartbeats();
@@ -246,7 +246,7 @@ public sealed partial class RaftCore
     private void HandleHeartbeatResponse(Progress progress, long round)
     {
         progress.ProbeSent = false;
-        if (progress.NeedsProof())
+        if (progress.CheckStalled())
         {
             SendAppend(progress, withEntries: false);
         }

@@ -58,12 +58,12 @@ public sealed partial class RaftCore
     private EntryId AppendConfiguration(Configuration configuration, ReadOnlySpan<byte> context)
     {
         EntryId entry = AppendOwn(EntryKind.Configuration, ConfigurationCodec.Encode(configuration, context));
-        FollowConfiguration();
+        ApplyConfiguration();
         return entry;
     }
 
     // New members are probed from the end of the log; messages of removed members are ignored.
-    private void FollowConfiguration()
+    private void ApplyConfiguration()
     {
         foreach (MemberId member in _progress.Keys.Where(each => !Configuration.Contains(each)).ToList())
         {
@@ -104,12 +104,12 @@ public sealed partial class RaftCore
         }
         else if (!Configuration.IsVoter(Self))
         {
-            HandOverAndStepDown();
+            TransferAndStepDown();
         }
     }
 
     // A leader that is not in the new configuration steps down when it is committed (Raft, section 6).
-    private void HandOverAndStepDown()
+    private void TransferAndStepDown()
     {
         FlushAppends();
         Progress? best = _progress.Values

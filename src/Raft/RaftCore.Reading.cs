@@ -57,7 +57,7 @@ public sealed partial class RaftCore
     // old request is harmless: a member ignores responses of a term that it has left.
     private void AddReader(Reader reader)
     {
-        if (KnowsItsCommit && Configuration.Decide(member => member == Self || member == reader.Member) == true)
+        if (HasCommittedInTerm && Configuration.Decide(member => member == Self || member == reader.Member) == true)
         {
             GrantRead(reader, _log.Committed);
         }
@@ -67,7 +67,7 @@ public sealed partial class RaftCore
         }
     }
 
-    private bool KnowsItsCommit => Role == RaftRole.Leader && _log.TermOf(_log.Committed) == _term;
+    private bool HasCommittedInTerm => Role == RaftRole.Leader && _log.TermOf(_log.Committed) == _term;
 
     private void HandleReadIndexResponse(Message message) =>
         _permits.Add(new ReadPermit(message.Round, message.Rejected ? null : message.Index));
@@ -75,7 +75,7 @@ public sealed partial class RaftCore
     // Rounds are numbered, because a response to an earlier heartbeat proves nothing for a read that came after it.
     private void FlushReads()
     {
-        if (_nextRound.Count == 0 || !KnowsItsCommit)
+        if (_nextRound.Count == 0 || !HasCommittedInTerm)
         {
             return;
         }
@@ -83,14 +83,14 @@ public sealed partial class RaftCore
         _round++;
         _rounds.Enqueue(new Round(_round, _log.Committed, [.. _nextRound]));
         _nextRound.Clear();
-        AskMajority();
+        SendRoundToQuorum();
         GrantReads();
     }
 
     // Each member that is asked costs two messages and wakes a process, so a round goes to no more of them than a
     // majority needs: those that answered the last round first. If one is slow or gone, the next regular heartbeat
     // repeats the round to all, and whoever answers that one first is asked from then on.
-    private void AskMajority()
+    private void SendRoundToQuorum()
     {
         var asked = new List<MemberId> { Self };
         foreach (Progress progress in _progress.Values

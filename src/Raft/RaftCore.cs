@@ -54,7 +54,7 @@ public sealed partial class RaftCore
         foreach (Entry entry in start.Tail)
         {
             AppendToLog(entry);
-            _log.BecomeDurable(entry.Index);
+            _log.MarkDurable(entry.Index);
         }
 
         _log.Resume(start.Applied);
@@ -64,7 +64,7 @@ public sealed partial class RaftCore
         _vote = start.HardState.Vote;
         _forwards = new ForwardLedger(options.ForwardersMax, start.HardState, options.Self);
         Invariant.Require(_log.LastId.Term <= _term);
-        DrawElectionTimeout();
+        ResetElectionTimeout();
     }
 
     public MemberId Self => _options.Self;
@@ -161,7 +161,7 @@ public sealed partial class RaftCore
         LogIndex durable = _writes.Complete(write, _messages);
         if (durable > _log.Durable)
         {
-            _log.BecomeDurable(durable);
+            _log.MarkDurable(durable);
         }
 
         if (Role == RaftRole.Candidate && write >= _ownVoteWrite)
@@ -264,13 +264,13 @@ public sealed partial class RaftCore
         _unwritten = index < _unwritten ? index : _unwritten;
     }
 
-    private void DrawElectionTimeout()
+    private void ResetElectionTimeout()
     {
         bool early = _earlyCampaigns > 0;
         _earlyCampaigns -= early ? 1 : 0;
-        int least = early ? 1 : _options.ElectionTicks;
+        int min = early ? 1 : _options.ElectionTicks;
         int range = early ? Math.Max(1, _options.ElectionTicks / 2) : _options.ElectionTicks;
-        _electionTimeout = least + (int)(_random.Next() % (ulong)range) + _options.ReluctanceTicks;
+        _electionTimeout = min + (int)(_random.Next() % (ulong)range) + _options.ReluctanceTicks;
     }
 
     private Message Make(MessageKind kind, MemberId to) => new() { Kind = kind, From = Self, To = to, Term = _term };

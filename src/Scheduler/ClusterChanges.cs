@@ -53,9 +53,9 @@ internal sealed class ClusterChanges
     }
 
     /// <summary>Waits for a change, or for a time; null waits for a change alone.</summary>
-    public async Task WaitAsync(TimeSpan? atMost, TimeProvider time, CancellationToken cancellation)
+    public async Task WaitAsync(TimeSpan? timeout, TimeProvider time, CancellationToken cancellation)
     {
-        var news = new Waiter<bool>();
+        var waiter = new Waiter<bool>();
         lock (_lock)
         {
             if (_changes.Count > 0)
@@ -63,10 +63,10 @@ internal sealed class ClusterChanges
                 return;
             }
 
-            _waiting = news;
+            _waiting = waiter;
         }
 
-        await news.WaitAsync(otherwise: false, atMost ?? Timeout.InfiniteTimeSpan, time, cancellation);
+        await waiter.WaitAsync(otherwise: false, timeout ?? Timeout.InfiniteTimeSpan, time, cancellation);
     }
 
     /// <summary>A handler that reports changes of one kind.</summary>

@@ -16,12 +16,12 @@ public sealed class PodScheduler
     private readonly SchedulerOptions _options;
     private readonly ClusterChanges _changes = new();
     private readonly SchedulerCore _core;
-    private readonly long _began;
+    private readonly long _startedAt;
 
     public PodScheduler(SchedulerOptions options)
     {
         _options = options;
-        _began = options.Time.GetTimestamp();
+        _startedAt = options.Time.GetTimestamp();
         SharedInformers informers = options.Informers;
         ILister<PodDisruptionBudget> budgets = informers.For<PodDisruptionBudget>().Lister;
         _core = new SchedulerCore(options.Name, options.Random, StorageCaches.Follow(informers, _changes))
@@ -47,7 +47,7 @@ public sealed class PodScheduler
             static (scheduler, pod) => scheduler.RemovePod(pod.Metadata.Uid)));
     }
 
-    private TimeSpan Now => _options.Time.GetElapsedTime(_began);
+    private TimeSpan Now => _options.Time.GetElapsedTime(_startedAt);
 
     /// <summary>
     /// Works until it is cancelled, and may be called again then, as leaders of an election come and go.
@@ -78,7 +78,7 @@ public sealed class PodScheduler
             _changes.ApplyTo(_core, (key, failure) => _options.Logger.ChangeFailed(failure, key));
             if (_core.Next(Now) is { } decision)
             {
-                await writer.BeginAsync(decision, Fail, cancellation);
+                await writer.StartAsync(decision, Fail, cancellation);
             }
             else
             {
@@ -88,7 +88,7 @@ public sealed class PodScheduler
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             _options.Logger.SchedulingFailed(failure);
-            await Task.Delay(RetryPauses.AfterFailure, _options.Time, cancellation);
+            await Task.Delay(RetryDelays.AfterFailure, _options.Time, cancellation);
         }
     }
 

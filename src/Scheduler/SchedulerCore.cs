@@ -29,7 +29,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     private readonly Dictionary<string, PodRow> _nominated = new(StringComparer.Ordinal);
 
     /// <summary>Nodes that may take more than before.</summary>
-    private readonly HashSet<int> _relieved = [];
+    private readonly HashSet<int> _freedNodes = [];
 
     private readonly Reservations _reservations = new(storage ?? new StorageLookup());
 
@@ -47,7 +47,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
 
     public int Waiting => _queue.Count;
 
-    public void PutNode(Node node) => _relieved.Add(_cluster.Nodes.Put(node));
+    public void PutNode(Node node) => _freedNodes.Add(_cluster.Nodes.Put(node));
 
     public void RemoveNode(string node)
     {
@@ -56,7 +56,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     }
 
     public void PutNamespace(string space, IReadOnlyDictionary<string, string>? labels) =>
-        _cluster.Counts.PutSpace(space, labels);
+        _cluster.Counts.PutNamespace(space, labels);
 
     public void ClaimChanged(ObjectKey claim)
     {
@@ -103,14 +103,14 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         {
             PodProfile profile = _cluster.ProfileOf(pod, SiblingsOf(pod));
             _queue.Put(pod, profile, now);
-            KeepPlace(pod, profile);
+            RestoreNomination(pod, profile);
         }
     }
 
     public void RemovePod(string uid)
     {
         Forget(uid);
-        FreePlace(uid);
+        RemoveNomination(uid);
     }
 
     /// <summary>The pod could not be bound: it is tried again after a while.</summary>
@@ -118,7 +118,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     {
         if (_assumed.Remove(pod.Metadata.Uid) && _queue.Find(pod.Metadata.Uid) is { } queued)
         {
-            FreePlace(pod.Metadata.Uid);
+            RemoveNomination(pod.Metadata.Uid);
             _queue.Retry(queued, now);
         }
     }
@@ -148,7 +148,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
 
         QueuedPod? queued = _queue.Take(now);
-        if (queued is null && (_relieved.Count > 0 || _claims.Count > 0 || _hasStorageGrown))
+        if (queued is null && (_freedNodes.Count > 0 || _claims.Count > 0 || _hasStorageGrown))
         {
             Wake(now);
             queued = _queue.Take(now);
@@ -204,7 +204,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         withdrawn.ForEach(row => _cluster.RemovePod(row.Uid));
         try
         {
-            return Place(queued, now);
+            return Schedule(queued, now);
         }
         catch
         {
@@ -222,13 +222,13 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
     }
 
-    private Decision Place(QueuedPod queued, TimeSpan now)
+    private Decision Schedule(QueuedPod queued, TimeSpan now)
     {
         PodClaims? claims = PodClaims.HasAny(queued.Pod) ? new PodClaims(queued.Pod, _reservations.Assumed) : null;
-        if ((queued.Profile.Needs.Nodes.Names is { Count: 0 } ? "pod affinity terms conflict" : claims?.Obstacle)
+        if ((queued.Profile.Needs.Nodes.Names is { Count: 0 } ? "pod affinity terms conflict" : claims?.Problem)
             is { } obstacle)
         {
-            _queue.SetAside(queued, now);
+            _queue.AddUnschedulable(queued, now);
             _nominated.Remove(queued.Uid);
             return new Decision.Wait(queued.Pod, FitReport.Write(_cluster.Nodes.Count, obstacle));
         }
@@ -237,7 +237,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         int node = new Placement(_cluster, random).Find(queued.Profile, volumes, out NodeFilter[] filters);
         if (node < 0)
         {
-            return Refuse(queued, filters, volumes, now);
+            return HandleNoFit(queued, filters, volumes, now);
         }
 
         if (_nominated.Remove(queued.Uid, out PodRow? own)
@@ -264,9 +264,9 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         return new Decision.Reserve(reservation);
     }
 
-    private Decision Refuse(QueuedPod queued, NodeFilter[] filters, NodeFilter[] volumes, TimeSpan now)
+    private Decision HandleNoFit(QueuedPod queued, NodeFilter[] filters, NodeFilter[] volumes, TimeSpan now)
     {
-        _queue.SetAside(queued, now);
+        _queue.AddUnschedulable(queued, now);
         NodeTable nodes = _cluster.Nodes;
         string reason = FitReport.Write(nodes, filters);
         if (nodes.Count == 0)
@@ -275,7 +275,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
 
         string? obstacle = !queued.Profile.Needs.MayPreempt ? "preemptionPolicy=Never."
-            : AreVictimsLeaving(queued) ? "a terminating pod on the nominated node."
+            : AreVictimsTerminating(queued) ? "a terminating pod on the nominated node."
             : null;
         if (obstacle is not null)
         {
@@ -299,21 +299,21 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     }
 
     /// <summary>Restores a nomination from an earlier run of the scheduler.</summary>
-    private void KeepPlace(Pod pod, PodProfile profile)
+    private void RestoreNomination(Pod pod, PodProfile profile)
     {
         string node = pod.Status.NominatedNodeName;
         if (node.Length > 0 && !_nominated.ContainsKey(pod.Metadata.Uid))
         {
-            var row = new PodRow(pod.Metadata.Uid, profile, _cluster.Nodes.PlaceOf(node)) { Pod = pod };
+            var row = new PodRow(pod.Metadata.Uid, profile, _cluster.Nodes.SlotOf(node)) { Pod = pod };
             _nominated[row.Uid] = row;
             _cluster.Add(row);
         }
     }
 
-    private bool AreVictimsLeaving(QueuedPod queued) =>
+    private bool AreVictimsTerminating(QueuedPod queued) =>
         _nominated.TryGetValue(queued.Uid, out PodRow? own)
         && _cluster.Nodes.Pods[own.Node].Exists(
-            other => other.IsEnding && other.Priority < queued.Profile.Needs.Priority);
+            other => other.IsTerminating && other.Priority < queued.Profile.Needs.Priority);
 
     /// <summary>The pod has left the queue.</summary>
     private void Forget(string uid)
@@ -323,16 +323,16 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         _hasStorageGrown |= _reservations.Remove(uid);
         if (_nominated.Remove(uid))
         {
-            FreePlace(uid);
+            RemoveNomination(uid);
         }
     }
 
     /// <summary>Releases a nomination; other pods may have been waiting for that room.</summary>
-    private void FreePlace(string uid)
+    private void RemoveNomination(string uid)
     {
         if (_cluster.RemovePod(uid) is { } row)
         {
-            _relieved.Add(row.Node);
+            _freedNodes.Add(row.Node);
             _claims.UnionWith(PodClaims.KeysOf(row.Pod));
             _havePodsChanged = true;
         }
@@ -349,10 +349,10 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             _hasStorageGrown = false;
         }
 
-        if (_relieved.Count > 0 || _havePodsChanged)
+        if (_freedNodes.Count > 0 || _havePodsChanged)
         {
             _queue.Wake(MayFit, now);
-            _relieved.Clear();
+            _freedNodes.Clear();
             _havePodsChanged = false;
         }
     }
@@ -360,19 +360,19 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     private bool MayFit(PodProfile pod)
     {
         // The room reserved for a nominated pod would look occupied here, even to that pod.
-        if (_nominated.Values.Any(row => row.Profile == pod && _relieved.Contains(row.Node)))
+        if (_nominated.Values.Any(row => row.Profile == pod && _freedNodes.Contains(row.Node)))
         {
             return true;
         }
 
         // Rules about other pods can be satisfied by a change on any node.
-        if (_havePodsChanged && (pod.Needs.RequiredSpread.Length > 0 || pod.Needs.Neighbours.Near.Length > 0))
+        if (_havePodsChanged && (pod.Needs.RequiredSpread.Length > 0 || pod.Needs.PodAffinity.Affinity.Length > 0))
         {
             return true;
         }
 
         NodeFilter[] filters = NodeFilters.For(pod, _cluster);
-        return _relieved.Any(node =>
+        return _freedNodes.Any(node =>
             _cluster.Nodes.Objects[node] is not null && Array.TrueForAll(filters, filter => filter.Admits(node)));
     }
 }

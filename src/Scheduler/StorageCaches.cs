@@ -13,10 +13,10 @@ internal static class StorageCaches
 
     public static StorageLookup Follow(SharedInformers informers, ClusterChanges changes)
     {
-        ILister<T> Follow<T>(Func<T, string> keyOf, Action<SchedulerCore, T> tell)
+        ILister<T> Follow<T>(Func<T, string> keyOf, Action<SchedulerCore, T> notify)
             where T : KubernetesObject, IDescribedKind
         {
-            informers.For<T>().AddHandler(changes.HandlerOf(keyOf, tell, tell));
+            informers.For<T>().AddHandler(changes.HandlerOf(keyOf, notify, notify));
             return informers.For<T>().Lister;
         }
 
@@ -24,7 +24,7 @@ internal static class StorageCaches
             where T : KubernetesObject, IDescribedKind =>
             Follow<T>(static _ => "storage", static (scheduler, _) => scheduler.StorageChanged());
 
-        informers.For<PersistentVolume>().AddIndex(Index, SeekerOf);
+        informers.For<PersistentVolume>().AddIndex(Index, ClaimOrClassOf);
         informers.For<CSIStorageCapacity>().AddIndex(Index, ClassOf);
         informers.For<VolumeAttachment>().AddIndex(Index, NodeOf);
         ILister<PersistentVolumeClaim> claims = Follow<PersistentVolumeClaim>(
@@ -43,7 +43,7 @@ internal static class StorageCaches
             Claim = key => claims.Find(key.Namespace, key.Name),
             Volume = name => volumes.Find("", name),
             // In this order, a volume that is reserved between the two lookups is not missed.
-            Offers = claim => volumes.ByIndex(Index, VolumeMatching.ClassOf(claim) ?? "")
+            Candidates = claim => volumes.ByIndex(Index, VolumeMatching.ClassOf(claim) ?? "")
                 .Concat(volumes.ByIndex(Index, ObjectKey.Of(claim).ToString())),
             Class = name => classes.Find("", name),
             Driver = name => drivers.Find("", name),
@@ -54,7 +54,7 @@ internal static class StorageCaches
     }
 
     /// <summary>The claim that a volume names; the class of a free one.</summary>
-    private static IEnumerable<string> SeekerOf(PersistentVolume volume) =>
+    private static IEnumerable<string> ClaimOrClassOf(PersistentVolume volume) =>
         [volume.Spec.ClaimRef is { } claim ? $"{claim.Namespace}/{claim.Name}" : VolumeMatching.ClassOf(volume)];
 
     private static IEnumerable<string> ClassOf(CSIStorageCapacity capacity) => [capacity.StorageClassName];

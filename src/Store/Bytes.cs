@@ -34,7 +34,7 @@ public readonly struct Bytes : IEquatable<Bytes>
     public static Bytes FromString(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return new Bytes(WholeText.Encode(text));
+        return new Bytes(StrictUtf8.Encode(text));
     }
 
     /// <summary>The array itself, not a copy: it must not change afterwards.</summary>

@@ -66,7 +66,7 @@ internal sealed record EngineTuning
     public int TreePieceBytes { get; init; } = 1 << 20;
 
     /// <summary>The minimum size of a tree segment with much garbage whose live pages are worth moving.</summary>
-    public long PoorTreeSegmentBytesMin { get; init; } = 4L << 20;
+    public long SparseTreeSegmentBytesMin { get; init; } = 4L << 20;
 
     /// <summary>
     /// The minimum of free disk space that only deletions, compactions, alarms and checkpoints may use. The reserve is
@@ -78,7 +78,7 @@ internal sealed record EngineTuning
     /// The maximum size of a response to a write. A larger response is dropped, but the write takes place. A gRPC
     /// message has at most 2 GiB.
     /// </summary>
-    public int AnswerBytesMax { get; init; } = Array.MaxLength;
+    public int ResponseBytesMax { get; init; } = Array.MaxLength;
 
     /// <summary>
     /// The number of changes that a store applies at once when it loads a backup or the state of another member.
@@ -104,15 +104,15 @@ internal sealed record EngineTuning
     public TimeSpan? FullDiskWait { get; init; }
 
     /// <summary>Whether maintenance waits for the next write after it has found nothing to do.</summary>
-    public bool RestsWhenIdle { get; init; }
+    public bool SleepsWhenIdle { get; init; }
 
     /// <summary>
     /// Tuning for an embedded store. It is often small, and with larger log segments the preallocated one would be its
     /// largest file. Its callers have no timeout.
     /// </summary>
-    public EngineTuning InsideProgram() => this with
+    public EngineTuning ForEmbedded() => this with
     {
-        RestsWhenIdle = true,
+        SleepsWhenIdle = true,
         GrownLogSegmentBytes = 4 << 20,
         FullDiskWait = FullDiskWait ?? TimeSpan.FromSeconds(3),
     };
@@ -123,7 +123,7 @@ internal sealed record EngineTuning
         && CheckpointBytes > 0
         && LogSegmentsDue > 1
         && DiskReserveBytesMin >= 0
-        && AnswerBytesMax > 0
+        && ResponseBytesMax > 0
         && LargeRequestKeys > 0
         && DeletionStepVersions > 0
         && PortionChanges > 0

@@ -12,7 +12,7 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueS
     public Bytes Serialize(T value)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(value, typeInfo);
-        return HasEscapedReplacement(json) && HasHalfCharacter(value)
+        return HasEscapedReplacement(json) && HasLoneSurrogate(value)
             ? throw new ArgumentException(
                 "expected whole characters, found half of a surrogate pair in a text of the value: cut text between "
                 + "characters (StringInfo finds them)",
@@ -27,7 +27,7 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueS
     /// The serializer writes an unpaired surrogate as an escaped U+FFFD. Only the relaxed encoder leaves a real U+FFFD
     /// unescaped, and so tells the two apart.
     /// </summary>
-    private bool HasHalfCharacter(T value)
+    private bool HasLoneSurrogate(T value)
     {
         var json = new ArrayBufferWriter<byte>();
         using var writer = new Utf8JsonWriter(json, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });

@@ -46,7 +46,7 @@ public static partial class KeelsonStoreExtensions
         while (true)
         {
             // Null means that the lease ended during the wait, which also gave up the place in the queue.
-            if (await JoinAsync(store, name, options, isPatient: true, cancellationToken) is { } held)
+            if (await JoinAsync(store, name, options, waits: true, cancellationToken) is { } held)
             {
                 return held;
             }
@@ -67,7 +67,7 @@ public static partial class KeelsonStoreExtensions
     {
         CallerContext.Leave();
         return store.GetLockHolder(name) is null
-            ? await JoinAsync(store, name, options ?? new StoreLockOptions(), isPatient: false, cancellationToken)
+            ? await JoinAsync(store, name, options ?? new StoreLockOptions(), waits: false, cancellationToken)
             : null;
     }
 
@@ -134,31 +134,33 @@ public static partial class KeelsonStoreExtensions
                     or StoreError.Stopped && exception.InnerException is null)
             {
                 // A store stops without a cause when it installs a snapshot from another member.
-                await Task.Delay(RetryPauses.AfterFailure, options.TimeProvider, cancellationToken);
+                await Task.Delay(RetryDelays.AfterFailure, options.TimeProvider, cancellationToken);
             }
         }
     }
 
     /// <returns>Null if the lock is taken and the caller does not want to wait, or if the lease was lost.</returns>
     private static async ValueTask<StoreLock?> JoinAsync(
-        IKeelsonStore store, Bytes name, StoreLockOptions options, bool isPatient, CancellationToken cancellationToken)
+        IKeelsonStore store, Bytes name, StoreLockOptions options, bool waits, CancellationToken cancellationToken)
     {
         RenewedLease lease = await store.GrantRenewedLeaseAsync(
             options.TimeToLive, options.TimeProvider, cancellationToken);
         StoreLock? held = null;
         try
         {
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lease.Lost);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lease.Lost);
             var queue = new LockQueue(store, name, lease.Id);
-            await queue.JoinAsync(options.Holder, lease.Id, either.Token);
-            if (isPatient)
+            await queue.JoinAsync(options.Holder, lease.Id, linked.Token);
+            if (waits)
             {
-                await queue.WaitAsync(either.Token);
+                await queue.WaitAsync(linked.Token);
             }
 
-            held = queue.Turn.Value != 0 && queue.IsFirst ? new StoreLock(lease, queue.Key, queue.Turn) : null;
+            held = queue.CreateRevision.Value != 0 && queue.IsFirst
+                ? new StoreLock(lease, queue.Key, queue.CreateRevision)
+                : null;
         }
-        catch (Exception exception) when (IsLoss(exception, lease) && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (IsLeaseLost(exception, lease) && !cancellationToken.IsCancellationRequested)
         {
             // The caller may try again.
         }
@@ -170,7 +172,7 @@ public static partial class KeelsonStoreExtensions
         return held;
     }
 
-    private static bool IsLoss(Exception exception, RenewedLease lease) => exception switch
+    private static bool IsLeaseLost(Exception exception, RenewedLease lease) => exception switch
     {
         OperationCanceledException => lease.Lost.IsCancellationRequested,
         StoreException refused => refused.Error == StoreError.LeaseNotFound,

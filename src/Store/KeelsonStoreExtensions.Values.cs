@@ -61,7 +61,7 @@ public static partial class KeelsonStoreExtensions
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(change);
-        if (!ChangeLines.IsAnybodyIn(store, key))
+        if (!KeyUpdateQueues.HasWaiters(store, key))
         {
             (bool succeeded, KeyValue? after) = await TryChangeAsync(
                 store, key, store.Get(key), change, cancellationToken);
@@ -71,7 +71,7 @@ public static partial class KeelsonStoreExtensions
             }
         }
 
-        return await ChangeInTurnAsync(store, key, change, cancellationToken);
+        return await ChangeQueuedAsync(store, key, change, cancellationToken);
     }
 
     /// <summary>The keys below a prefix, with values of one type that are stored as JSON.</summary>
@@ -122,11 +122,11 @@ public static partial class KeelsonStoreExtensions
     }
 
     /// <summary>Used under contention: queues behind this program's other callers for the key.</summary>
-    private static async ValueTask<KeyValue?> ChangeInTurnAsync(
+    private static async ValueTask<KeyValue?> ChangeQueuedAsync(
         IKeelsonStore store, Bytes key, Func<KeyValue?, Bytes?> change, CancellationToken cancellationToken)
     {
-        using ChangeLines.Place place = ChangeLines.Join(store, key);
-        await place.WaitAsync(cancellationToken);
+        using KeyUpdateQueues.KeyTicket ticket = KeyUpdateQueues.Join(store, key);
+        await ticket.WaitAsync(cancellationToken);
         bool succeeded = false;
         KeyValue? found = store.Get(key);
         while (!succeeded)

@@ -100,14 +100,14 @@ public static partial class KeelsonStoreExtensions
     {
         ArgumentNullException.ThrowIfNull(query);
         RangeQuery? rest = query with { CountOnly = false };
-        int pageSize = PageCut.FirstSize;
+        int pageSize = RangePaging.FirstSize;
         while (rest is not null)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            RangeResult page = store.Range(rest with { Limit = PageCut.Limit(rest.Limit, pageSize) });
+            RangeResult page = store.Range(rest with { Limit = RangePaging.Limit(rest.Limit, pageSize) });
             yield return page;
-            pageSize = PageCut.NextSize(page.KeyValues);
-            rest = PageCut.Rest(rest, page);
+            pageSize = RangePaging.NextSize(page.KeyValues);
+            rest = RangePaging.Rest(rest, page);
         }
     }
 }

@@ -55,7 +55,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private readonly StoreMeter _meter;
     private readonly long _requestBytesMax;
     private readonly long _timeoutMilliseconds = ProposalTimeout.Forever;
-    private readonly ProposalLine _line;
+    private readonly OverflowQueue _overflow;
     private CancellationTokenSource? _retention;
     private PrefixWarning? _prefixWarning;
     private volatile bool _isDisposed;
@@ -74,11 +74,11 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         _current = () => engine;
         _meter = new StoreMeter(_current, directory, MetricsUse.AreUsed);
         _requestBytesMax = options.OwnRequestBytesMax;
-        _line = new ProposalLine(_timeoutMilliseconds);
+        _overflow = new OverflowQueue(_timeoutMilliseconds);
         _retention = options.HistoryRetention is { } retention
             ? RetentionLoop.Start(this, retention, _logger)
             : null;
-        _logger?.Opened(Place, Revision.Value);
+        _logger?.Opened(Location, Revision.Value);
     }
 
     /// <summary>The store of a cluster member, whose engine is opened and closed elsewhere.</summary>
@@ -95,7 +95,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         _meter = new StoreMeter(current, directory, MetricsUse.AreUsed);
         _requestBytesMax = options.OwnRequestBytesMax;
         _timeoutMilliseconds = timeoutMilliseconds;
-        _line = new ProposalLine(timeoutMilliseconds);
+        _overflow = new OverflowQueue(timeoutMilliseconds);
     }
 
     /// <summary>The newest revision.</summary>
@@ -141,10 +141,10 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
 
     /// <summary>Opens a store on the caller's disk, which is closed with the store.</summary>
     internal static KeyValueStore Open(IDisk disk, StoreOptions options) =>
-        new("", options.SurvivingFailure(), opened => StoreEngine.OpenInside(disk, opened));
+        new("", options.SurvivingFailure(), opened => StoreEngine.OpenEmbedded(disk, opened));
 
     /// <summary>Where the store is, for its logs.</summary>
-    private string Place => _directory.Length == 0 ? "memory" : _directory;
+    private string Location => _directory.Length == 0 ? "memory" : _directory;
 
     /// <exception cref="ObjectDisposedException">The store was closed.</exception>
     /// <exception cref="StoreException">Stopped: the store has failed.</exception>
@@ -300,7 +300,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         ArgumentNullException.ThrowIfNull(transaction);
         var request = new ProtoBuffer();
         transaction.Write(request);
-        WarnOfPrefix(transaction.FindDoubtfulKeys());
+        WarnOfPrefix(transaction.FindLikelyPrefix());
         Refuse(RequestValidator.CheckTxn(request.Written, Engine.Limits));
         var response = new ProtoBuffer();
         RequestOutcome outcome = await ProposeAsync(RequestKind.Txn, request, response, caller);
@@ -373,7 +373,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     {
         if (isFirst && _owned is not null)
         {
-            _logger?.Closed(Place, Revision.Value);
+            _logger?.Closed(Location, Revision.Value);
         }
     }
 
@@ -438,7 +438,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     {
         if (caller.Cancellation.IsCancellationRequested)
         {
-            throw NotBegun(caller);
+            throw CanceledBeforeStart(caller);
         }
 
         StoreEngine engine = Engine;
@@ -456,7 +456,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
                 ? engine.Readers.CompareEarly(request.WrittenMemory)
                 : request.WrittenMemory;
             outcome = new RequestOutcome(StoreError.TooManyRequests, default, default);
-            if (_line.IsEmpty)
+            if (_overflow.IsEmpty)
             {
                 ValueTask<RequestOutcome> applied = BeginAsync(engine, kind, message, response, caller);
                 outcome = caller.Waits ? CallerThread.Wait(applied) : await applied;
@@ -464,7 +464,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
 
             if (outcome.Error == StoreError.TooManyRequests)
             {
-                outcome = await LineUpAsync(engine, kind, message, response, caller);
+                outcome = await WaitInQueueAsync(engine, kind, message, response, caller);
             }
         }
         catch (Exception exception) when (engine.Failure is not null || IsStopped(exception))
@@ -477,7 +477,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         }
         catch (OperationCanceledException)
         {
-            throw NotBegun(caller);
+            throw CanceledBeforeStart(caller);
         }
         finally
         {
@@ -512,18 +512,18 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         return engine.ProposeAsync(proposed, bytes, response, caller.ContinuesOn, timeout);
     }
 
-    private static OperationCanceledException NotBegun(StoreCaller caller) =>
+    private static OperationCanceledException CanceledBeforeStart(StoreCaller caller) =>
         new("canceled before it began: nothing happened", caller.Cancellation);
 
     /// <summary>A separate method, so that only callers that must wait allocate the closure.</summary>
-    private ValueTask<RequestOutcome> LineUpAsync(
+    private ValueTask<RequestOutcome> WaitInQueueAsync(
         StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response,
         StoreCaller caller) =>
-        _line.ProposeAsync(() => BeginAsync(engine, kind, message, response, caller), caller);
+        _overflow.ProposeAsync(() => BeginAsync(engine, kind, message, response, caller), caller);
 
     private void Fail(Exception exception, Action<Exception> failed)
     {
-        _logger?.Failed(exception, Place);
+        _logger?.Failed(exception, Location);
         try
         {
             failed(exception);
@@ -531,7 +531,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         catch (Exception thrown)
         {
             // This may run on one of the store's own threads, where an exception would end the process.
-            _logger?.Failed(thrown, Place);
+            _logger?.Failed(thrown, Location);
         }
     }
 

@@ -25,7 +25,7 @@ internal sealed class LockQueue
     public Bytes Key { get; }
 
     /// <summary>The revision that created the key; 0 if the key does not exist.</summary>
-    public Revision Turn { get; private set; }
+    public Revision CreateRevision { get; private set; }
 
     /// <summary>Whether all earlier candidates have left. Meaningless while <c>Turn</c> is 0.</summary>
     public bool IsFirst => _ahead.Count == 0;
@@ -42,7 +42,7 @@ internal sealed class LockQueue
     /// <summary>Waits until it is first, or until its own key is gone.</summary>
     public async ValueTask WaitAsync(CancellationToken cancellationToken)
     {
-        while (Turn.Value != 0 && !IsFirst)
+        while (CreateRevision.Value != 0 && !IsFirst)
         {
             try
             {
@@ -63,11 +63,11 @@ internal sealed class LockQueue
             foreach (WatchChange change in batch.Changes.Where(static change => change.IsDelete))
             {
                 _ahead.Remove(change.KeyValue.Key);
-                Turn = change.KeyValue.Key == Key ? default : Turn;
+                CreateRevision = change.KeyValue.Key == Key ? default : CreateRevision;
             }
 
             _read = batch.Revision;
-            if (IsFirst || Turn.Value == 0)
+            if (IsFirst || CreateRevision.Value == 0)
             {
                 return;
             }
@@ -81,9 +81,10 @@ internal sealed class LockQueue
         TransactionResult result = await _store.TransactAsync(
             new Transaction { Then = [.. before, read] }, cancellationToken);
         KeyValue[] candidates = [.. Candidates(result.Results[^1].KeyValues, _name)];
-        Turn = Array.Find(candidates, each => each.Key == Key)?.CreateRevision ?? default;
+        CreateRevision = Array.Find(candidates, each => each.Key == Key)?.CreateRevision ?? default;
         _ahead.Clear();
-        _ahead.UnionWith(candidates.Where(each => each.CreateRevision < Turn).Select(static each => each.Key));
+        _ahead.UnionWith(
+            candidates.Where(each => each.CreateRevision < CreateRevision).Select(static each => each.Key));
         _read = result.Revision;
     }
 }

@@ -32,9 +32,9 @@ public abstract class Operation
     /// A transaction inside the transaction. Its conditions are evaluated on the state before the outermost one.
     /// </summary>
     public static Operation Nested(Transaction transaction) =>
-        new OtherOperation(OperationKind.Txn, transaction.Write, transaction.FindDoubtfulKeys);
+        new OtherOperation(OperationKind.Txn, transaction.Write, transaction.FindLikelyPrefix);
 
-    /// <summary>The keys that it reads or deletes, for <see cref="Transaction.FindDoubtfulKeys()"/>.</summary>
+    /// <summary>The keys that it reads or deletes, for <see cref="Transaction.FindLikelyPrefix()"/>.</summary>
     internal virtual KeyRange Keys => default;
 
     internal void Write(ProtoBuffer target)

@@ -8,10 +8,10 @@ namespace Keelson.Store;
 /// </summary>
 public sealed class RenewedLease : IAsyncDisposable
 {
-    private const int RenewalsPerLife = 3;
+    private const int RenewalsPerTtl = 3;
 
     /// <summary>The time after which a renewal that failed is tried again, as in etcd's clients.</summary>
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Timers run for some weeks at most.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromDays(1);
@@ -93,7 +93,7 @@ public sealed class RenewedLease : IAsyncDisposable
     private TimeSpan Left => TimeToLive - _time.GetElapsedTime(_renewed);
 
     /// <summary>The time until the next renewal.</summary>
-    private TimeSpan Pause => _hasFailed ? RetryPause : TimeToLive / RenewalsPerLife;
+    private TimeSpan RenewalDelay => _hasFailed ? RetryDelay : TimeToLive / RenewalsPerTtl;
 
     /// <summary>The given time, capped at what is left of the lease.</summary>
     private TimeSpan LeftOf(TimeSpan time) =>
@@ -105,7 +105,7 @@ public sealed class RenewedLease : IAsyncDisposable
         {
             do
             {
-                await SleepAsync(LeftOf(Pause));
+                await SleepAsync(LeftOf(RenewalDelay));
             }
             while (Left > TimeSpan.Zero && await TryRenewAsync());
 
@@ -131,10 +131,10 @@ public sealed class RenewedLease : IAsyncDisposable
         // The new TTL is counted from before the call, so that it never ends later here than in the store.
         long began = _time.GetTimestamp();
         using var deadline = new CancellationTokenSource(LeftOf(Left), _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _stopped.Token);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _stopped.Token);
         try
         {
-            bool isAlive = await _store.KeepLeaseAliveAsync(Id, either.Token);
+            bool isAlive = await _store.KeepLeaseAliveAsync(Id, linked.Token);
             _renewed = isAlive ? began : _renewed;
             _hasFailed = false;
             return isAlive;

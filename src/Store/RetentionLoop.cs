@@ -12,7 +12,7 @@ namespace Keelson.Store;
 internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, TimeProvider time, StoreLogger? logger)
 {
     /// <summary>Retention is accurate to an eighth of its length, or to a day if that is less.</summary>
-    private const int LooksPerPeriod = 8;
+    private const int ChecksPerPeriod = 8;
 
     /// <summary>Starts on a pool thread, so that nothing of the caller's context is captured.</summary>
     /// <returns>Cancelled by whoever closes the store.</returns>
@@ -29,16 +29,16 @@ internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, Tim
     {
         // Compact at the start too: every run of the program may be shorter than the retention.
         await CompactAsync(() => (store as KeyValueStore)?.FindRevision(retention) ?? default, stopping);
-        var pause = TimeSpan.FromTicks(
-            Math.Clamp(retention.Ticks / LooksPerPeriod, TimeSpan.TicksPerMillisecond, TimeSpan.TicksPerDay));
-        long looks = ((retention.Ticks - 1) / pause.Ticks) + 1;
+        var interval = TimeSpan.FromTicks(
+            Math.Clamp(retention.Ticks / ChecksPerPeriod, TimeSpan.TicksPerMillisecond, TimeSpan.TicksPerDay));
+        long checks = ((retention.Ticks - 1) / interval.Ticks) + 1;
         // The newest revision at each check. The first one is old enough when the queue is full.
         var seen = new Queue<Revision>([store.Revision]);
         while (true)
         {
-            await Task.Delay(pause, time, stopping);
+            await Task.Delay(interval, time, stopping);
             seen.Enqueue(store.Revision);
-            if (seen.Count > looks)
+            if (seen.Count > checks)
             {
                 await CompactAsync(seen.Dequeue, stopping);
             }

@@ -134,7 +134,7 @@ public sealed record StoreOptions
         Tuning = Tuning with
         {
             CheckpointBytes = Math.Min(Tuning.CheckpointBytes, Math.Max(1 << 20, memoryBytes / 32)),
-            AnswerBytesMax = (int)Math.Min(Tuning.AnswerBytesMax, Math.Max(2L * RequestBytesMax, memoryBytes / 8)),
+            ResponseBytesMax = (int)Math.Min(Tuning.ResponseBytesMax, Math.Max(2L * RequestBytesMax, memoryBytes / 8)),
         },
     };
 

@@ -31,10 +31,10 @@ public sealed class Transaction
     }
 
     /// <summary>The first keys that may have been meant as a prefix; the default if there are none.</summary>
-    internal KeyRange FindDoubtfulKeys() =>
-        FindDoubtfulKeys(Then) is { MayMeanPrefix: true } keys ? keys : FindDoubtfulKeys(Otherwise);
+    internal KeyRange FindLikelyPrefix() =>
+        FindLikelyPrefix(Then) is { MayMeanPrefix: true } keys ? keys : FindLikelyPrefix(Otherwise);
 
-    private static KeyRange FindDoubtfulKeys(IReadOnlyList<Operation> operations)
+    private static KeyRange FindLikelyPrefix(IReadOnlyList<Operation> operations)
     {
         for (int index = 0; index < operations.Count; index++)
         {

@@ -46,7 +46,7 @@ internal sealed class LocalKeyValueStore(Router router, ServedStore store, RpcCa
         WatchCommand command, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var permits = new WatchPermits(store.Access, new LocalCall(AccessRules.Watch, cancellationToken, caller));
-        WatchPermit permit = await permits.JudgeAsync(command.Keys.Key, command.Keys.RangeEnd);
+        WatchPermit permit = await permits.AuthorizeAsync(command.Keys.Key, command.Keys.RangeEnd);
         if (!permit.Status.IsOK)
         {
             yield return new WatchReply(default, []) { End = permit.Status };

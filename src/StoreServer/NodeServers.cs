@@ -18,7 +18,7 @@ internal sealed class NodeServers : IAsyncDisposable
     /// requests finish (etcd 3.5, embed/etcd.go, stopServers) but closes client connections as soon as its listener is
     /// closed (3.5.16, embed/serve.go).
     /// </summary>
-    private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>etcd: what gRPC itself adds to a request of the largest size (v3rpc/grpc.go).</summary>
     private const int GrpcOverheadBytes = 512 * 1024;
@@ -80,7 +80,7 @@ internal sealed class NodeServers : IAsyncDisposable
     }
 
     /// <summary>Accepts nothing new and waits for unary calls, at most five seconds; streams end themselves.</summary>
-    public Task StopAsync() => Task.WhenAll(_servers.Select(server => server.StopAsync(DrainMax)));
+    public Task StopAsync() => Task.WhenAll(_servers.Select(server => server.StopAsync(DrainTimeout)));
 
     public async ValueTask DisposeAsync()
     {
@@ -102,11 +102,11 @@ internal sealed class NodeServers : IAsyncDisposable
             ConnectionsMax = ClientConnectionsMax(),
         };
         RpcServer server = await StartAsync(rpc, calls.Router);
-        string[] places = [.. _options.ListenClientUrls.Select(PlaceOf).Distinct()];
+        string[] groups = [.. _options.ListenClientUrls.Select(ListenerKeyOf).Distinct()];
         ClientAddresses =
         [
             .. _options.ListenClientUrls.Select(url =>
-                server.EndPoints[Array.IndexOf(places, PlaceOf(url))] is System.Net.IPEndPoint ip
+                server.EndPoints[Array.IndexOf(groups, ListenerKeyOf(url))] is System.Net.IPEndPoint ip
                     ? $"{url.Scheme}://{ip}"
                     : url.ToString()),
         ];
@@ -136,10 +136,10 @@ internal sealed class NodeServers : IAsyncDisposable
 
     private RpcServerOptions Limits(IReadOnlyList<EndpointUrl> urls) => new()
     {
-        Listen = [.. urls.GroupBy(PlaceOf).Select(ToAddress)],
+        Listen = [.. urls.GroupBy(ListenerKeyOf).Select(ToAddress)],
         ReceiveMessageBytesMax = MessageBytesMax(_options),
-        KeepAliveInterval = Forever(_options.KeepAliveInterval),
-        KeepAliveTimeout = Forever(_options.KeepAliveTimeout),
+        KeepAliveInterval = ZeroAsInfinite(_options.KeepAliveInterval),
+        KeepAliveTimeout = ZeroAsInfinite(_options.KeepAliveTimeout),
         ConnectionObserver = _connectionLog,
     };
 
@@ -155,18 +155,19 @@ internal sealed class NodeServers : IAsyncDisposable
         return DescriptorBudget.OfThisProcess().ClientConnectionsMax(open, httpServers);
     }
 
-    private static TimeSpan Forever(TimeSpan duration) => duration == TimeSpan.Zero ? TimeSpan.MaxValue : duration;
+    private static TimeSpan ZeroAsInfinite(TimeSpan duration) =>
+        duration == TimeSpan.Zero ? TimeSpan.MaxValue : duration;
 
     /// <summary>
     /// URLs with and without TLS may name the same port, which then serves both (etcd 3.5, embed/serve.go). Port 0
     /// means one port for each.
     /// </summary>
-    private static string PlaceOf(EndpointUrl url) =>
+    private static string ListenerKeyOf(EndpointUrl url) =>
         url.IsUnix ? url.Host : url.Port == 0 ? url.ToString() : url.ToIPEndPoint()!.ToString();
 
-    private ListenAddress ToAddress(IEnumerable<EndpointUrl> place)
+    private ListenAddress ToAddress(IEnumerable<EndpointUrl> group)
     {
-        EndpointUrl[] urls = [.. place];
+        EndpointUrl[] urls = [.. group];
         bool isSecured = urls.Any(static url => url.IsTls);
         Func<SslServerAuthenticationOptions>? tls = isSecured ? _tls : null;
         Invariant.Require(isSecured == tls is not null);

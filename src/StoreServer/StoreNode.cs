@@ -155,7 +155,7 @@ public sealed class StoreNode : IAsyncDisposable
     {
         _logger.Stopping(reason);
         _health.Stop();
-        await HandOverAsync();
+        await TransferLeadershipAsync();
         await _stopping.CancelAsync();
         if (_servers is not null)
         {
@@ -196,7 +196,7 @@ public sealed class StoreNode : IAsyncDisposable
         MemberStart start = await FindMemberAsync(directory, peers);
         start = start with
         {
-            Origin = log.Carry(start.Origin, _logger),
+            Origin = log.Move(start.Origin, _logger),
             // Include the configured peers too: the flags may have been corrected since the file was written.
             Others = [.. start.HasData && !_options.ForceNewCluster ? PeersFile.Read(directory) : [], .. start.Others],
             Memory = new PeersFile(directory, _logger),
@@ -342,11 +342,11 @@ public sealed class StoreNode : IAsyncDisposable
     /// A stopping leader transfers its leadership, so that the others need not wait for an election (etcd 3.5,
     /// server.go: Stop).
     /// </summary>
-    private async Task HandOverAsync()
+    private async Task TransferLeadershipAsync()
     {
         if (_member?.Replica is { Status.Role: RaftRole.Leader, Status.IsAlone: false } replica)
         {
-            bool moved = await replica.HandOverAsync(default, TimeProvider.System);
+            bool moved = await replica.TransferLeadershipAsync(default, TimeProvider.System);
             _logger.HandedOver(_cluster!.Identity.Member.ToString(), replica.Status.Leader.ToString(), moved);
         }
     }

@@ -79,11 +79,11 @@ public static class KindWarnings
         {
             if (peers![index].IpBlock is { } block)
             {
-                FieldPath place = field.At(index).Child("ipBlock");
+                FieldPath path = field.At(index).Child("ipBlock");
                 IEnumerable<string> warnings =
                 [
-                    .. AddressWarnings.OfRange(block.Cidr, place.Child("cidr")),
-                    .. AddressWarnings.OfRanges(block.Except, place.Child("except")),
+                    .. AddressWarnings.OfRange(block.Cidr, path.Child("cidr")),
+                    .. AddressWarnings.OfRanges(block.Except, path.Child("except")),
                 ];
                 foreach (string warning in warnings)
                 {

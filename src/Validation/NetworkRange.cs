@@ -17,16 +17,16 @@ internal readonly record struct NetworkRange(NetworkAddress First, int Length)
             return false;
         }
 
-        range = new NetworkRange(address with { Value = Cut(address, length) }, length);
+        range = new NetworkRange(address with { Value = Mask(address, length) }, length);
         return true;
     }
 
     public bool Contains(NetworkAddress address) =>
-        address.IsVersion6 == First.IsVersion6 && Cut(address, Length) == First.Value;
+        address.IsVersion6 == First.IsVersion6 && Mask(address, Length) == First.Value;
 
     public override string ToString() => $"{First}/{Length}";
 
-    private static UInt128 Cut(NetworkAddress address, int length)
+    private static UInt128 Mask(NetworkAddress address, int length)
     {
         int rest = address.Bits - length;
         return rest == 128 ? 0 : address.Value >> rest << rest;

@@ -15,22 +15,22 @@ internal static class NetworkRules
             ? null
             : "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
 
-    /// <summary>The same as <see cref="FaultOfPlainAddress"/>, as a list.</summary>
-    public static IReadOnlyList<string> FaultsOfPlainAddress(string text) =>
-        FaultOfPlainAddress(text) is { } fault ? [fault] : [];
+    /// <summary>The same as <see cref="FaultOfCanonicalAddress"/>, as a list.</summary>
+    public static IReadOnlyList<string> FaultsOfCanonicalAddress(string text) =>
+        FaultOfCanonicalAddress(text) is { } fault ? [fault] : [];
 
     /// <summary>
     /// Newer fields accept only canonical addresses (apimachinery, util/validation/ip.go: IsValidIP, IsValidCIDR).
     /// </summary>
-    public static string? FaultOfPlainAddress(string text) =>
+    public static string? FaultOfCanonicalAddress(string text) =>
         !NetworkAddress.TryParse(text, out NetworkAddress address) ? FaultOfAddress(text)
         : IsMapped(text, address) ? "must not be an IPv4-mapped IPv6 address"
         : address.ToString() == text ? null
         : address.IsVersion6 ? $"must be in canonical form ({GoStrings.Quote(address.ToString())})"
         : "must not have leading 0s";
 
-    /// <inheritdoc cref="FaultOfPlainAddress"/>
-    public static string? FaultOfPlainRange(string text)
+    /// <inheritdoc cref="FaultOfCanonicalAddress"/>
+    public static string? FaultOfCanonicalRange(string text)
     {
         if (!NetworkRange.TryParse(text, out NetworkRange range))
         {

@@ -6,25 +6,25 @@ internal static class PathRules
     private const int ModeMax = 511;
 
     /// <summary>Refuses "..".</summary>
-    public static void CheckSteps(string path, FieldPath field, FieldFaults faults)
+    public static void CheckNoBacksteps(string path, FieldPath field, FieldFaults faults)
     {
-        if (HasStepsUp(path))
+        if (HasBacksteps(path))
         {
             faults.Invalid(field, path, "must not contain '..'");
         }
     }
 
-    public static bool HasStepsUp(string path) => path.Split('/').Contains("..");
+    public static bool HasBacksteps(string path) => path.Split('/').Contains("..");
 
     /// <summary>The path must be relative and must not leave its directory.</summary>
-    public static void CheckBelow(string path, FieldPath field, FieldFaults faults)
+    public static void CheckDescending(string path, FieldPath field, FieldFaults faults)
     {
         if (path.StartsWith('/'))
         {
             faults.Invalid(field, path, "must be a relative path");
         }
 
-        CheckSteps(path, field, faults);
+        CheckNoBacksteps(path, field, faults);
     }
 
     /// <summary>
@@ -37,7 +37,7 @@ internal static class PathRules
             faults.Required(field);
         }
 
-        CheckBelow(path, field, faults);
+        CheckDescending(path, field, faults);
         if (path.StartsWith("..", StringComparison.Ordinal) && path != ".."
             && !path.StartsWith("../", StringComparison.Ordinal))
         {

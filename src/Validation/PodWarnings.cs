@@ -42,7 +42,7 @@ public static class PodWarnings
 
     private static IEnumerable<string> Of(PodSpec spec, FieldPath field) =>
     [
-        .. OfPlace(spec, field),
+        .. OfScheduling(spec, field),
         .. (spec.Volumes ?? []).SelectMany(
             (volume, index) => VolumeWarnings.Of(volume, field.Child("volumes").At(index))),
         .. (spec.Volumes ?? []).SelectMany(FileWarnings.Of),
@@ -67,7 +67,7 @@ public static class PodWarnings
     ];
 
     /// <summary>Scheduling fields.</summary>
-    private static IEnumerable<string> OfPlace(PodSpec spec, FieldPath field)
+    private static IEnumerable<string> OfScheduling(PodSpec spec, FieldPath field)
     {
         foreach (string label in (spec.NodeSelector ?? []).Keys)
         {
@@ -85,15 +85,15 @@ public static class PodWarnings
         for (int index = 0; index < (spec.TopologySpreadConstraints?.Count ?? 0); index++)
         {
             TopologySpreadConstraint constraint = spec.TopologySpreadConstraints![index];
-            FieldPath place = field.Child("topologySpreadConstraints").At(index);
+            FieldPath path = field.Child("topologySpreadConstraints").At(index);
             if (NodeLabelWarnings.Find(constraint.TopologyKey) is { } text)
             {
-                yield return $"{place.Child("topologyKey")}: {constraint.TopologyKey} is {text}";
+                yield return $"{path.Child("topologyKey")}: {constraint.TopologyKey} is {text}";
             }
 
             if (constraint.LabelSelector is null)
             {
-                yield return $"{place.Child("labelSelector")}: {NoPod}";
+                yield return $"{path.Child("labelSelector")}: {NoPod}";
             }
         }
     }

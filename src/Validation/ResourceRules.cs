@@ -10,13 +10,13 @@ internal static class ResourceRules
     private const string HugePages = "hugepages-";
 
     /// <summary>Object counts that a quota can limit.</summary>
-    private static readonly string[] Counted =
+    private static readonly string[] ObjectCountNames =
     [
         "pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "configmaps",
         "persistentvolumeclaims", "services.nodeports", "services.loadbalancers",
     ];
 
-    private static readonly string[] Measured =
+    private static readonly string[] QuantityNames =
     [
         "cpu", "memory", "ephemeral-storage", "requests.cpu", "requests.memory", "requests.storage",
         "requests.ephemeral-storage", "limits.cpu", "limits.memory", "limits.ephemeral-storage",
@@ -32,7 +32,7 @@ internal static class ResourceRules
     public static bool CanOvercommit(string name) => IsNative(name) && !IsHugePages(name);
 
     public static bool IsQuotaResource(string name) =>
-        Measured.Contains(name) || Counted.Contains(name) || IsHugePages(name)
+        QuantityNames.Contains(name) || ObjectCountNames.Contains(name) || IsHugePages(name)
         || name.StartsWith($"requests.{HugePages}", StringComparison.Ordinal);
 
     public static bool CheckName(string name, FieldPath field, FieldFaults faults)
@@ -68,7 +68,7 @@ internal static class ResourceRules
     public static void CheckAmount(string name, Quantity amount, FieldPath field, FieldFaults faults)
     {
         CheckNotNegative(amount, field, faults);
-        if (!amount.IsWhole && (Counted.Contains(name) || IsExtended(name)))
+        if (!amount.IsWhole && (ObjectCountNames.Contains(name) || IsExtended(name)))
         {
             faults.Invalid(field, amount, "must be an integer");
         }
@@ -158,9 +158,9 @@ internal static class ResourceRules
 
     private static bool IsMultiple(Quantity amount, string pageSize)
     {
-        Quantity most = Quantity.Of(long.MaxValue);
+        Quantity max = Quantity.Of(long.MaxValue);
         return QuantityText.TryParse(pageSize, out Quantity size, out _)
-            && size > default(Quantity) && size.IsWhole && size <= most && amount <= most
+            && size > default(Quantity) && size.IsWhole && size <= max && amount <= max
             && amount.Value % size.Value == 0;
     }
 }

@@ -11,7 +11,7 @@ internal static partial class VolumeSourceRules
     private const int DriverNameLengthMax = 63;
 
     public static void Check(HostPathVolumeSource source, FieldPath field, FieldFaults faults) =>
-        PathRules.CheckSteps(source.Path, field.Child("path"), faults);
+        PathRules.CheckNoBacksteps(source.Path, field.Child("path"), faults);
 
     public static void Check(NFSVolumeSource source, FieldPath field, FieldFaults faults)
     {

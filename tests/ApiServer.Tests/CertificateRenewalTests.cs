@@ -58,7 +58,7 @@ public sealed class CertificateRenewalTests
             files.ServeStore();
             files.PreparePeer(IPAddress.Loopback);
             files.ServeNode(IPAddress.Loopback);
-            files.ReachNodes();
+            files.NodeClientTls();
             files.LoadAdmin();
             files.LoadFrontProxy();
             ServingTls.Load(files, "serving", []);
@@ -71,7 +71,7 @@ public sealed class CertificateRenewalTests
     {
         var clock = new LateClock { Behind = TimeSpan.FromDays(3640) };
         using var files = new CertificateFiles(directory, clock);
-        KeptCertificate kept = files.LoadFrontProxy();
+        RotatingCertificate kept = files.LoadFrontProxy();
         clock.Behind = TimeSpan.Zero;
         Assert.That(files.Renew(), Has.One.Contains("ends with its authority"));
         Assert.That(kept.Current.NotAfter, Is.EqualTo(files.FrontProxies.Certificate.NotAfter));

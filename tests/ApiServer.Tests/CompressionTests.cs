@@ -22,7 +22,8 @@ public sealed class CompressionTests
     [TestCase(Large, "gzip", null, false)]
     public void Pays_Answer_WhenLargeAndFarAndWanted(int length, string accepted, string? client, bool expected) =>
         Assert.That(
-            Compression.Pays(length, accepted, client is null ? null : IPAddress.Parse(client)), Is.EqualTo(expected));
+            Compression.ShouldCompress(length, accepted, client is null ? null : IPAddress.Parse(client)),
+            Is.EqualTo(expected));
 
     [Test]
     public async Task Send_LargeAnswerToFarClient_IsCompressedAndWhole()

@@ -49,14 +49,14 @@ public sealed class InFlightTests
         List<int> seconds = [];
         places.TryTake();
         places.TryTake();
-        places.GiveBack();
+        places.Release();
         places.EndSecond();
-        seconds.Add(places.RecentMost);
-        places.GiveBack();
+        seconds.Add(places.RecentPeak);
+        places.Release();
         places.EndSecond();
-        seconds.Add(places.RecentMost);
+        seconds.Add(places.RecentPeak);
         places.EndSecond();
-        seconds.Add(places.RecentMost);
+        seconds.Add(places.RecentPeak);
         Assert.That(seconds, Is.EqualTo((int[])[2, 1, 0]));
     }
 

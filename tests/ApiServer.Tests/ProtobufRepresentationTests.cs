@@ -69,7 +69,7 @@ public sealed class ProtobufRepresentationTests
         var representation = new ProtobufRepresentation(
             isMetadata ? new MetadataMessages("meta.k8s.io/v1") : new ObjectMessages())
         {
-            Instead = json,
+            Fallback = json,
             ListBytesMax = 10,
         };
         var output = new PooledBuffer();
@@ -125,7 +125,7 @@ public sealed class ProtobufRepresentationTests
         representation.BeginList(output, First.Kind);
         representation.WriteItem(output, First);
         representation.WriteItem(output, Second);
-        representation.EndList(output, new ListFacts(new Revision(9)) { Continue = "more" });
+        representation.EndList(output, new ListMetadata(new Revision(9)) { Continue = "more" });
     }
 
     private static (ListMeta Metadata, List<string> Items) ReadList(

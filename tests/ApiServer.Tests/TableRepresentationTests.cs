@@ -19,7 +19,7 @@ public sealed class TableRepresentationTests
             representation.BeginList(output, Settings.Kind);
             representation.WriteItem(output, Settings);
             representation.WriteItem(output, Settings);
-            representation.EndList(output, new ListFacts(new Revision(9)) { Continue = "more", Remaining = 3 });
+            representation.EndList(output, new ListMetadata(new Revision(9)) { Continue = "more", Remaining = 3 });
         });
         Assert.Multiple(() =>
         {
@@ -95,7 +95,7 @@ public sealed class TableRepresentationTests
         {
             representation.BeginList(output, Settings.Kind);
             representation.WriteItem(output, Settings);
-            representation.EndList(output, new ListFacts(new Revision(9)));
+            representation.EndList(output, new ListMetadata(new Revision(9)));
         });
         Assert.That(JsonNode.DeepEquals(list, JsonNode.Parse("""
             {"kind":"PartialObjectMetadataList","apiVersion":"meta.k8s.io/v1","metadata":{"resourceVersion":"9"},

@@ -17,7 +17,7 @@ public sealed class SetClockTests
         DateTimeOffset stored = Samples.Now.AddSeconds(-5);
         var first = new Moment(Samples.Now, TimeSpan.Zero);
         first.Since(stored);
-        var second = new Moment(Samples.Now.AddHours(hours), TimeSpan.FromSeconds(2), first.Asked);
+        var second = new Moment(Samples.Now.AddHours(hours), TimeSpan.FromSeconds(2), first.Queried);
         Assert.That(second.Since(stored), Is.EqualTo(TimeSpan.FromSeconds(7)));
     }
 

@@ -45,7 +45,7 @@ public sealed class SilentServerTests
         Assert.That(
             async () => await endpoint.Invoker.AsyncUnaryCall(wait, null, brief, []), Throws.TypeOf<RpcException>());
         time.Shift = TimeSpan.FromSeconds(6);
-        Assert.That(() => endpoint.IsPassedOver, Is.False.After(30_000, 10));
+        Assert.That(() => endpoint.IsSkipped, Is.False.After(30_000, 10));
     }
 
     private sealed class ShiftedTime : TimeProvider

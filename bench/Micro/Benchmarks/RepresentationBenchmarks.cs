@@ -55,7 +55,7 @@ public class RepresentationBenchmarks
             representation.WriteItem(_output, pod);
         }
 
-        representation.EndList(_output, new ListFacts(new Revision(2000)));
+        representation.EndList(_output, new ListMetadata(new Revision(2000)));
         return _output.Length;
     }
 }

@@ -42,7 +42,7 @@ internal sealed class KeelsonLog : IDisposable
         }
 
         _batch.Finish(++_index);
-        if (!_appender.HasRoom(_batch.Length))
+        if (!_appender.HasSpace(_batch.Length))
         {
             RunSegmentWork();
         }

@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Access;
 /// <summary>Authenticates and authorizes requests, before their bodies are read.</summary>
 internal sealed class AccessControl : IAsyncDisposable
 {
-    private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
     private readonly PolicyView _policy;
     private readonly Authentication _authentication;
@@ -44,8 +44,8 @@ internal sealed class AccessControl : IAsyncDisposable
     /// <exception cref="IOException">The store does not answer.</exception>
     public async Task StartAsync()
     {
-        using var late = new CancellationTokenSource(StartMax, _time);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, late.Token);
+        using var timeout = new CancellationTokenSource(StartTimeout, _time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, timeout.Token);
         try
         {
             await _policy.WaitAsync(limit.Token);
@@ -84,11 +84,11 @@ internal sealed class AccessControl : IAsyncDisposable
 
     private ValueTask<StatusError?> CheckAsync(
         AccessRequest request, AuditNotes? audit, CancellationToken cancellation) =>
-        audit is null && _authorizer.DecideAtOnce(request) is { IsAllowed: true }
+        audit is null && _authorizer.DecideSync(request) is { IsAllowed: true }
             ? default
-            : CheckAtLengthAsync(request, audit, cancellation);
+            : CheckSlowAsync(request, audit, cancellation);
 
-    private async ValueTask<StatusError?> CheckAtLengthAsync(
+    private async ValueTask<StatusError?> CheckSlowAsync(
         AccessRequest request, AuditNotes? audit, CancellationToken cancellation)
     {
         AccessDecision decision = await _authorizer.DecideAsync(request, cancellation);

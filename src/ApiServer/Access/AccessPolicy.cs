@@ -20,10 +20,10 @@ internal sealed record AccessPolicy(RoleSet Roles, GrantIndex Grants)
         _ => throw new ArgumentException($"{value.Kind} grants nothing", nameof(value)),
     };
 
-    public AccessPolicy Without(KindDescription kind, string space, string name) =>
+    public AccessPolicy Without(KindDescription kind, string ns, string name) =>
         kind == ClusterRole.Definition ? this with { Roles = Roles.WithoutClusterRole(name) }
-        : kind == Role.Definition ? this with { Roles = Roles.WithoutRole(space, name) }
-        : this with { Grants = Grants.Without(space, name) };
+        : kind == Role.Definition ? this with { Roles = Roles.WithoutRole(ns, name) }
+        : this with { Grants = Grants.Without(ns, name) };
 
     public AccessDecision Decide(AccessRequest request)
     {
@@ -51,13 +51,13 @@ internal sealed record AccessPolicy(RoleSet Roles, GrantIndex Grants)
 
     /// <summary>All rules that apply to a user.</summary>
     /// <param name="user">The user.</param>
-    /// <param name="space">Rules of this namespace are included; empty for cluster-wide rules only.</param>
+    /// <param name="ns">Rules of this namespace are included; empty for cluster-wide rules only.</param>
     /// <param name="faults">Why the result may be incomplete; usually empty.</param>
-    public IReadOnlyList<PolicyRule> RulesOf(UserInfo user, string space, out string faults)
+    public IReadOnlyList<PolicyRule> RulesOf(UserInfo user, string ns, out string faults)
     {
         List<PolicyRule> found = [];
         List<string> missing = [];
-        foreach (Grant grant in Grants.Find(user, space).Distinct())
+        foreach (Grant grant in Grants.Find(user, ns).Distinct())
         {
             if (Roles.Find(grant.Role, grant.Namespace) is { } rules)
             {

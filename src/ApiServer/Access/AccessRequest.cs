@@ -57,8 +57,8 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
         Subresource = info.Subresource.Split('/')[0],
         Namespace = info.Namespace,
         Name = info.Name,
-        FieldSelector = Selects(info) ? info.FieldSelector : "",
-        LabelSelector = Selects(info) ? labels : "",
+        FieldSelector = UsesSelectors(info) ? info.FieldSelector : "",
+        LabelSelector = UsesSelectors(info) ? labels : "",
         Path = info.Path,
     };
 
@@ -78,7 +78,7 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
         : Refuse(decision.Fault);
 
     /// <summary>Other verbs ignore selectors, so these must not narrow the question.</summary>
-    private static bool Selects(RequestInfo info) => info.Verb is "list" or "watch" or "deletecollection";
+    private static bool UsesSelectors(RequestInfo info) => info.Verb is "list" or "watch" or "deletecollection";
 
     private string Explain()
     {

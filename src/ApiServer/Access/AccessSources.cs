@@ -31,16 +31,16 @@ internal sealed class AccessSources(AccessOptions options, Authority users, Time
 
     /// <summary>Follows their files and keys until the server stops.</summary>
     public Task RunAsync(CancellationToken stop) => Task.WhenAll(
-        Issuers is null ? Task.CompletedTask : RepeatAsync(Issuers.LookAsync, stop),
-        Authorizers is null ? Task.CompletedTask : RepeatAsync(Authorizers.LookAsync, stop));
+        Issuers is null ? Task.CompletedTask : RepeatAsync(Issuers.PollAsync, stop),
+        Authorizers is null ? Task.CompletedTask : RepeatAsync(Authorizers.PollAsync, stop));
 
-    private async Task RepeatAsync(Func<Task> look, CancellationToken stop)
+    private async Task RepeatAsync(Func<Task> poll, CancellationToken stop)
     {
         try
         {
             while (true)
             {
-                await look().WaitAsync(stop);
+                await poll().WaitAsync(stop);
                 await Task.Delay(Interval, time, stop);
             }
         }

@@ -8,8 +8,8 @@ namespace Keelson.ApiServer.Access;
 /// question share one lookup (apiserver, pkg/authentication/token/cache).
 /// </summary>
 /// <param name="time">The clock.</param>
-/// <param name="terms">Whether an answer is a yes, and how long it holds.</param>
-internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, TimeSpan Life)> terms)
+/// <param name="classify">Whether an answer is a yes, and how long it holds.</param>
+internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, TimeSpan Life)> classify)
 {
     /// <summary>
     /// Upstream's size, for each of the two caches. Anyone can cause refusals, so they must not evict accepted answers.
@@ -40,7 +40,7 @@ internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
 
         if (_shared.Count >= SharedMax)
         {
-            return Keep(key, await ask(cancellation));
+            return Store(key, await ask(cancellation));
         }
 
         var own = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -54,13 +54,13 @@ internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
     }
 
     private Entry? Find(ConcurrentDictionary<string, Entry> answers, string key) =>
-        answers.TryGetValue(key, out Entry? entry) && time.GetElapsedTime(entry.At) < entry.Life ? entry : null;
+        answers.TryGetValue(key, out Entry? entry) && time.GetElapsedTime(entry.At) < entry.Ttl ? entry : null;
 
     private async Task ShareAsync(string key, TaskCompletionSource<T> waiting, Func<CancellationToken, Task<T>> ask)
     {
         try
         {
-            T answer = Keep(key, await ask(CancellationToken.None));
+            T answer = Store(key, await ask(CancellationToken.None));
             _shared.TryRemove(key, out _);
             waiting.SetResult(answer);
         }
@@ -71,10 +71,10 @@ internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
         }
     }
 
-    private T Keep(string key, T answer)
+    private T Store(string key, T answer)
     {
-        (bool isYes, TimeSpan life) = terms(answer);
-        if (life > TimeSpan.Zero)
+        (bool isYes, TimeSpan ttl) = classify(answer);
+        if (ttl > TimeSpan.Zero)
         {
             ConcurrentDictionary<string, Entry> answers = isYes ? _accepted : _refused;
             if (answers.Count >= AnswersMax)
@@ -82,11 +82,11 @@ internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
                 answers.Clear();
             }
 
-            answers[key] = new Entry(answer, time.GetTimestamp(), life);
+            answers[key] = new Entry(answer, time.GetTimestamp(), ttl);
         }
 
         return answer;
     }
 
-    private sealed record Entry(T Answer, long At, TimeSpan Life);
+    private sealed record Entry(T Answer, long At, TimeSpan Ttl);
 }

@@ -81,7 +81,7 @@ internal sealed class Authentication(
     /// </summary>
     private static string? TakeWebSocketToken(HttpContext http)
     {
-        if (http.Request.Headers.SecWebSocketProtocol.Count == 0 || !WebSocketHandshake.IsAsked(http))
+        if (http.Request.Headers.SecWebSocketProtocol.Count == 0 || !WebSocketHandshake.IsRequested(http))
         {
             return null;
         }

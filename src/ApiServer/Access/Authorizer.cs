@@ -10,17 +10,17 @@ namespace Keelson.ApiServer.Access;
 /// </summary>
 internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes, AuthorizerChain? chain)
 {
-    private static readonly AuthorizerStep[] Usual = [new(AuthorizerStep.Node), new(AuthorizerStep.Rbac)];
+    private static readonly AuthorizerStep[] DefaultSteps = [new(AuthorizerStep.Node), new(AuthorizerStep.Rbac)];
 
     public NodeAuthorizer Nodes => nodes;
 
-    public IReadOnlyList<AuthorizerStep> Steps => chain?.Steps ?? Usual;
+    public IReadOnlyList<AuthorizerStep> Steps => chain?.Steps ?? DefaultSteps;
 
     public ValueTask<AccessDecision> DecideAsync(AccessRequest request, CancellationToken cancellation) =>
-        DecideAtOnce(request) is { } decision ? new(decision) : AskInTurnAsync(request, cancellation);
+        DecideSync(request) is { } decision ? new(decision) : RunChainAsync(request, cancellation);
 
     /// <summary>Null if there is a chain, whose webhooks may have to be waited for.</summary>
-    public AccessDecision? DecideAtOnce(AccessRequest request)
+    public AccessDecision? DecideSync(AccessRequest request)
     {
         if (request.User.IsMember(UserInfo.Masters))
         {
@@ -37,7 +37,7 @@ internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes, Authoriz
     }
 
     /// <summary>The first that allows or denies decides (apiserver, pkg/authorization/union).</summary>
-    private async ValueTask<AccessDecision> AskInTurnAsync(AccessRequest request, CancellationToken cancellation)
+    private async ValueTask<AccessDecision> RunChainAsync(AccessRequest request, CancellationToken cancellation)
     {
         var decision = new AccessDecision(false, "");
         foreach (AuthorizerStep step in Steps)

@@ -23,9 +23,9 @@ internal sealed class BootstrapAuthenticator(ObjectReader objects, IReadOnlyList
         }
 
         ApiResult<KubernetesObject> found = await objects.ReadAsync(
-            Secret.Definition, BootstrapToken.Space, BootstrapToken.NamePrefix + id, cancellation);
+            Secret.Definition, BootstrapToken.SystemNamespace, BootstrapToken.NamePrefix + id, cancellation);
         BootstrapToken? known = found.IsOK ? new BootstrapToken((Secret)found.Value) : null;
-        return known is { Groups: { } groups } && known.IsGoodFor("authentication", time.GetUtcNow())
+        return known is { Groups: { } groups } && known.IsValidFor("authentication", time.GetUtcNow())
             && CryptographicOperations.FixedTimeEquals(
                 Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes($"{id}.{known.Key}"))
             ? new TokenAnswer(KnownUser.Of($"system:bootstrap:{id}", groups).User) { Audiences = common }

@@ -24,9 +24,9 @@ internal sealed class CertificateAdmission(Func<Authorizer> authorizer) : IAdmis
         string? fault = (request.Before, request.Write.Subresource) switch
         {
             (null, _) when value.Spec.SignerName == ClientSigner => FindFault(SigningRequest.Read(value.Spec.Request)),
-            (CertificateSigningRequest before, "approval") => await DemandAsync(request.Write, "approve", before),
+            (CertificateSigningRequest before, "approval") => await AuthorizeAsync(request.Write, "approve", before),
             (CertificateSigningRequest before, "status") when !value.Status.DeepEquals(before.Status) =>
-                await DemandAsync(request.Write, "sign", before),
+                await AuthorizeAsync(request.Write, "sign", before),
             _ => null,
         };
         return fault is null ? null : request.Forbid(fault);
@@ -39,7 +39,7 @@ internal sealed class CertificateAdmission(Func<Authorizer> authorizer) : IAdmis
         : null;
 
     /// <summary>A right for "example.com/*" is one for all signers of that domain.</summary>
-    private async ValueTask<string?> DemandAsync(WriteRequest write, string verb, CertificateSigningRequest request)
+    private async ValueTask<string?> AuthorizeAsync(WriteRequest write, string verb, CertificateSigningRequest request)
     {
         string signer = request.Spec.SignerName;
         var question = new AccessRequest(write.User, verb)

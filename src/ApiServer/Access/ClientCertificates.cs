@@ -23,21 +23,21 @@ internal sealed class ClientCertificates(Authority authority, TimeProvider time)
     /// <summary>Null if the certificate is not valid here, or has expired.</summary>
     public UserInfo? Identify(X509Certificate2 certificate)
     {
-        Verdict verdict = _known.GetValue(certificate, Judge);
-        return verdict.User is not null && time.GetUtcNow() < verdict.End ? verdict.User : null;
+        Verdict verdict = _known.GetValue(certificate, Verify);
+        return verdict.User is not null && time.GetUtcNow() < verdict.Expiry ? verdict.User : null;
     }
 
-    private Verdict Judge(X509Certificate2 certificate)
+    private Verdict Verify(X509Certificate2 certificate)
     {
         try
         {
             return authority.HasSigned(certificate, Authority.ClientAuthentication, time.GetUtcNow())
                 ? new Verdict(ToUser(certificate), new DateTimeOffset(certificate.NotAfter))
-                : Verdict.Nobody;
+                : Verdict.Rejected;
         }
         catch (AsnContentException)
         {
-            return Verdict.Nobody;
+            return Verdict.Rejected;
         }
     }
 
@@ -51,8 +51,8 @@ internal sealed class ClientCertificates(Authority authority, TimeProvider time)
         };
     }
 
-    private sealed record Verdict(UserInfo? User, DateTimeOffset End)
+    private sealed record Verdict(UserInfo? User, DateTimeOffset Expiry)
     {
-        public static readonly Verdict Nobody = new(null, default);
+        public static readonly Verdict Rejected = new(null, default);
     }
 }

@@ -22,9 +22,9 @@ internal sealed class CreateOnUpdate(Func<Authorizer> authorizer) : IAdmissionPl
         var question = new AccessRequest(write.User, "create")
         {
             IsResource = true,
-            Group = write.Asked.Group,
-            Version = write.Asked.Version,
-            Resource = write.Asked.Plural,
+            Group = write.PathKind.Group,
+            Version = write.PathKind.Version,
+            Resource = write.PathKind.Plural,
             Namespace = write.Namespace,
             Name = write.Name,
         };

@@ -30,16 +30,16 @@ internal sealed class GrantIndex
             var key = (grant.Namespace, subject);
             ImmutableList<Grant> held = bySubject.GetValueOrDefault(key, []);
             // Sorted by name, so that the binding named as the reason does not depend on the order of writes.
-            int place = held.FindIndex(other => string.CompareOrdinal(other.Name, grant.Name) > 0);
-            bySubject = bySubject.SetItem(key, held.Insert(place < 0 ? held.Count : place, grant));
+            int position = held.FindIndex(other => string.CompareOrdinal(other.Name, grant.Name) > 0);
+            bySubject = bySubject.SetItem(key, held.Insert(position < 0 ? held.Count : position, grant));
         }
 
         return new GrantIndex(others._grants.Add((grant.Namespace, grant.Name), grant), bySubject);
     }
 
-    public GrantIndex Without(string space, string name)
+    public GrantIndex Without(string ns, string name)
     {
-        if (!_grants.TryGetValue((space, name), out Grant? old))
+        if (!_grants.TryGetValue((ns, name), out Grant? old))
         {
             return this;
         }
@@ -47,12 +47,12 @@ internal sealed class GrantIndex
         var bySubject = _bySubject;
         foreach (GrantSubject subject in SubjectsOf(old))
         {
-            var key = (space, subject);
+            var key = (ns, subject);
             ImmutableList<Grant> left = bySubject[key].Remove(old);
             bySubject = left.IsEmpty ? bySubject.Remove(key) : bySubject.SetItem(key, left);
         }
 
-        return new GrantIndex(_grants.Remove((space, name)), bySubject);
+        return new GrantIndex(_grants.Remove((ns, name)), bySubject);
     }
 
     /// <summary>
@@ -60,12 +60,12 @@ internal sealed class GrantIndex
     /// returned twice.
     /// </summary>
     /// <param name="user">The user.</param>
-    /// <param name="space">Empty for cluster-wide bindings only.</param>
-    public IEnumerable<Grant> Find(UserInfo user, string space)
+    /// <param name="ns">Empty for cluster-wide bindings only.</param>
+    public IEnumerable<Grant> Find(UserInfo user, string ns)
     {
-        for (int round = 0; round < (space.Length == 0 ? 1 : 2); round++)
+        for (int round = 0; round < (ns.Length == 0 ? 1 : 2); round++)
         {
-            string where = round == 0 ? "" : space;
+            string where = round == 0 ? "" : ns;
             for (int index = -1; index < user.Groups.Count; index++)
             {
                 var subject =

@@ -8,16 +8,16 @@ internal readonly record struct GrantSubject(bool IsGroup, string Name)
 {
     /// <summary>Null if the subject is invalid.</summary>
     /// <param name="subject">As written in the binding.</param>
-    /// <param name="space">The binding's namespace, the default for service accounts.</param>
-    public static GrantSubject? Of(Subject subject, string space)
+    /// <param name="ns">The binding's namespace, the default for service accounts.</param>
+    public static GrantSubject? Of(Subject subject, string ns)
     {
-        string home = subject.Namespace.Length > 0 ? subject.Namespace : space;
+        string accountNs = subject.Namespace.Length > 0 ? subject.Namespace : ns;
         return subject.Kind switch
         {
             "User" => new GrantSubject(false, subject.Name),
             "Group" => new GrantSubject(true, subject.Name),
-            "ServiceAccount" when home.Length > 0 =>
-                new GrantSubject(false, ServiceAccountName.Of(home, subject.Name)),
+            "ServiceAccount" when accountNs.Length > 0 =>
+                new GrantSubject(false, ServiceAccountName.Of(accountNs, subject.Name)),
             _ => null,
         };
     }

@@ -23,10 +23,10 @@ internal sealed class Impersonation(Authorizer authorizer)
     public ValueTask<ApiResult<UserInfo>> ApplyAsync(
         UserInfo user, IHeaderDictionary headers, CancellationToken cancellation) =>
         headers.Any(static header => header.Key.StartsWith(AnyHeader, StringComparison.OrdinalIgnoreCase))
-            ? ApplySomeAsync(user, headers, cancellation)
+            ? ApplyCoreAsync(user, headers, cancellation)
             : new(user);
 
-    private async ValueTask<ApiResult<UserInfo>> ApplySomeAsync(
+    private async ValueTask<ApiResult<UserInfo>> ApplyCoreAsync(
         UserInfo user, IHeaderDictionary headers, CancellationToken cancellation)
     {
         string name = headers[UserHeader].ToString();
@@ -42,11 +42,11 @@ internal sealed class Impersonation(Authorizer authorizer)
 
         IEnumerable<AccessRequest> questions =
         [
-            AskForUser(user, name),
-            .. groups.Select(group => Ask(user, "", "groups", group)),
+            RequestForUser(user, name),
+            .. groups.Select(group => RequestFor(user, "", "groups", group)),
             .. from pair in extra from value in pair.Value
-               select Ask(user, IdentityGroup, "userextras", value) with { Subresource = pair.Key },
-            .. uid.Length == 0 ? Array.Empty<AccessRequest>() : [Ask(user, IdentityGroup, "uids", uid)],
+               select RequestFor(user, IdentityGroup, "userextras", value) with { Subresource = pair.Key },
+            .. uid.Length == 0 ? Array.Empty<AccessRequest>() : [RequestFor(user, IdentityGroup, "uids", uid)],
         ];
         foreach (AccessRequest question in questions)
         {
@@ -59,7 +59,7 @@ internal sealed class Impersonation(Authorizer authorizer)
         return new UserInfo(name, Complete(name, groups)) { Uid = uid, Extra = extra };
     }
 
-    private static AccessRequest Ask(UserInfo user, string group, string resource, string name) =>
+    private static AccessRequest RequestFor(UserInfo user, string group, string resource, string name) =>
         new(user, "impersonate")
         {
             IsResource = true,
@@ -69,10 +69,10 @@ internal sealed class Impersonation(Authorizer authorizer)
             Name = name,
         };
 
-    private static AccessRequest AskForUser(UserInfo user, string name) =>
-        ServiceAccountName.TrySplit(name, out string space, out string account)
-            ? Ask(user, "", "serviceaccounts", account) with { Namespace = space }
-            : Ask(user, "", "users", name);
+    private static AccessRequest RequestForUser(UserInfo user, string name) =>
+        ServiceAccountName.TrySplit(name, out string ns, out string account)
+            ? RequestFor(user, "", "serviceaccounts", account) with { Namespace = ns }
+            : RequestFor(user, "", "users", name);
 
     /// <summary>
     /// Adds the groups that every such user has. Those of a service account are added only if the request names no
@@ -80,8 +80,8 @@ internal sealed class Impersonation(Authorizer authorizer)
     /// </summary>
     private static List<string> Complete(string name, List<string> groups)
     {
-        List<string> all = groups.Count == 0 && ServiceAccountName.TrySplit(name, out string space, out _)
-            ? [ServiceAccountName.Group, ServiceAccountName.GroupOf(space)]
+        List<string> all = groups.Count == 0 && ServiceAccountName.TrySplit(name, out string ns, out _)
+            ? [ServiceAccountName.Group, ServiceAccountName.GroupOf(ns)]
             : [.. groups.Distinct()];
         if (!all.Contains(UserInfo.Authenticated) && !all.Contains(UserInfo.Unauthenticated))
         {

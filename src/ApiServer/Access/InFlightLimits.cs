@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Access;
 /// </summary>
 internal sealed class InFlightLimits(int readsMax, int writesMax)
 {
-    private static readonly string[] LastingParts = ["attach", "exec", "log", "portforward", "proxy"];
+    private static readonly string[] LongRunningSubresources = ["attach", "exec", "log", "portforward", "proxy"];
 
     /// <summary>
     /// Counts responses that are buffered before they are sent. While its memory is used up, reads are refused.
@@ -26,23 +26,23 @@ internal sealed class InFlightLimits(int readsMax, int writesMax)
     /// <summary>Takes a slot, which is released when the result is disposed of.</summary>
     /// <param name="info">The request.</param>
     /// <param name="user">Who it is made for.</param>
-    /// <param name="isModest">
+    /// <param name="isLightFlow">
     /// The client has few other requests in flight. It may get single objects even when others have used up the memory.
     /// </param>
-    public InFlightSlot Enter(RequestInfo info, UserInfo user, bool isModest = false)
+    public InFlightSlot Enter(RequestInfo info, UserInfo user, bool isLightFlow = false)
     {
         if (IsLongRunning(info) || IsProbe(info))
         {
             return new InFlightSlot(IsRefused: false, null);
         }
 
-        InFlightSlots places = info.Verb is "get" or "list" ? Reads : Writes;
-        if (places == Reads && Unsent is { Free: <= 0 } && !(isModest && info.Verb == "get"))
+        InFlightSlots slots = info.Verb is "get" or "list" ? Reads : Writes;
+        if (slots == Reads && Unsent is { Free: <= 0 } && !(isLightFlow && info.Verb == "get"))
         {
             return new InFlightSlot(IsRefused: true, null);
         }
 
-        return places.TryTake() ? new InFlightSlot(IsRefused: false, places)
+        return slots.TryTake() ? new InFlightSlot(IsRefused: false, slots)
             : new InFlightSlot(IsRefused: !user.IsMember(UserInfo.Masters), null);
     }
 
@@ -66,7 +66,7 @@ internal sealed class InFlightLimits(int readsMax, int writesMax)
 
     /// <summary>Runs until the client or the server ends it.</summary>
     public static bool IsLongRunning(RequestInfo info) =>
-        info.Verb == "watch" || (info.IsResource && LastingParts.Contains(info.Subresource.Split('/')[0]));
+        info.Verb == "watch" || (info.IsResource && LongRunningSubresources.Contains(info.Subresource.Split('/')[0]));
 
     /// <summary>An overloaded server is healthy, and must not be restarted because a probe was refused.</summary>
     private static bool IsProbe(RequestInfo info) => !info.IsResource && HealthPaths.IsProbe(info.Path);

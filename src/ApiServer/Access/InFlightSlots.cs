@@ -4,34 +4,34 @@ namespace Keelson.ApiServer.Access;
 internal sealed class InFlightSlots(int max)
 {
     private int _taken;
-    private int _most;
-    private int _recentMost;
+    private int _peak;
+    private int _recentPeak;
 
     /// <summary>The maximum during the last full second.</summary>
-    public int RecentMost => Volatile.Read(ref _recentMost);
+    public int RecentPeak => Volatile.Read(ref _recentPeak);
 
     public bool TryTake()
     {
         int taken = Interlocked.Increment(ref _taken);
         if (taken > max)
         {
-            GiveBack();
+            Release();
             return false;
         }
 
-        int most = Volatile.Read(ref _most);
-        while (taken > most)
+        int peak = Volatile.Read(ref _peak);
+        while (taken > peak)
         {
-            int seen = Interlocked.CompareExchange(ref _most, taken, most);
-            most = seen == most ? taken : seen;
+            int seen = Interlocked.CompareExchange(ref _peak, taken, peak);
+            peak = seen == peak ? taken : seen;
         }
 
         return true;
     }
 
-    public void GiveBack() => Interlocked.Decrement(ref _taken);
+    public void Release() => Interlocked.Decrement(ref _taken);
 
     /// <summary>Called every second.</summary>
     public void EndSecond() =>
-        Volatile.Write(ref _recentMost, Interlocked.Exchange(ref _most, Volatile.Read(ref _taken)));
+        Volatile.Write(ref _recentPeak, Interlocked.Exchange(ref _peak, Volatile.Read(ref _taken)));
 }

@@ -10,8 +10,8 @@ internal sealed record KnownUser(UserInfo User)
         name,
         [
             .. groups,
-            .. ServiceAccountName.TrySplit(name, out string space, out _)
-                ? new[] { ServiceAccountName.Group, ServiceAccountName.GroupOf(space) }
+            .. ServiceAccountName.TrySplit(name, out string ns, out _)
+                ? new[] { ServiceAccountName.Group, ServiceAccountName.GroupOf(ns) }
                 : [],
             UserInfo.Authenticated,
         ]));

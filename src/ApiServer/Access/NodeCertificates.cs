@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Access;
 public sealed class NodeCertificates : IDisposable
 {
     /// <summary>Longer than any agent runs: the key is in no file, and ends with the process.</summary>
-    private const int LifeYears = 100;
+    private const int ValidityYears = 100;
 
     private readonly Func<SslStreamCertificateContext> _own;
     private readonly Authority[] _authorities;
@@ -47,7 +47,7 @@ public sealed class NodeCertificates : IDisposable
     /// <param name="time">The clock.</param>
     public static NodeCertificates Of(CertificateFiles files, IPAddress address, TimeProvider time)
     {
-        KeptCertificate own = files.LoadNode(address);
+        RotatingCertificate own = files.LoadNode(address);
         X509Certificate2 callers = X509CertificateLoader.LoadCertificate(files.NodeClients.Certificate.RawData);
         return new NodeCertificates(() => own.Context, [Authority.Of(callers)], time);
     }
@@ -68,7 +68,7 @@ public sealed class NodeCertificates : IDisposable
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(
             new X509EnhancedKeyUsageExtension([new Oid(Authority.ServerAuthentication)], critical: false));
-        X509Certificate2 own = request.CreateSelfSigned(now.AddHours(-1), now.AddYears(LifeYears));
+        X509Certificate2 own = request.CreateSelfSigned(now.AddHours(-1), now.AddYears(ValidityYears));
         var context = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true);
         return new NodeCertificates(() => context, Read(authorities), time);
     }
@@ -78,7 +78,7 @@ public sealed class NodeCertificates : IDisposable
     {
         ServerCertificateContext = _own(),
         ClientCertificateRequired = true,
-        RemoteCertificateValidationCallback = static (_, shown, _, _) => shown is null or X509Certificate2,
+        RemoteCertificateValidationCallback = static (_, presented, _, _) => presented is null or X509Certificate2,
     };
 
     /// <summary>The user whose certificate it is; null if no known authority has signed it.</summary>

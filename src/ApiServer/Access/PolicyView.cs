@@ -18,7 +18,7 @@ internal sealed class PolicyView(ObjectStorage storage, ServedKinds kinds, TimeP
     : IObjectFollower
 {
     /// <summary>Changes usually arrive within milliseconds.</summary>
-    private static readonly TimeSpan SettleMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ServedKind[] _kinds = [.. kinds.All.Where(kind => Grants(kind.Description))];
     private readonly RevisionWaiters _waiters = new(time);
@@ -43,7 +43,7 @@ internal sealed class PolicyView(ObjectStorage storage, ServedKinds kinds, TimeP
     {
         if (Grants(kind))
         {
-            await _waiters.WaitAsync(revision, () => Reached, SettleMax, CancellationToken.None);
+            await _waiters.WaitAsync(revision, () => Reached, SettleTimeout, CancellationToken.None);
         }
     }
 
@@ -76,17 +76,17 @@ internal sealed class PolicyView(ObjectStorage storage, ServedKinds kinds, TimeP
         return true;
     }
 
-    public void Apply(ServedKind kind, StoreEvent happened)
+    public void Apply(ServedKind kind, StoreEvent storeEvent)
     {
         if (!Grants(kind.Description))
         {
             return;
         }
 
-        KubernetesObject? value = happened.IsDelete ? null : Decode(happened.ObjectOf(kind), happened.KeyText);
+        KubernetesObject? value = storeEvent.IsDelete ? null : Decode(storeEvent.ObjectOf(kind), storeEvent.KeyText);
         Publish(
-            value is null ? Without(kind.Description, happened.KeyText) : _current.With(value),
-            happened.Revision);
+            value is null ? Without(kind.Description, storeEvent.KeyText) : _current.With(value),
+            storeEvent.Revision);
     }
 
     private static bool Grants(KindDescription kind) => kind.Group == ClusterRole.Definition.Group;

@@ -55,7 +55,7 @@ internal sealed class RequestHeaders
     {
         string name = FirstOf(headers, Options.UsernameHeaders);
         UserInfo? user = name.Length > 0 && certificate is not null
-            && _time.GetUtcNow() < _known.GetValue(certificate, Judge).Value ? ReadUser(name, headers) : null;
+            && _time.GetUtcNow() < _known.GetValue(certificate, Verify).Value ? ReadUser(name, headers) : null;
         string[] all = [.. Options.UsernameHeaders, .. Options.UidHeaders, .. Options.GroupHeaders];
         Array.ForEach([.. all, .. ExtrasOf(headers)], header => headers.Remove(header));
         return user;
@@ -97,7 +97,7 @@ internal sealed class RequestHeaders
             : all;
     }
 
-    private StrongBox<DateTimeOffset> Judge(X509Certificate2 certificate)
+    private StrongBox<DateTimeOffset> Verify(X509Certificate2 certificate)
     {
         var trust = new CertificateTrust(_authorities.Current);
         using var chain = new X509Chain { ChainPolicy = trust.CreatePolicy() };

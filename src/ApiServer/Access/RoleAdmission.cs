@@ -38,9 +38,10 @@ internal sealed class RoleAdmission(PolicyView policy, Func<Authorizer> authoriz
         switch (value)
         {
             case ClusterRole role:
-                bool collects = RoleSet.IsAggregated(role) || (before is ClusterRole old && RoleSet.IsAggregated(old));
-                StatusError? error = await CheckRoleAsync(role, collects ? Everything : role.Rules ?? [], request);
-                return collects && error is not null
+                bool isAggregated = RoleSet.IsAggregated(role)
+                    || (before is ClusterRole old && RoleSet.IsAggregated(old));
+                StatusError? error = await CheckRoleAsync(role, isAggregated ? Everything : role.Rules ?? [], request);
+                return isAggregated && error is not null
                     ? Refuse(role, "must have cluster-admin privileges to use an aggregationRule")
                     : error;
             case Role role:
@@ -73,18 +74,20 @@ internal sealed class RoleAdmission(PolicyView policy, Func<Authorizer> authoriz
 
     private async ValueTask<StatusError?> CheckRoleAsync(
         KubernetesObject role, IReadOnlyList<PolicyRule> rules, WriteRequest request) =>
-        await MayAsync(request, "escalate", role.Kind.Plural, request.Name) ? null : CheckHeld(role, rules, request);
+        await IsAllowedAsync(request, "escalate", role.Kind.Plural, request.Name)
+            ? null
+            : CheckHeld(role, rules, request);
 
     private async ValueTask<StatusError?> CheckBindingAsync(
         KubernetesObject binding, RoleRef role, WriteRequest request)
     {
         string plural = role.Kind == "ClusterRole" ? ClusterRole.Definition.Plural : Role.Definition.Plural;
-        return await MayAsync(request, "bind", plural, role.Name) ? null
+        return await IsAllowedAsync(request, "bind", plural, role.Name) ? null
             : policy.Current.Roles.Find(role, request.Namespace) is { } rules ? CheckHeld(binding, rules, request)
             : StatusErrors.NotFound(binding.Kind, role.Name);
     }
 
-    private async ValueTask<bool> MayAsync(WriteRequest request, string verb, string resource, string name)
+    private async ValueTask<bool> IsAllowedAsync(WriteRequest request, string verb, string resource, string name)
     {
         var question = new AccessRequest(request.User, verb)
         {

@@ -37,16 +37,16 @@ internal sealed class RoleSet
 
     public RoleSet WithoutClusterRole(string name) => new(_clusterRoles.Remove(name), _roles);
 
-    public RoleSet WithoutRole(string space, string name) => new(_clusterRoles, _roles.Remove((space, name)));
+    public RoleSet WithoutRole(string ns, string name) => new(_clusterRoles, _roles.Remove((ns, name)));
 
     /// <summary>The rules of a role; null if it does not exist.</summary>
     /// <param name="role">The reference in a binding.</param>
-    /// <param name="space">The binding's namespace; empty for a cluster role binding.</param>
-    public List<PolicyRule>? Find(RoleRef role, string space)
+    /// <param name="ns">The binding's namespace; empty for a cluster role binding.</param>
+    public List<PolicyRule>? Find(RoleRef role, string ns)
     {
         if (role.Kind == "Role")
         {
-            return _roles.TryGetValue((space, role.Name), out Role? found) ? found.Rules ?? NoRules : null;
+            return _roles.TryGetValue((ns, role.Name), out Role? found) ? found.Rules ?? NoRules : null;
         }
 
         return role.Kind != "ClusterRole" || !_clusterRoles.TryGetValue(role.Name, out ClusterRole? clusterRole) ? null

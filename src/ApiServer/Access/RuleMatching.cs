@@ -31,10 +31,10 @@ internal static class RuleMatching
     /// <summary>A rule is split only if the held rules cover some of it, but not all.</summary>
     private static IEnumerable<PolicyRule> FindMissing(IReadOnlyList<PolicyRule> held, PolicyRule wanted)
     {
-        PolicyRule[] near = [.. held.Where(rule => Covers(rule, wanted, entirely: false))];
-        return near.Length == 0 ? Split(wanted)
-            : Array.Exists(near, rule => Covers(rule, wanted, entirely: true)) ? []
-            : Halve(wanted).SelectMany(half => FindMissing(near, half));
+        PolicyRule[] overlapping = [.. held.Where(rule => Covers(rule, wanted, entirely: false))];
+        return overlapping.Length == 0 ? Split(wanted)
+            : Array.Exists(overlapping, rule => Covers(rule, wanted, entirely: true)) ? []
+            : Halve(wanted).SelectMany(half => FindMissing(overlapping, half));
     }
 
     /// <summary>A rule for both paths and resources is two rules: its groups do not apply to the paths.</summary>

@@ -17,9 +17,9 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
     /// How long a successful authentication is cached, as upstream (pkg/kubeapiserver/authenticator:
     /// TokenSuccessCacheTTL).
     /// </summary>
-    private static readonly TimeSpan KnownFor = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CacheTtl = TimeSpan.FromSeconds(10);
 
-    private const int KnownMax = 10_000;
+    private const int CachedMax = 10_000;
     private const string Extra = "authentication.kubernetes.io/";
 
     private readonly ObjectReader _objects = new(storage);
@@ -37,7 +37,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
 
         string key = $"{string.Join(' ', audiences)} {token}";
         if (_known.TryGetValue(key, out (TokenAnswer Answer, long At) known)
-            && time.GetElapsedTime(known.At) < KnownFor)
+            && time.GetElapsedTime(known.At) < CacheTtl)
         {
             return known.Answer;
         }
@@ -54,7 +54,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
             return answer;
         }
 
-        if (_known.Count >= KnownMax)
+        if (_known.Count >= CachedMax)
         {
             _known.Clear();
         }
@@ -87,10 +87,10 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
     }
 
     private async ValueTask<bool> ExistsAsync(
-        KindDescription kind, string space, NamedUid expected, CancellationToken cancellation)
+        KindDescription kind, string ns, NamedUid expected, CancellationToken cancellation)
     {
         ApiResult<KubernetesObject> found =
-            await _objects.ReadAsync(kind, kind.IsNamespaced ? space : "", expected.Name, cancellation);
+            await _objects.ReadAsync(kind, kind.IsNamespaced ? ns : "", expected.Name, cancellation);
         return found.IsOK && found.Value.Metadata.Uid == expected.Uid;
     }
 

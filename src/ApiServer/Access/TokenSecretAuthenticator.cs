@@ -26,12 +26,12 @@ internal sealed class TokenSecretAuthenticator(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
         if (!audiences.Any(signer.Options.Audiences.Contains)
-            || await signer.VerifyOfSecretAsync(token) is not { Bound: { } bound, Namespace: var space } claims)
+            || await signer.VerifyLegacyAsync(token) is not { Bound: { } bound, Namespace: var ns } claims)
         {
             return null;
         }
 
-        if (await FindAsync(Secret.Definition, space, bound.Name, cancellation) is not Secret secret)
+        if (await FindAsync(Secret.Definition, ns, bound.Name, cancellation) is not Secret secret)
         {
             return Refuse("Token has been invalidated");
         }
@@ -43,15 +43,15 @@ internal sealed class TokenSecretAuthenticator(
         }
 
         (string name, string uid) = claims.Account;
-        if ((await FindAsync(ServiceAccount.Definition, space, name, cancellation))?.Metadata.Uid != uid)
+        if ((await FindAsync(ServiceAccount.Definition, ns, name, cancellation))?.Metadata.Uid != uid)
         {
-            return Refuse($"ServiceAccount {space}/{name} has been deleted");
+            return Refuse($"ServiceAccount {ns}/{name} has been deleted");
         }
 
-        await NoteUseAsync(secret, cancellation);
-        UserInfo user = KnownUser.Of(ServiceAccountName.Of(space, name), []).User with { Uid = uid };
+        await RecordUseAsync(secret, cancellation);
+        UserInfo user = KnownUser.Of(ServiceAccountName.Of(ns, name), []).User with { Uid = uid };
         return secret.Metadata.Labels?.GetValueOrDefault(TokenSecrets.InvalidSinceLabel) is { Length: > 0 }
-            ? Refuse($"the token in secret {space}/{bound.Name} for service account {space}/{name} has been marked "
+            ? Refuse($"the token in secret {ns}/{bound.Name} for service account {ns}/{name} has been marked "
                 + $"invalid. Use another token, or remove the '{TokenSecrets.InvalidSinceLabel}' label from the secret")
             : new TokenAnswer(user) { Audiences = [.. signer.Options.Audiences.Intersect(audiences)] };
     }
@@ -59,8 +59,8 @@ internal sealed class TokenSecretAuthenticator(
     private static TokenAnswer Refuse(string why) => new(User: null) { Fault = why };
 
     private async ValueTask<KubernetesObject?> FindAsync(
-        KindDescription kind, string space, string name, CancellationToken cancellation) =>
-        (await objects.ReadAsync(kind, space, name, cancellation)).Value is { Metadata.DeletionTimestamp: null } found
+        KindDescription kind, string ns, string name, CancellationToken cancellation) =>
+        (await objects.ReadAsync(kind, ns, name, cancellation)).Value is { Metadata.DeletionTimestamp: null } found
             ? found
             : null;
 
@@ -68,7 +68,7 @@ internal sealed class TokenSecretAuthenticator(
     /// A failed write is retried by the next request. Tomorrow's date is accepted too: another server's clock may be
     /// ahead.
     /// </summary>
-    private async ValueTask NoteUseAsync(Secret secret, CancellationToken cancellation)
+    private async ValueTask RecordUseAsync(Secret secret, CancellationToken cancellation)
     {
         DateTimeOffset now = time.GetUtcNow();
         string? noted = secret.Metadata.Labels?.GetValueOrDefault(TokenSecrets.LastUsedLabel);

@@ -42,12 +42,12 @@ internal sealed class AddressBook(ObjectStorage storage, StoredObjects<IPAddress
     /// <param name="address">The name of the object.</param>
     /// <param name="found">What is stored; null for nothing.</param>
     /// <param name="holder">The service that has the address from now on.</param>
-    public ObjectWrite Give(NetworkAddress address, IPAddress? found, string holder) => Change(
+    public ObjectWrite Assign(NetworkAddress address, IPAddress? found, string holder) => Change(
         address.ToString(),
         found,
         found is null ? objects.Stamp(AddressHolders.Create(address, holder)) : AddressHolders.With(found, holder));
 
-    public ObjectWrite Return(IPAddress found, string holder) =>
+    public ObjectWrite Release(IPAddress found, string holder) =>
         Change(found.Metadata.Name, found, AddressHolders.Without(found, holder));
 
     /// <summary>Adds changes of at most two addresses to a transaction.</summary>
@@ -57,13 +57,14 @@ internal sealed class AddressBook(ObjectStorage storage, StoredObjects<IPAddress
         [var only] => write with
         {
             Guards = [.. write.Guards, (PendingKeyOf(only), default)],
-            Further = [.. write.Further, only],
+            ExtraWrites = [.. write.ExtraWrites, only],
         },
         [var first, var second] => Join(
             write with
             {
                 Guards = [.. write.Guards, (second.Key, second.Expected)],
-                Further = [.. write.Further, new(PendingKeyOf(second), default, second.Value.GetValueOrDefault())],
+                ExtraWrites =
+                    [.. write.ExtraWrites, new(PendingKeyOf(second), default, second.Value.GetValueOrDefault())],
             },
             [first]),
         _ => throw new ArgumentException("a service has at most two addresses", nameof(changes)),
@@ -80,13 +81,13 @@ internal sealed class AddressBook(ObjectStorage storage, StoredObjects<IPAddress
         byte[] key = objects.KeyOf("", address);
         while (true)
         {
-            ApiResult<KeyReading> pending = await storage.ReadAsync(PendingKeyOf(address), cancellation);
+            ApiResult<KeyResult> pending = await storage.ReadAsync(PendingKeyOf(address), cancellation);
             if (pending.Value?.Stored is not { } change)
             {
                 return pending.Error;
             }
 
-            ApiResult<KeyReading> current = await storage.ReadAsync(key, cancellation);
+            ApiResult<KeyResult> current = await storage.ReadAsync(key, cancellation);
             if (!current.IsOK)
             {
                 return current.Error;
@@ -96,10 +97,10 @@ internal sealed class AddressBook(ObjectStorage storage, StoredObjects<IPAddress
             ApiResult<WriteOutcome> moved = await storage.WriteAsync(
                 new ObjectWrite(change.Key, change.ModRevision, Value: default)
                 {
-                    Further = [new ObjectWrite(key, current.Value.Stored?.ModRevision ?? default, value)],
+                    ExtraWrites = [new ObjectWrite(key, current.Value.Stored?.ModRevision ?? default, value)],
                 },
                 cancellation);
-            if (moved is not { IsOK: true, Value.Happened: false })
+            if (moved is not { IsOK: true, Value.Succeeded: false })
             {
                 return moved.Error;
             }

@@ -22,7 +22,7 @@ internal static class AddressHolders
     public static string NameOf(Service service) => $"{service.Metadata.Namespace}/{service.Metadata.Name}";
 
     public static (string Space, string Name) Split(string holder) =>
-        holder.Split('/', 2) is [var space, var name] ? (space, name) : ("", holder);
+        holder.Split('/', 2) is [var ns, var name] ? (ns, name) : ("", holder);
 
     public static bool IsMadeByServer(IPAddress value) =>
         value.Metadata.Labels?.GetValueOrDefault(ManagedBy) == Allocator;
@@ -85,7 +85,7 @@ internal static class AddressHolders
 
     private static ParentReference ReferenceTo(string holder)
     {
-        (string space, string name) = Split(holder);
-        return new ParentReference { Resource = "services", Namespace = space, Name = name };
+        (string ns, string name) = Split(holder);
+        return new ParentReference { Resource = "services", Namespace = ns, Name = name };
     }
 }

@@ -19,8 +19,8 @@ internal sealed class AddressProtection(StoredObjects<Service> services) : IAdmi
         string address = value.Metadata.Name;
         foreach (string holder in AddressHolders.Of(value))
         {
-            (string space, string name) = AddressHolders.Split(holder);
-            ApiResult<Found<Service>> found = await services.FindAsync(space, name, cancellation);
+            (string ns, string name) = AddressHolders.Split(holder);
+            ApiResult<Found<Service>> found = await services.FindAsync(ns, name, cancellation);
             if (!found.IsOK)
             {
                 return found.Error;

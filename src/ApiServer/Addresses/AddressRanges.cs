@@ -40,8 +40,8 @@ internal sealed class AddressRanges
         && (address.IsVersion6 || range.Contains(address with { Value = address.Value + 1 })));
 
     /// <summary>Null if all are taken.</summary>
-    public NetworkAddress? Choose(string family, IReadOnlySet<NetworkAddress> taken, int chance) =>
-        Of(family).Select(range => Choose(range, taken, chance)).FirstOrDefault(static found => found is not null);
+    public NetworkAddress? Choose(string family, IReadOnlySet<NetworkAddress> taken, int random) =>
+        Of(family).Select(range => Choose(range, taken, random)).FirstOrDefault(static found => found is not null);
 
     /// <summary>The address at which pods expect the API server; null if there is no such range.</summary>
     public NetworkAddress? FirstOf(string family) =>
@@ -52,11 +52,11 @@ internal sealed class AddressRanges
     private static NetworkAddress At(NetworkRange range, int index) =>
         range.First with { Value = range.First.Value + 1 + (uint)index };
 
-    private static NetworkAddress? Choose(NetworkRange range, IReadOnlySet<NetworkAddress> taken, int chance)
+    private static NetworkAddress? Choose(NetworkRange range, IReadOnlySet<NetworkAddress> taken, int random)
     {
         int size = 1 << Math.Min(range.First.Bits - range.Length, HostBitsMax);
         int count = Math.Max(0, size - (range.First.IsVersion6 ? 1 : 2));
-        int? found = FreeNumbers.OfAddresses(count, size).Choose(chance, index => taken.Contains(At(range, index)));
+        int? found = FreeNumbers.OfAddresses(count, size).Choose(random, index => taken.Contains(At(range, index)));
         return found is null ? null : At(range, found.Value);
     }
 

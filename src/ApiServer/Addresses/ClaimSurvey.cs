@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Addresses;
 /// </summary>
 internal sealed class ClaimSurvey
 {
-    private readonly HashSet<(NetworkAddress Address, string Holder)> _doubtful = [];
+    private readonly HashSet<(NetworkAddress Address, string Holder)> _mismatches = [];
 
     /// <summary>The node ports of all services.</summary>
     public List<int> Ports { get; } = [];
@@ -18,20 +18,20 @@ internal sealed class ClaimSurvey
     public List<string> Incomplete { get; } = [];
 
     /// <summary>Addresses that a service names without a record, and records without such a service.</summary>
-    public IReadOnlyCollection<(NetworkAddress Address, string Holder)> Doubtful => _doubtful;
+    public IReadOnlyCollection<(NetworkAddress Address, string Holder)> Mismatches => _mismatches;
 
-    public void See(Service service)
+    public void Add(Service service)
     {
         string holder = AddressHolders.NameOf(service);
         Ports.AddRange(ServiceClaims.PortsOf(service.Spec));
-        _doubtful.UnionWith(ServiceClaims.AddressesOf(service.Spec).Select(address => (address, holder)));
+        _mismatches.UnionWith(ServiceClaims.AddressesOf(service.Spec).Select(address => (address, holder)));
         if (IsIncomplete(service.Spec))
         {
             Incomplete.Add(holder);
         }
     }
 
-    public void See(IPAddress value)
+    public void Add(IPAddress value)
     {
         if (!NetworkAddress.TryParse(value.Metadata.Name, out NetworkAddress address))
         {
@@ -41,9 +41,9 @@ internal sealed class ClaimSurvey
         foreach (string holder in AddressHolders.Of(value))
         {
             // Users may reserve an address with an object of their own, whatever its parent is.
-            if (!_doubtful.Remove((address, holder)) && AddressHolders.IsMadeByServer(value))
+            if (!_mismatches.Remove((address, holder)) && AddressHolders.IsMadeByServer(value))
             {
-                _doubtful.Add((address, holder));
+                _mismatches.Add((address, holder));
             }
         }
     }
@@ -52,5 +52,6 @@ internal sealed class ClaimSurvey
         && (spec is not { IpFamilies.Count: > 0, IpFamilyPolicy: not null, ClusterIPs.Count: > 0 }
             || (spec.ClusterIP != "None" && spec.ClusterIPs.Count < spec.IpFamilies.Count)
             || (ServiceFields.HasHealthPort(spec) && spec.HealthCheckNodePort == 0)
-            || (NodePortChoice.GetsPortsUnasked(spec) && (spec.Ports ?? []).Exists(static port => port.NodePort == 0)));
+            || (NodePortAllocator.AllocatesPorts(spec)
+                && (spec.Ports ?? []).Exists(static port => port.NodePort == 0)));
 }

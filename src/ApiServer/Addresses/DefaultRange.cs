@@ -26,8 +26,8 @@ internal sealed class DefaultRange(
     }
 
     /// <summary>Creates it if it is missing, and adds the second family if the options have gained one.</summary>
-    public ValueTask<StatusError?> KeepAsync(CancellationToken cancellation) =>
-        objects.KeepAsync("", AddressRanges.DefaultName, Correct, cancellation);
+    public ValueTask<StatusError?> EnsureAsync(CancellationToken cancellation) =>
+        objects.EnsureAsync("", AddressRanges.DefaultName, Correct, cancellation);
 
     private void Correct(ServiceCIDR value)
     {

@@ -19,19 +19,19 @@ internal readonly record struct FreeNumbers(int Count, int Reserved)
     public static FreeNumbers OfPorts(int count) => Of(count, count / 32, 128);
 
     /// <summary>Null if all are taken.</summary>
-    /// <param name="chance">Any number that is not negative.</param>
+    /// <param name="random">Any number that is not negative.</param>
     /// <param name="isTaken">Asked for one number after another.</param>
-    public int? Choose(int chance, Func<int, bool> isTaken) =>
-        Search(Reserved, Count - Reserved, chance, isTaken) ?? Search(0, Reserved, chance, isTaken);
+    public int? Choose(int random, Func<int, bool> isTaken) =>
+        Search(Reserved, Count - Reserved, random, isTaken) ?? Search(0, Reserved, random, isTaken);
 
     private static FreeNumbers Of(int count, int share, int reservedMax) =>
         new(count, count <= ReservedMin ? 0 : Math.Clamp(share, ReservedMin, reservedMax));
 
-    private static int? Search(int first, int count, long chance, Func<int, bool> isTaken)
+    private static int? Search(int first, int count, long random, Func<int, bool> isTaken)
     {
         for (int step = 0; step < count; step++)
         {
-            int number = first + (int)((chance + step) % count);
+            int number = first + (int)((random + step) % count);
             if (!isTaken(number))
             {
                 return number;

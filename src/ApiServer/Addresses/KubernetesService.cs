@@ -19,7 +19,7 @@ internal sealed class KubernetesService(
     StoredObjects<Endpoints> endpoints,
     StoredObjects<EndpointSlice> slices)
 {
-    public const string Space = "default";
+    public const string DefaultNamespace = "default";
     public const string Name = "kubernetes";
 
     private const string PortName = "https";
@@ -27,7 +27,7 @@ internal sealed class KubernetesService(
 
     /// <param name="servers">Newest first. Without any, the endpoints stay as they are.</param>
     /// <param name="cancellation">Ends the wait for the store.</param>
-    public async ValueTask<StatusError?> KeepAsync(IReadOnlyList<IPEndPoint> servers, CancellationToken cancellation)
+    public async ValueTask<StatusError?> EnsureAsync(IReadOnlyList<IPEndPoint> servers, CancellationToken cancellation)
     {
         if (servers is not [var newest, ..])
         {
@@ -40,16 +40,18 @@ internal sealed class KubernetesService(
             .. servers.Where(one => one.Port == newest.Port && one.AddressFamily == newest.AddressFamily)
                 .Select(static one => one.Address.ToString()).Order(StringComparer.Ordinal),
         ];
-        return await KeepServiceAsync(newest.Port, cancellation)
-            ?? await endpoints.KeepAsync(Space, Name, value => Correct(value, addresses, newest.Port), cancellation)
-            ?? await slices.KeepAsync(Space, Name, value => Correct(value, addresses, newest.Port), cancellation);
+        return await EnsureServiceAsync(newest.Port, cancellation)
+            ?? await endpoints.EnsureAsync(
+                DefaultNamespace, Name, value => Correct(value, addresses, newest.Port), cancellation)
+            ?? await slices.EnsureAsync(
+                DefaultNamespace, Name, value => Correct(value, addresses, newest.Port), cancellation);
     }
 
     private static Service Create(int port) => new()
     {
         Metadata = new ObjectMeta
         {
-            Namespace = Space,
+            Namespace = DefaultNamespace,
             Name = Name,
             Labels = new() { ["component"] = "apiserver", ["provider"] = "kubernetes" },
         },
@@ -90,15 +92,15 @@ internal sealed class KubernetesService(
         value.Ports = [new() { Name = PortName, Port = port }];
     }
 
-    private async ValueTask<StatusError?> KeepServiceAsync(int port, CancellationToken cancellation)
+    private async ValueTask<StatusError?> EnsureServiceAsync(int port, CancellationToken cancellation)
     {
-        ApiResult<Found<Service>> found = await services.FindAsync(Space, Name, cancellation);
+        ApiResult<Found<Service>> found = await services.FindAsync(DefaultNamespace, Name, cancellation);
         if (!found.IsOK || (found.Value.Value is { } stored && FindStalePort(stored, port) is null))
         {
             return found.Error;
         }
 
-        var request = new WriteRequest(services.Kind, Space, Name)
+        var request = new WriteRequest(services.Kind, DefaultNamespace, Name)
         {
             User = UserInfo.Server,
             Cancellation = cancellation,

@@ -18,17 +18,17 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     /// <summary>A third of the time to live of a server's lease.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>If the store is unreachable, the server stops without deregistering; its lease then expires.</summary>
-    private static readonly TimeSpan LeavingMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ServiceWriter _writer;
     private readonly AddressBook _book;
     private readonly DefaultRange _range;
-    private readonly EarlierServices _earlier;
-    private readonly LivingServers _servers;
+    private readonly ServiceRepair _repair;
+    private readonly ServerLeases _servers;
     private readonly Func<ObjectWriter, KubernetesService> _createService;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -38,20 +38,21 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         AddressOptions options, IKeyValueStore store, ServedKinds kinds, TimeProvider time, ILogger logger)
     {
         var storage = new ObjectStorage(store, time) { Transformer = options.Transformer };
-        var life = new ObjectLifecycle(time, options.Random);
-        var services = new StoredObjects<Service>(storage, kinds, life);
-        var addresses = new StoredObjects<IPAddress>(storage, kinds, life);
+        var lifecycle = new ObjectLifecycle(time, options.Random);
+        var services = new StoredObjects<Service>(storage, kinds, lifecycle);
+        var addresses = new StoredObjects<IPAddress>(storage, kinds, lifecycle);
         _book = new AddressBook(storage, addresses);
-        _range = new DefaultRange(new(storage, kinds, life), options.Ranges, time, logger);
+        _range = new DefaultRange(new(storage, kinds, lifecycle), options.Ranges, time, logger);
         _writer = new ServiceWriter(storage, _book);
         var allocator = new ServiceAllocator(storage, _book, _range, options.Random) { NodePorts = options.NodePorts };
-        _earlier = new EarlierServices(storage, _book, allocator, _writer, logger)
+        _repair = new ServiceRepair(storage, _book, allocator, _writer, logger)
         {
             Services = services,
             Addresses = addresses,
         };
-        _servers = new LivingServers(store);
-        _createService = writer => new(writer, services, new(storage, kinds, life), new(storage, kinds, life));
+        _servers = new ServerLeases(store);
+        _createService = writer =>
+            new(writer, services, new(storage, kinds, lifecycle), new(storage, kinds, lifecycle));
         _time = time;
         _logger = logger;
         Plugins = [allocator, new AddressProtection(services)];
@@ -66,12 +67,12 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     /// <exception cref="IOException">The store did not answer in time.</exception>
     public async Task StartAsync()
     {
-        using var limit = new CancellationTokenSource(SilenceMax, _time);
+        using var limit = new CancellationTokenSource(ProgressTimeout, _time);
         try
         {
             while (await TryStartAsync(limit) is not null)
             {
-                await Task.Delay(RetryPauses.UntilReady, _time, limit.Token);
+                await Task.Delay(RetryDelays.UntilReady, _time, limit.Token);
             }
         }
         catch (OperationCanceledException exception)
@@ -84,7 +85,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     public async Task AnnounceAsync(IPEndPoint own, ObjectWriter writer)
     {
         KubernetesService service = _createService(writer);
-        await KeepAsync(own, service);
+        await ReconcileAsync(own, service);
         _running = RunAsync(own, service);
     }
 
@@ -97,9 +98,9 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     }
 
     private async ValueTask<StatusError?> TryStartAsync(CancellationTokenSource limit) =>
-        await _range.KeepAsync(limit.Token)
+        await _range.EnsureAsync(limit.Token)
         ?? await _book.FinishAllAsync(limit.Token)
-        ?? await _earlier.AdoptAsync(() => limit.CancelAfter(SilenceMax), limit.Token);
+        ?? await _repair.AdoptAsync(() => limit.CancelAfter(ProgressTimeout), limit.Token);
 
     private async Task RunAsync(IPEndPoint own, KubernetesService service)
     {
@@ -108,31 +109,31 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         {
             while (await timer.WaitForNextTickAsync(_stop.Token))
             {
-                await KeepAsync(own, service);
+                await ReconcileAsync(own, service);
             }
         }
         catch (OperationCanceledException)
         {
             await TryAsync(
                 async limit => (await _servers.LeaveAsync(limit)).Value is { } others
-                    ? await service.KeepAsync(others, limit)
+                    ? await service.EnsureAsync(others, limit)
                     : null,
-                LeavingMax,
+                LeaveTimeout,
                 CancellationToken.None);
         }
     }
 
     /// <summary>Failures are retried in the next interval.</summary>
-    private async Task KeepAsync(IPEndPoint own, KubernetesService service)
+    private async Task ReconcileAsync(IPEndPoint own, KubernetesService service)
     {
         StatusError? error = await TryAsync(
             async limit =>
             {
-                ApiResult<List<IPEndPoint>> living = await _servers.RenewAsync(own, limit);
-                return living.Error
-                    ?? await _range.KeepAsync(limit)
+                ApiResult<List<IPEndPoint>> live = await _servers.RenewAsync(own, limit);
+                return live.Error
+                    ?? await _range.EnsureAsync(limit)
                     ?? await _book.FinishAllAsync(limit)
-                    ?? await service.KeepAsync(living.Value!, limit);
+                    ?? await service.EnsureAsync(live.Value!, limit);
             },
             Interval,
             _stop.Token);

@@ -118,7 +118,9 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
         NetworkAddress? first = family == known.Families[0] ? known.FirstOf(family) : null;
         HashSet<NetworkAddress> taken = first is null ? [] : [first.Value];
         NetworkAddress? next =
-            service.Metadata is { Namespace: KubernetesService.Space, Name: KubernetesService.Name } ? first : null;
+            service.Metadata is { Namespace: KubernetesService.DefaultNamespace, Name: KubernetesService.Name }
+                ? first
+                : null;
         for (int guess = 1; (next ?? known.Choose(family, taken, random.NewNumber())) is { } address; guess++)
         {
             ApiResult<Found<IPAddress>> found = await book.FindAsync(address.ToString(), cancellation);
@@ -148,7 +150,7 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
 
         ApiResult<NodePortList> list = await NodePortList.ReadAsync(storage, request.Write.Cancellation);
         return !list.IsOK ? list.Error
-            : new NodePortChoice(NodePorts, [.. list.Value.Ports], random.NewNumber)
+            : new NodePortAllocator(NodePorts, [.. list.Value.Ports], random.NewNumber)
             {
                 IsDryRun = request.Write.IsDryRun,
             }.Assign(service, before);

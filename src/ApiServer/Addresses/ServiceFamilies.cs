@@ -25,13 +25,13 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     /// <param name="faults">Receives why the cluster cannot have this service.</param>
     public void Decide(ServiceSpec spec, ServiceSpec? before, FieldFaults faults)
     {
-        if (before is not null && AsksForTheSame(spec, before))
+        if (before is not null && IsUnchanged(spec, before))
         {
             Keep(spec, before);
             return;
         }
 
-        spec.IpFamilyPolicy ??= before?.IpFamilyPolicy ?? (IsUnbound(spec) ? Require : Single);
+        spec.IpFamilyPolicy ??= before?.IpFamilyPolicy ?? (IsHeadlessSelectorless(spec) ? Require : Single);
         CheckForm(spec, faults);
         if (faults.Count == 0)
         {
@@ -40,7 +40,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
             Infer(spec, faults);
         }
 
-        if (faults.Count == 0 && !IsUnbound(spec))
+        if (faults.Count == 0 && !IsHeadlessSelectorless(spec))
         {
             CheckConfigured(spec, faults);
         }
@@ -52,9 +52,10 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     }
 
     /// <summary>A headless service without a selector needs nothing of the cluster's network.</summary>
-    private static bool IsUnbound(ServiceSpec spec) => spec is { ClusterIP: "None", Selector: null or { Count: 0 } };
+    private static bool IsHeadlessSelectorless(ServiceSpec spec) =>
+        spec is { ClusterIP: "None", Selector: null or { Count: 0 } };
 
-    private static bool AsksForTheSame(ServiceSpec spec, ServiceSpec before) =>
+    private static bool IsUnchanged(ServiceSpec spec, ServiceSpec before) =>
         ServiceFields.HasAddress(before)
         && spec.ClusterIP == before.ClusterIP
         && (ServiceFields.AreEqual(spec.ClusterIPs, before.ClusterIPs)
@@ -130,7 +131,8 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
         List<string> families =
             [.. named, .. ServiceClaims.AddressesOf(spec).Skip(named.Count).Select(ServiceClaims.FamilyOf)];
         spec.IpFamilies = families;
-        spec.IpFamilyPolicy = before.IpFamilyPolicy ?? (families.Count > 1 || IsUnbound(spec) ? Require : Single);
+        spec.IpFamilyPolicy = before.IpFamilyPolicy
+            ?? (families.Count > 1 || IsHeadlessSelectorless(spec) ? Require : Single);
         if (named.Count == 0)
         {
             Fill(spec);
@@ -175,7 +177,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
         }
 
         if (spec is { IpFamilies: [var first], IpFamilyPolicy: not Single }
-            && (configured.Count > 1 || IsUnbound(spec)))
+            && (configured.Count > 1 || IsHeadlessSelectorless(spec)))
         {
             spec.IpFamilies =
                 [first, first == ServiceClaims.Version4 ? ServiceClaims.Version6 : ServiceClaims.Version4];

@@ -15,14 +15,14 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
     /// <summary>
     /// Serializes this server's changes of the port list: of concurrent ones, all but one would fail.
     /// </summary>
-    private readonly SemaphoreSlim _portsTurn = new(1);
+    private readonly SemaphoreSlim _portsLock = new(1);
 
     public ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted) =>
         admitted.Value is Service service && !write.IsDryRun
             ? WriteAsync(write, (Service?)admitted.Before, service, admitted.Write.Cancellation)
             : storage.WriteAsync(write, admitted.Write.Cancellation);
 
-    public void Dispose() => _portsTurn.Dispose();
+    public void Dispose() => _portsLock.Dispose();
 
     private async ValueTask<ApiResult<WriteOutcome>> WriteAsync(
         ObjectWrite write, Service? before, Service service, CancellationToken cancellation)
@@ -41,7 +41,7 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
         ApiResult<WriteOutcome> outcome = oldPorts.SetEquals(newPorts)
             ? await storage.WriteAsync(write, cancellation)
             : await WriteWithPortsAsync(write, oldPorts, newPorts, cancellation);
-        if (outcome is { IsOK: true, Value.Happened: true } && changes.Value is [_, var second])
+        if (outcome is { IsOK: true, Value.Succeeded: true } && changes.Value is [_, var second])
         {
             // The service is already stored, so a failure here is ignored.
             _ = await book.FinishAsync(ObjectKeys.NameIn(second.Key.Span), cancellation);
@@ -55,7 +55,7 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
     {
         List<NetworkAddress> old = ServiceClaims.AddressesOf(before);
         List<NetworkAddress> next = ServiceClaims.AddressesOf(after);
-        List<ObjectWrite> changes = [.. next.Except(old).Select(address => book.Give(address, found: null, holder))];
+        List<ObjectWrite> changes = [.. next.Except(old).Select(address => book.Assign(address, found: null, holder))];
         foreach (NetworkAddress address in old.Except(next))
         {
             ApiResult<Found<IPAddress>> found = await book.FindAsync(address.ToString(), cancellation);
@@ -66,7 +66,7 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
 
             if (found.Value.Value is { } value && AddressHolders.Of(value).Contains(holder))
             {
-                changes.Add(book.Return(value, holder));
+                changes.Add(book.Release(value, holder));
             }
         }
 
@@ -76,7 +76,7 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
     private async ValueTask<ApiResult<WriteOutcome>> WriteWithPortsAsync(
         ObjectWrite write, HashSet<int> before, HashSet<int> after, CancellationToken cancellation)
     {
-        await _portsTurn.WaitAsync(cancellation);
+        await _portsLock.WaitAsync(cancellation);
         try
         {
             ApiResult<NodePortList> list = await NodePortList.ReadAsync(storage, cancellation);
@@ -87,15 +87,16 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
 
             if (list.Value.Change(before, after) is { } change)
             {
-                return await storage.WriteAsync(write with { Further = [.. write.Further, change] }, cancellation);
+                return await storage.WriteAsync(
+                    write with { ExtraWrites = [.. write.ExtraWrites, change] }, cancellation);
             }
 
-            ApiResult<KeyReading> current = await storage.ReadAsync(write.Key, cancellation);
+            ApiResult<KeyResult> current = await storage.ReadAsync(write.Key, cancellation);
             return current.IsOK ? new WriteOutcome(false, default, current.Value.Stored) : current.Error;
         }
         finally
         {
-            _portsTurn.Release();
+            _portsLock.Release();
         }
     }
 }

@@ -9,7 +9,7 @@ using Keelson.Objects.Json;
 namespace Keelson.ApiServer.Addresses;
 
 /// <summary>Reads and writes objects of one kind for the server itself, without admission and validation.</summary>
-internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds, ObjectLifecycle life)
+internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds, ObjectLifecycle lifecycle)
     where T : KubernetesObject, IDescribedKind, new()
 {
     public ServedKind Kind { get; } = kinds.Find(T.Definition);
@@ -18,11 +18,11 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
     public static Revision RevisionOf(T? value) =>
         new(value is null ? 0 : long.Parse(value.Metadata.ResourceVersion, CultureInfo.InvariantCulture));
 
-    public byte[] KeyOf(string space, string name) => ObjectKeys.Of(Kind.Description, space, name);
+    public byte[] KeyOf(string ns, string name) => ObjectKeys.Of(Kind.Description, ns, name);
 
-    public async ValueTask<ApiResult<Found<T>>> FindAsync(string space, string name, CancellationToken cancellation)
+    public async ValueTask<ApiResult<Found<T>>> FindAsync(string ns, string name, CancellationToken cancellation)
     {
-        ApiResult<KeyReading> read = await storage.ReadAsync(KeyOf(space, name), cancellation);
+        ApiResult<KeyResult> read = await storage.ReadAsync(KeyOf(ns, name), cancellation);
         if (!read.IsOK)
         {
             return read.Error;
@@ -60,26 +60,26 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
     /// <summary>Gives a new object what the server gives each: uid, time of creation, generation.</summary>
     public T Stamp(T value)
     {
-        life.Stamp(value, Kind.Strategy);
+        lifecycle.Stamp(value, Kind.Strategy);
         return value;
     }
 
     /// <summary>Creates or corrects an object; writes nothing if it is right, or another write comes first.</summary>
-    /// <param name="space">Its namespace.</param>
+    /// <param name="ns">Its namespace.</param>
     /// <param name="name">Its name.</param>
     /// <param name="correct">Changes the stored object, or an empty one.</param>
     /// <param name="cancellation">Ends the wait for the store.</param>
-    public async ValueTask<StatusError?> KeepAsync(
-        string space, string name, Action<T> correct, CancellationToken cancellation)
+    public async ValueTask<StatusError?> EnsureAsync(
+        string ns, string name, Action<T> correct, CancellationToken cancellation)
     {
-        ApiResult<Found<T>> found = await FindAsync(space, name, cancellation);
+        ApiResult<Found<T>> found = await FindAsync(ns, name, cancellation);
         if (!found.IsOK)
         {
             return found.Error;
         }
 
         T? before = found.Value.Value;
-        T value = (T?)before?.Clone() ?? Stamp(new T { Metadata = new() { Namespace = space, Name = name } });
+        T value = (T?)before?.Clone() ?? Stamp(new T { Metadata = new() { Namespace = ns, Name = name } });
         correct(value);
         ObjectDefaults.Apply(value);
         if (before is not null && value.DeepEquals(before))
@@ -88,7 +88,7 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
         }
 
         value.Metadata.Generation += before is not null && Kind.Strategy.HasGeneration ? 1 : 0;
-        var write = new ObjectWrite(KeyOf(space, name), RevisionOf(before), StoredForm.Encode(value));
+        var write = new ObjectWrite(KeyOf(ns, name), RevisionOf(before), StoredForm.Encode(value));
         return (await storage.WriteAsync(write, cancellation)).Error;
     }
 

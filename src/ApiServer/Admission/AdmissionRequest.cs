@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Admission;
 internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject value, KubernetesObject? before)
 {
     private readonly List<(ReadOnlyMemory<byte> Key, Revision Expected)> _guards = [];
-    private readonly List<ObjectWrite> _further = [];
+    private readonly List<ObjectWrite> _extraWrites = [];
 
     public WriteRequest Write => write;
 
@@ -60,22 +60,22 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     /// The object of the previous attempt to create it. Its random values, such as uid and generated names, are reused,
     /// so that webhooks need not be called again.
     /// </summary>
-    public KubernetesObject? Earlier { get; private set; }
+    public KubernetesObject? PreviousValue { get; private set; }
 
     /// <summary>The namespace of a new object, which is a condition of the write already; else null.</summary>
-    public Found<Namespace>? Space { get; set; }
+    public Found<Namespace>? FoundNamespace { get; set; }
 
     /// <summary>Null until a webhook or a policy wants the write.</summary>
     public SubmissionNotes? Notes { get; set; }
 
     public IReadOnlyList<(ReadOnlyMemory<byte> Key, Revision Expected)> Guards => _guards;
 
-    public IReadOnlyList<ObjectWrite> Further => _further;
+    public IReadOnlyList<ObjectWrite> ExtraWrites => _extraWrites;
 
     /// <summary>
     /// A plugin decided from its cache. If the write is refused, the current state of the store may still allow it.
     /// </summary>
-    public bool ReliesOnMemory { get; private set; }
+    public bool ReliesOnCache { get; private set; }
 
     /// <summary>
     /// Adds a condition: the write succeeds only if this is the key's last modification; zero if it must not exist.
@@ -83,29 +83,29 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     public void Require(ReadOnlyMemory<byte> key, Revision expected) => _guards.Add((key, expected));
 
     /// <summary>Adds a condition that a plugin took from its cache instead of reading it for this attempt.</summary>
-    public void RequireRemembered(ReadOnlyMemory<byte> key, Revision expected)
+    public void RequireCached(ReadOnlyMemory<byte> key, Revision expected)
     {
-        ReliesOnMemory = true;
+        ReliesOnCache = true;
         Require(key, expected);
     }
 
     /// <summary>Takes over from the previous attempt of the same write.</summary>
-    public void Follow(AdmissionRequest? previous) =>
-        (Notes, Earlier) = (previous?.Notes, previous is { IsCreate: true } ? previous.Value : null);
+    public void ContinueFrom(AdmissionRequest? previous) =>
+        (Notes, PreviousValue) = (previous?.Notes, previous is { IsCreate: true } ? previous.Value : null);
 
     /// <summary>Marks the refusal as independent of the plugins' caches, so that the write is not retried.</summary>
-    public void Conclude() => ReliesOnMemory = false;
+    public void MarkFinal() => ReliesOnCache = false;
 
     /// <summary>Adds a warning to the answer, whether the write succeeds or not.</summary>
     public void Warn(string text) => write.Warnings?.Add(text);
 
     /// <summary>The refusal of a plugin.</summary>
     public StatusError Forbid(string why) => StatusErrors.Forbidden(
-        write.Asked.Group,
-        write.Asked.Plural,
+        write.PathKind.Group,
+        write.PathKind.Plural,
         Value.Metadata.Name.Length > 0 ? Value.Metadata.Name : Value.Metadata.GenerateName,
         why);
 
     /// <summary>Adds a write of another kind's object to the transaction: both succeed or none.</summary>
-    public void Add(ObjectWrite further) => _further.Add(further);
+    public void Add(ObjectWrite extra) => _extraWrites.Add(extra);
 }

@@ -30,7 +30,7 @@ internal sealed class DeviceAdminAccess(ObjectStorage storage) : IAdmissionPlugi
 
     private async ValueTask<StatusError?> CheckNamespaceAsync(KubernetesObject value, string field, WriteRequest write)
     {
-        ApiResult<KeyReading> read =
+        ApiResult<KeyResult> read =
             await storage.ReadAsync(ObjectKeys.Of(Kind, "", write.Namespace), write.Cancellation);
         if (!read.IsOK)
         {

@@ -19,17 +19,17 @@ internal static class MountableSecrets
         }
 
         HashSet<string> mountable = [.. (account.Secrets ?? []).Select(static secret => secret.Name)];
-        foreach ((string place, string name) in NamesIn(spec))
+        foreach ((string field, string name) in NamesIn(spec))
         {
             if (!mountable.Contains(name))
             {
-                return $"{place}=\"{name}\" is not allowed because service account {account.Metadata.Name} does not "
+                return $"{field}=\"{name}\" is not allowed because service account {account.Metadata.Name} does not "
                     + "reference that secret";
             }
         }
 
-        HashSet<string> forPulls = [.. (account.ImagePullSecrets ?? []).Select(static secret => secret.Name)];
-        int index = spec.ImagePullSecrets?.FindIndex(secret => !forPulls.Contains(secret.Name)) ?? -1;
+        HashSet<string> pullSecrets = [.. (account.ImagePullSecrets ?? []).Select(static secret => secret.Name)];
+        int index = spec.ImagePullSecrets?.FindIndex(secret => !pullSecrets.Contains(secret.Name)) ?? -1;
         return index < 0 ? null
             : $"imagePullSecrets[{index}].name=\"{spec.ImagePullSecrets![index].Name}\" is not allowed because service "
                 + $"account {account.Metadata.Name} does not reference that imagePullSecret";

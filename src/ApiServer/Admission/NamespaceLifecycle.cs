@@ -17,7 +17,7 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
 
     private static readonly KindDescription Kind = Namespace.Definition;
 
-    private readonly ObjectLookup<Namespace> _spaces = new(storage);
+    private readonly ObjectLookup<Namespace> _namespaces = new(storage);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
         request.IsDelete ? new(CheckDeletion(request.Value))
@@ -30,10 +30,10 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
                 Kind.Group, Kind.Plural, value.Metadata.Name, "this namespace may not be deleted")
             : null;
 
-    private static StatusError RefuseTerminating(KubernetesObject value, string space)
+    private static StatusError RefuseTerminating(KubernetesObject value, string ns)
     {
         string name = value.Metadata.GenerateName.Length > 0 ? value.Metadata.GenerateName : value.Metadata.Name;
-        string why = $"unable to create new content in namespace {space} because it is being terminated";
+        string why = $"unable to create new content in namespace {ns} because it is being terminated";
         return StatusErrors.Forbidden(value.Kind.Group, value.Kind.Plural, name, why) with
         {
             Causes =
@@ -41,7 +41,7 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
                 new StatusCause
                 {
                     Reason = "NamespaceTerminating",
-                    Message = $"namespace {space} is being terminated",
+                    Message = $"namespace {ns} is being terminated",
                     Field = "metadata.namespace",
                 },
             ],
@@ -51,11 +51,11 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
     private async ValueTask<StatusError?> EnterAsync(AdmissionRequest request)
     {
         string name = request.Write.Namespace;
-        ApiResult<Found<Namespace>> found = await _spaces.FindAsync(request, "", name);
-        request.Space = found.Value;
+        ApiResult<Found<Namespace>> found = await _namespaces.FindAsync(request, "", name);
+        request.FoundNamespace = found.Value;
         return !found.IsOK ? found.Error
-            : found.Value.Value is not { } space ? StatusErrors.NotFound(Kind, name)
-            : space.Status.Phase == Terminating ? RefuseTerminating(request.Value, name)
+            : found.Value.Value is not { } ns ? StatusErrors.NotFound(Kind, name)
+            : ns.Status.Phase == Terminating ? RefuseTerminating(request.Value, name)
             : null;
     }
 }

@@ -11,7 +11,7 @@ internal static class NodeMetadataRules
     private const string Reserved = "node-restriction.kubernetes.io";
 
     /// <summary>kubernetes, staging/src/k8s.io/kubelet/pkg/apis/well_known_labels.go.</summary>
-    private static readonly string[] OwnLabels =
+    private static readonly string[] KubeletLabels =
     [
         "kubernetes.io/hostname", "topology.kubernetes.io/zone", "topology.kubernetes.io/region",
         "failure-domain.beta.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/region",
@@ -19,7 +19,7 @@ internal static class NodeMetadataRules
         "kubernetes.io/os", "kubernetes.io/arch", "beta.kubernetes.io/os", "beta.kubernetes.io/arch",
     ];
 
-    private static readonly string[] OwnLabelSpaces = ["kubelet.kubernetes.io", "node.kubernetes.io"];
+    private static readonly string[] KubeletLabelNamespaces = ["kubelet.kubernetes.io", "node.kubernetes.io"];
 
     /// <summary>Null if the node may write the object.</summary>
     public static string? FaultOf(string node, Node value, Node? before)
@@ -64,12 +64,12 @@ internal static class NodeMetadataRules
 
     private static bool IsForbidden(string label)
     {
-        string space = label.Split('/', 2) is [var prefix, _] ? prefix : "";
-        return IsIn(space, Reserved)
-            || ((IsIn(space, "kubernetes.io") || IsIn(space, "k8s.io"))
-                && !OwnLabels.Contains(label) && !Array.Exists(OwnLabelSpaces, own => IsIn(space, own)));
+        string ns = label.Split('/', 2) is [var prefix, _] ? prefix : "";
+        return IsIn(ns, Reserved)
+            || ((IsIn(ns, "kubernetes.io") || IsIn(ns, "k8s.io"))
+                && !KubeletLabels.Contains(label) && !Array.Exists(KubeletLabelNamespaces, own => IsIn(ns, own)));
     }
 
-    private static bool IsIn(string space, string parent) =>
-        space == parent || space.EndsWith("." + parent, StringComparison.Ordinal);
+    private static bool IsIn(string ns, string parent) =>
+        ns == parent || ns.EndsWith("." + parent, StringComparison.Ordinal);
 }

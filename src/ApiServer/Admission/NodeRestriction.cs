@@ -15,7 +15,7 @@ namespace Keelson.ApiServer.Admission;
 /// </summary>
 internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
 {
-    private const string LeaseSpace = "kube-node-lease";
+    private const string LeaseNamespace = "kube-node-lease";
 
     private static readonly StoredForm NodeForm = new(Node.Definition);
 
@@ -47,8 +47,8 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
         Pod pod => FaultOfPod(node, pod, request),
         Node value => NodeMetadataRules.FaultOf(node, value, (Node?)request.Before),
         PersistentVolumeClaim claim => FaultOfClaim(node, claim, request),
-        Lease lease => lease.Metadata.Namespace != LeaseSpace
-                ? $"can only access leases in the \"{LeaseSpace}\" system namespace"
+        Lease lease => lease.Metadata.Namespace != LeaseNamespace
+                ? $"can only access leases in the \"{LeaseNamespace}\" system namespace"
             : lease.Metadata.Name != node
                 ? "can only access node lease with the same name as the requesting node"
             : null,
@@ -110,7 +110,7 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
     /// <summary>The owner's uid must match: a node that was deleted and recreated is a different node.</summary>
     private async ValueTask<StatusError?> CheckOwnerAsync(string node, Pod pod, AdmissionRequest request)
     {
-        ApiResult<KeyReading> read =
+        ApiResult<KeyResult> read =
             await storage.ReadAsync(ObjectKeys.Of(Node.Definition, "", node), request.Write.Cancellation);
         if (!read.IsOK)
         {

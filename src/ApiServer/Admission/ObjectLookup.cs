@@ -14,23 +14,23 @@ internal sealed class ObjectLookup<T>(ObjectStorage storage)
     where T : KubernetesObject, IDescribedKind
 {
     /// <summary>The cache is cleared when it grows beyond this.</summary>
-    private const int KnownMax = 10_000;
+    private const int CachedMax = 10_000;
 
     private static readonly StoredForm Form = new(T.Definition);
 
     private readonly ConcurrentDictionary<string, Known> _known = new(StringComparer.Ordinal);
 
-    public async ValueTask<ApiResult<Found<T>>> FindAsync(AdmissionRequest request, string space, string name)
+    public async ValueTask<ApiResult<Found<T>>> FindAsync(AdmissionRequest request, string ns, string name)
     {
-        byte[] key = ObjectKeys.Of(T.Definition, space, name);
-        string text = $"{space}/{name}";
+        byte[] key = ObjectKeys.Of(T.Definition, ns, name);
+        string text = $"{ns}/{name}";
         if (!request.IsRetry && !request.Write.IsDryRun && _known.TryGetValue(text, out Known? known))
         {
-            request.RequireRemembered(key, known.Revision);
+            request.RequireCached(key, known.Revision);
             return known.Found;
         }
 
-        ApiResult<KeyReading> read = await storage.ReadAsync(key, request.Write.Cancellation);
+        ApiResult<KeyResult> read = await storage.ReadAsync(key, request.Write.Cancellation);
         if (!read.IsOK)
         {
             return read.Error;
@@ -46,7 +46,7 @@ internal sealed class ObjectLookup<T>(ObjectStorage storage)
 
     private void Remember(string text, Known known)
     {
-        if (_known.Count >= KnownMax)
+        if (_known.Count >= CachedMax)
         {
             _known.Clear();
         }

@@ -34,8 +34,8 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
 
         PodSpec spec = pod.Spec;
         string name = spec.ServiceAccountName.Length > 0 ? spec.ServiceAccountName : DefaultAccount;
-        string space = request.Write.Namespace;
-        ApiResult<Found<ServiceAccount>> found = await _accounts.FindAsync(request, space, name);
+        string ns = request.Write.Namespace;
+        ApiResult<Found<ServiceAccount>> found = await _accounts.FindAsync(request, ns, name);
         if (!found.IsOK)
         {
             return found.Error;
@@ -45,13 +45,13 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
         if (account is null)
         {
             return Refuse(
-                pod, $"error looking up service account {space}/{name}: serviceaccount \"{name}\" not found");
+                pod, $"error looking up service account {ns}/{name}: serviceaccount \"{name}\" not found");
         }
 
         (spec.ServiceAccountName, spec.ServiceAccount) = (name, name);
         if (spec.AutomountServiceAccountToken ?? account.AutomountServiceAccountToken ?? true)
         {
-            MountToken(spec, (request.Earlier as Pod)?.Spec);
+            MountToken(spec, (request.PreviousValue as Pod)?.Spec);
         }
 
         if (spec.ImagePullSecrets is not { Count: > 0 })
@@ -74,7 +74,7 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
     private void MountToken(PodSpec spec, PodSpec? earlier)
     {
         Volume? volume = TokenVolumeOf(spec);
-        string name = (volume ?? TokenVolumeOf(earlier))?.Name ?? names.Begin(VolumePrefix);
+        string name = (volume ?? TokenVolumeOf(earlier))?.Name ?? names.Generate(VolumePrefix);
         bool isNeeded = false;
         foreach (Container container in (spec.InitContainers ?? []).Concat(spec.Containers ?? []))
         {

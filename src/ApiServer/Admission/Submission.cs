@@ -31,10 +31,10 @@ internal sealed class Submission(WriteRequest write, RequestedPath path, string 
     /// <summary>Empty while it is still to be generated.</summary>
     public string Name => write.Name.Length > 0 ? write.Name : (Value as KubernetesObject)?.Metadata.Name ?? "";
 
-    public bool IsOfNamespaces => path.Kind.Description == Namespace.Definition;
+    public bool IsForNamespaces => path.Kind.Description == Namespace.Definition;
 
     /// <summary>A Namespace object counts as being in its own namespace.</summary>
-    public string Space => IsOfNamespaces ? Name : write.Namespace;
+    public string NamespaceName => IsForNamespaces ? Name : write.Namespace;
 
     /// <summary>Null for a write that no client asked for.</summary>
     public static Submission? Of(AdmissionRequest attempt) => attempt.Write.Path is not { } path ? null
@@ -49,7 +49,7 @@ internal sealed class Submission(WriteRequest write, RequestedPath path, string 
         path.Kind.Description.Group,
         path.Kind.Description.Plural,
         Name.Length > 0 ? Name
-        : Value is KubernetesObject { Metadata.GenerateName: { Length: > 0 } beginning } ? beginning
+        : Value is KubernetesObject { Metadata.GenerateName: { Length: > 0 } prefix } ? prefix
         : "Unknown",
         why);
 }

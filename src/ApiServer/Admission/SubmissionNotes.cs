@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Admission;
 internal sealed class SubmissionNotes
 {
     /// <summary>Null until one of them needs it.</summary>
-    public Namespace? Space { get; set; }
+    public Namespace? NamespaceObject { get; set; }
 
     /// <summary>The last call of each webhook in each round.</summary>
     public Dictionary<(object Webhook, int Round), object> Calls { get; } = [];

@@ -18,7 +18,7 @@ internal sealed record AggregationServices(
     ObjectStorage Storage, Func<ObjectWriter> Writer, ServedKinds Kinds, TimeProvider Time, ILogger Logger)
 {
     /// <summary>The client certificate by which aggregated servers recognise this one.</summary>
-    public required KeptCertificate Identity { get; init; }
+    public required RotatingCertificate Identity { get; init; }
 
     /// <summary>Null for TCP.</summary>
     public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
@@ -26,7 +26,7 @@ internal sealed record AggregationServices(
     /// <summary>A client that trusts a server as its APIService says.</summary>
     public HttpMessageInvoker CreateClient(APIServiceSpec spec)
     {
-        var tls = new SslClientAuthenticationOptions { LocalCertificateSelectionCallback = Identity.ShowAsClient() };
+        var tls = new SslClientAuthenticationOptions { LocalCertificateSelectionCallback = Identity.ClientSelector() };
         if (spec.InsecureSkipTLSVerify)
         {
             tls.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;

@@ -20,7 +20,7 @@ namespace Keelson.ApiServer.Aggregation;
 /// </summary>
 internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisposable
 {
-    private static readonly TimeSpan SettleMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(2);
 
     private readonly AggregationServices _services;
     private readonly RandomNames _random;
@@ -41,8 +41,11 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
         (_services, _random) = (services, random);
         _own = [.. Scheme.Kinds.Where(static kind => !kind.Group.EndsWith("metrics.k8s.io", StringComparison.Ordinal))
             .Select(static kind => $"{kind.Version}.{kind.Group}")];
-        _registered = new(services.Storage, services.Time, services.Logger.ObjectUnreadable) { SettleMax = SettleMax };
-        _registered.Changed += Follow;
+        _registered = new(services.Storage, services.Time, services.Logger.ObjectUnreadable)
+        {
+            SettleTimeout = SettleTimeout,
+        };
+        _registered.Changed += Reconcile;
     }
 
     /// <summary>For discovery. The same instance until the next check or change.</summary>
@@ -68,7 +71,7 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
 
         string authority = route.Authorities[(int)(_random.NewNumber() % route.Authorities.Count)];
         Backend backend = route.At(authority, Backend.Escape(request.Path.Value!) + request.QueryString);
-        return FrontProxy.CanName(user)
+        return FrontProxy.CanForward(user)
             ? new ProxiedAnswer(backend, "") { User = user }
             : StatusErrors.BadRequest("the user's name or groups have characters that no header can carry");
     }
@@ -76,17 +79,18 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
     public ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation) =>
         _registered.BeginAsync(revision, cancellation);
 
-    public void Apply(ServedKind kind, StoreEvent happened)
+    public void Apply(ServedKind kind, StoreEvent storeEvent)
     {
-        _registered.Apply(kind, happened);
+        _registered.Apply(kind, storeEvent);
         if (kind.Description != Service.Definition && kind.Description != EndpointSlice.Definition)
         {
             return;
         }
 
         // Slices whose names do not begin with their service's are only noticed by the next periodic check.
-        foreach (RemoteApi api in _apis.Values.Where(api => happened.KeyText.StartsWith(
-            ObjectKeys.PrefixOf(kind.Description, api.Place.Namespace) + api.Place.Name, StringComparison.Ordinal)))
+        foreach (RemoteApi api in _apis.Values.Where(api => storeEvent.KeyText.StartsWith(
+            ObjectKeys.PrefixOf(kind.Description, api.Reference.Namespace) + api.Reference.Name,
+            StringComparison.Ordinal)))
         {
             api.Wake();
         }
@@ -104,7 +108,7 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
         }
 
         await _registered.SettleAsync(write, revision);
-        await Task.WhenAll(_apis.Values.Select(static api => api.FirstCheck)).WaitAsync(SettleMax, _services.Time)
+        await Task.WhenAll(_apis.Values.Select(static api => api.FirstCheck)).WaitAsync(SettleTimeout, _services.Time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
@@ -127,7 +131,7 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
     private static string? NameOf(string group, string version) =>
         version.Contains('.', StringComparison.Ordinal) ? null : $"{version}.{group}";
 
-    private void Follow()
+    private void Reconcile()
     {
         Dictionary<string, RemoteApi> before = _apis;
         Dictionary<string, RemoteApi> after = _registered.In("")
@@ -139,7 +143,7 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
         _loops.AddRange(after.Values.Except(before.Values).Select(api => api.RunAsync(Describe, _stop.Token)));
         foreach (RemoteApi gone in before.Values.Except(after.Values))
         {
-            gone.End();
+            gone.Stop();
         }
 
         Describe();

@@ -18,7 +18,7 @@ internal sealed class RemoteApi
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     /// <summary>While the server does not answer.</summary>
-    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(250), Interval);
+    private static readonly ExponentialBackoff RetryDelay = new(TimeSpan.FromMilliseconds(250), Interval);
 
     private readonly APIService _service;
     private readonly AggregationServices _services;
@@ -33,7 +33,7 @@ internal sealed class RemoteApi
         _route = _unavailable = new RemoteRoute(
             RemoteResources.Of(service.Spec, null),
             services.CreateClient(service.Spec),
-            $"{Place.Name}.{Place.Namespace}.svc",
+            $"{Reference.Name}.{Reference.Namespace}.svc",
             []);
     }
 
@@ -42,7 +42,7 @@ internal sealed class RemoteApi
     /// <summary>Completes when route and status show the first check.</summary>
     public Task FirstCheck => _checked.Task;
 
-    public ServiceReference Place => _service.Spec.Service!;
+    public ServiceReference Reference => _service.Spec.Service!;
 
     public bool IsFor(APIService service) =>
         service.Metadata.Uid == _service.Metadata.Uid && service.Spec.DeepEquals(_service.Spec);
@@ -51,7 +51,7 @@ internal sealed class RemoteApi
     public void Wake() => _wake.Writer.TryWrite(true);
 
     /// <summary>Ends the loop after the check that is running.</summary>
-    public void End() => _wake.Writer.TryComplete();
+    public void Stop() => _wake.Writer.TryComplete();
 
     /// <param name="checkedOnce">Called when <see cref="Route"/> may have changed.</param>
     /// <param name="stop">Ends it at once.</param>
@@ -60,18 +60,18 @@ internal sealed class RemoteApi
         using HttpMessageInvoker client = _unavailable.Client;
         await using ITimer timer =
             _services.Time.CreateTimer(_ => Wake(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
-        TimeSpan pause = Pause.First;
+        TimeSpan delay = RetryDelay.First;
         try
         {
             await foreach (bool _ in _wake.Reader.ReadAllAsync(stop))
             {
                 Availability? found = await CheckAsync(stop);
                 checkedOnce();
-                bool isTold = found is not null && await TellAsync(found, stop);
+                bool isWritten = found is not null && await WriteStatusAsync(found, stop);
                 _checked.TrySetResult();
-                bool isSettled = isTold && found!.Reason != "FailedDiscoveryCheck";
-                timer.Change(isSettled ? Interval : pause, Timeout.InfiniteTimeSpan);
-                pause = isSettled ? Pause.First : Pause.After(pause);
+                bool isSettled = isWritten && found!.Reason != "FailedDiscoveryCheck";
+                timer.Change(isSettled ? Interval : delay, Timeout.InfiniteTimeSpan);
+                delay = isSettled ? RetryDelay.First : RetryDelay.After(delay);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -83,27 +83,27 @@ internal sealed class RemoteApi
     /// <summary>Null if the store does not answer; the route stays then.</summary>
     private async Task<Availability?> CheckAsync(CancellationToken stop)
     {
-        if (await new ServiceLookup(_services.Storage).FindAsync(Place, stop) is not { } places)
+        if (await new ServiceLookup(_services.Storage).FindAsync(Reference, stop) is not { } endpoints)
         {
             return null;
         }
 
-        (_route, Availability found) = places.Authorities.Count == 0
-            ? (_unavailable, Availability.Failed(places.Reason, places.Message))
+        (_route, Availability found) = endpoints.Authorities.Count == 0
+            ? (_unavailable, Availability.Failed(endpoints.Reason, endpoints.Message))
             : await RemoteCheck.RunAsync(
-                _service.Spec, _unavailable with { Authorities = places.Authorities }, _services.Time, stop);
+                _service.Spec, _unavailable with { Authorities = endpoints.Authorities }, _services.Time, stop);
         return found;
     }
 
-    private async Task<bool> TellAsync(Availability found, CancellationToken stop)
+    private async Task<bool> WriteStatusAsync(Availability found, CancellationToken stop)
     {
-        bool isNews = false;
+        bool hasChanged = false;
         ApiResult<WriteResult> written = await _services.Writer().UpdateAsync(
             stored =>
             {
                 var service = (APIService)stored.Clone();
-                isNews = IsFor(service) && !found.IsIn(service);
-                return isNews ? found.SetIn(service, _services.Time.GetUtcNow()) : service;
+                hasChanged = IsFor(service) && !found.IsIn(service);
+                return hasChanged ? found.SetIn(service, _services.Time.GetUtcNow()) : service;
             },
             new WriteRequest(_services.Kinds.Find(APIService.Definition), "", _service.Metadata.Name)
             {
@@ -111,7 +111,7 @@ internal sealed class RemoteApi
                 User = UserInfo.Server,
                 Cancellation = stop,
             });
-        if (isNews && found != Availability.Passed)
+        if (hasChanged && found != Availability.Passed)
         {
             _services.Logger.ApiUnavailable(_service.Metadata.Name, found.Message);
         }

@@ -16,7 +16,7 @@ internal static class RemoteCheck
     /// <summary>Upstream also asks five times.</summary>
     private const int PodsMax = 5;
 
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly UserInfo Checker = new("system:kube-aggregator", [UserInfo.Masters]);
 
@@ -28,10 +28,10 @@ internal static class RemoteCheck
     public static async Task<(RemoteRoute Route, Availability Availability)> RunAsync(
         APIServiceSpec spec, RemoteRoute route, TimeProvider time, CancellationToken stop)
     {
-        using var limit = new CancellationTokenSource(AnswerMax, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
+        using var limit = new CancellationTokenSource(ResponseTimeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         Reply[] replies =
-            await Task.WhenAll(route.Authorities.Take(PodsMax).Select(one => AskAsync(route, one, either.Token)));
+            await Task.WhenAll(route.Authorities.Take(PodsMax).Select(one => ProbeAsync(route, one, linked.Token)));
         stop.ThrowIfCancellationRequested();
         if (Array.Find(replies, static one => one.List is not null) is not { } good)
         {
@@ -44,7 +44,7 @@ internal static class RemoteCheck
             {
                 Version = RemoteResources.Of(spec, good.List) with
                 {
-                    RemoteOpenApi = await FindOpenApiAsync(route, good.Authority, either.Token),
+                    RemoteOpenApi = await FindOpenApiAsync(route, good.Authority, linked.Token),
                 },
                 Authorities = [.. route.Authorities.Except(failed)],
             },
@@ -78,7 +78,7 @@ internal static class RemoteCheck
         }
     }
 
-    private static async Task<Reply> AskAsync(RemoteRoute route, string authority, CancellationToken cancellation)
+    private static async Task<Reply> ProbeAsync(RemoteRoute route, string authority, CancellationToken cancellation)
     {
         string path = $"/{route.Version.Path}";
         try
@@ -90,7 +90,7 @@ internal static class RemoteCheck
             or OperationCanceledException or UriFormatException)
         {
             string why = exception is OperationCanceledException
-                ? $"no answer within {AnswerMax.TotalSeconds} seconds"
+                ? $"no answer within {ResponseTimeout.TotalSeconds} seconds"
                 : exception.GetBaseException().Message;
             return new Reply(authority, null, $"failing or missing response from https://{authority}{path}: {why}");
         }

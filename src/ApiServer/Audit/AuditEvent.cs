@@ -22,14 +22,15 @@ internal static class AuditEvent
 
     private const int AgentLengthMax = 1024;
 
-    private static readonly JsonWriterOptions Writing = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-    private static readonly JsonDocumentOptions Reading = new() { MaxDepth = 1000 };
+    private static readonly JsonWriterOptions WriterOptions =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonDocumentOptions ReaderOptions = new() { MaxDepth = 1000 };
 
     /// <summary>One line of JSON, with its line break.</summary>
     public static byte[] Of(AuditedRequest request, AuditStage stage, DateTimeOffset now, bool omitsManagedFields)
     {
         var line = new ArrayBufferWriter<byte>(1024);
-        using (var json = new Utf8JsonWriter(line, Writing))
+        using (var json = new Utf8JsonWriter(line, WriterOptions))
         {
             json.WriteStartObject();
             json.WriteString("kind", "Event");
@@ -153,7 +154,7 @@ internal static class AuditEvent
 
         try
         {
-            JsonNode? value = JsonNode.Parse(body, documentOptions: Reading);
+            JsonNode? value = JsonNode.Parse(body, documentOptions: ReaderOptions);
             if (omitsManagedFields && value is JsonObject whole)
             {
                 foreach (JsonObject one in (whole["items"] as JsonArray ?? []).OfType<JsonObject>().Append(whole))
@@ -163,7 +164,7 @@ internal static class AuditEvent
             }
 
             var text = new ArrayBufferWriter<byte>();
-            using (var copy = new Utf8JsonWriter(text, Writing))
+            using (var copy = new Utf8JsonWriter(text, WriterOptions))
             {
                 (value ?? new JsonObject()).WriteTo(copy);
             }

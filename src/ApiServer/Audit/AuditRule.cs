@@ -37,7 +37,7 @@ internal sealed class AuditRule
     public bool Matches(UserInfo? user, RequestInfo request) =>
         Any(Users, name => name == user?.Name) && Any(UserGroups, group => user?.IsMember(group) == true)
         && Any(Verbs, verb => verb == request.Verb) && (IsForResources
-            ? request.IsResource && Any(Namespaces, space => space == request.Namespace)
+            ? request.IsResource && Any(Namespaces, ns => ns == request.Namespace)
                 && Any(Resources, resources => resources.Matches(request))
             : Any(Paths, path => !request.IsResource && Matches(path, request.Path)));
 

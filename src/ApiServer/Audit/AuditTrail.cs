@@ -12,9 +12,9 @@ namespace Keelson.ApiServer.Audit;
 internal sealed class AuditTrail : IDisposable
 {
     /// <summary>A full disk would otherwise be reported for every request.</summary>
-    private static readonly TimeSpan ReportPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(10);
 
-    private readonly Lock _writing = new();
+    private readonly Lock _writeLock = new();
     private readonly AuditPolicy _policy;
     private readonly Action<byte[]>? _log;
     private readonly HttpMessageInvoker? _http;
@@ -41,7 +41,7 @@ internal sealed class AuditTrail : IDisposable
             _webhook = new AuditWebhook(_http, url, time)
             {
                 WaitMax = options.BatchWaitMax,
-                Lost = (count, reason) => Lose("webhook", count, reason),
+                Lost = (count, reason) => ReportLoss("webhook", count, reason),
             };
         }
     }
@@ -112,22 +112,22 @@ internal sealed class AuditTrail : IDisposable
         _webhook?.Add(line);
         try
         {
-            lock (_writing)
+            lock (_writeLock)
             {
                 _log?.Invoke(line);
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            Lose("log", 1, exception.Message);
+            ReportLoss("log", 1, exception.Message);
         }
     }
 
-    private void Lose(string output, int count, string reason)
+    private void ReportLoss(string output, int count, string reason)
     {
         _errors[output].Add(count);
         long last = Volatile.Read(ref _reportedAt);
-        if ((last == 0 || _time.GetElapsedTime(last) > ReportPause)
+        if ((last == 0 || _time.GetElapsedTime(last) > ReportInterval)
             && Interlocked.CompareExchange(ref _reportedAt, _time.GetTimestamp(), last) == last)
         {
             _logger.AuditEventsLost(output, reason);

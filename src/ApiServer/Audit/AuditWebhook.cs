@@ -19,9 +19,9 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
     private const int BatchBytesMax = 4 << 20;
     private const int TriesMax = 5;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Channel<byte[]> _waiting = Channel.CreateBounded<byte[]>(EventsMax);
     private long _bytes;
@@ -44,16 +44,16 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
     /// <summary>After the stop it keeps sending queued events for a few seconds.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        using var deadline = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
         await using CancellationTokenRegistration stopping = stop.Register(() =>
         {
             _waiting.Writer.TryComplete();
-            late.CancelAfter(DrainMax);
+            deadline.CancelAfter(DrainTimeout);
         });
         while (await _waiting.Reader.WaitToReadAsync(CancellationToken.None))
         {
             List<byte[]> batch = await GatherAsync();
-            if (await SendAsync(batch, late.Token) is { } fault)
+            if (await SendAsync(batch, deadline.Token) is { } fault)
             {
                 Lost(batch.Count, fault);
             }
@@ -99,31 +99,31 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
     }
 
     /// <summary>Null if the collector has taken the batch.</summary>
-    private async Task<string?> SendAsync(List<byte[]> batch, CancellationToken late)
+    private async Task<string?> SendAsync(List<byte[]> batch, CancellationToken deadline)
     {
         byte[] list = ListOf(batch);
         for (int tries = 1; ; tries++)
         {
-            (string? fault, bool mayPass) = await PostAsync(list, late);
-            if (!mayPass || tries == TriesMax || late.IsCancellationRequested)
+            (string? fault, bool isTransient) = await PostAsync(list, deadline);
+            if (!isTransient || tries == TriesMax || deadline.IsCancellationRequested)
             {
                 return fault;
             }
 
-            await Task.Delay(FirstPause * (1 << (tries - 1)), time, late).ConfigureAwait(
+            await Task.Delay(FirstRetryDelay * (1 << (tries - 1)), time, deadline).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 
-    private async Task<(string? Fault, bool MayPass)> PostAsync(byte[] list, CancellationToken late)
+    private async Task<(string? Fault, bool MayPass)> PostAsync(byte[] list, CancellationToken deadline)
     {
-        using var silent = new CancellationTokenSource(AnswerMax, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(silent.Token, late);
+        using var timeout = new CancellationTokenSource(ResponseTimeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, deadline);
         using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ByteArrayContent(list) };
         request.Content.Headers.ContentType = new(MediaRange.Json);
         try
         {
-            using HttpResponseMessage response = await http.SendAsync(request, either.Token);
+            using HttpResponseMessage response = await http.SendAsync(request, linked.Token);
             int code = (int)response.StatusCode;
             return response.IsSuccessStatusCode ? (null, false)
                 : ($"the collector answers {code}", code is 429 or >= 500);

@@ -22,13 +22,13 @@ internal sealed class AuditedRepresentation : Representation
 
     public override bool IsStreamed => _client.IsStreamed;
 
-    public override long KeptBytes => _client.KeptBytes;
+    public override long BufferedBytes => _client.BufferedBytes;
 
     public override void WriteObject(PooledBuffer output, in StoredObject value)
     {
         _client.WriteObject(output, value);
         _json.WriteObject(_copy, value);
-        Note();
+        Record();
     }
 
     public override void BeginList(PooledBuffer output, ServedKind kind)
@@ -46,11 +46,11 @@ internal sealed class AuditedRepresentation : Representation
         }
     }
 
-    public override void EndList(PooledBuffer output, ListFacts facts)
+    public override void EndList(PooledBuffer output, ListMetadata facts)
     {
         _client.EndList(output, facts);
         _json.EndList(_copy, facts);
-        Note();
+        Record();
     }
 
     public override void WriteEvent(PooledBuffer output, string type, in StoredObject value) =>
@@ -62,7 +62,7 @@ internal sealed class AuditedRepresentation : Representation
 
     public override void WriteError(PooledBuffer output, StatusError error) => _client.WriteError(output, error);
 
-    private void Note()
+    private void Record()
     {
         _notes.Response = _copy.Written.ToArray();
         _copy.Release();

@@ -17,13 +17,13 @@ public sealed class CertificateFiles : IDisposable
 
     private const int TokenKeyBits = 2048;
 
-    private static readonly TimeSpan Life = TimeSpan.FromDays(365);
+    private static readonly TimeSpan Validity = TimeSpan.FromDays(365);
 
     /// <summary>Certificates that expire sooner are renewed.</summary>
-    private static readonly TimeSpan LeftMin = TimeSpan.FromDays(90);
+    private static readonly TimeSpan RenewBefore = TimeSpan.FromDays(90);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, KeptCertificate> _kept = [];
+    private readonly Dictionary<string, RotatingCertificate> _rotating = [];
     private readonly string _folder;
     private readonly TimeProvider _time;
 
@@ -89,10 +89,11 @@ public sealed class CertificateFiles : IDisposable
     private DateTimeOffset Now => _time.GetUtcNow();
 
     /// <summary>The server's certificate, for its names and addresses.</summary>
-    internal KeptCertificate LoadServing(string file, IEnumerable<string> names, IEnumerable<IPAddress> addresses) =>
+    internal RotatingCertificate LoadServing(
+        string file, IEnumerable<string> names, IEnumerable<IPAddress> addresses) =>
         LoadServer(file, "CN=keelson-apiserver", names, addresses);
 
-    private KeptCertificate LoadServer(
+    private RotatingCertificate LoadServer(
         string file, string subject, IEnumerable<string> names, IEnumerable<IPAddress> addresses)
     {
         var builder = new SubjectAlternativeNameBuilder();
@@ -107,40 +108,40 @@ public sealed class CertificateFiles : IDisposable
         }
 
         X509Extension extension = builder.Build();
-        return Keep(
+        return Track(
             file,
             () => Servers.Sign(
                 new X500DistinguishedName(subject),
                 Authority.ServerAuthentication,
                 extension,
                 Now,
-                Life),
+                Validity),
             kept => kept.Extensions.Any(other => other.Oid?.Value == extension.Oid?.Value
                 && other.RawData.AsSpan().SequenceEqual(extension.RawData)));
     }
 
     /// <summary>The certificate of a cluster administrator.</summary>
-    internal X509Certificate2 LoadAdmin() => Keep("admin", () => Clients.Sign(
+    internal X509Certificate2 LoadAdmin() => Track("admin", () => Clients.Sign(
         new X500DistinguishedName("CN=keelson-admin, O=system:masters"),
         Authority.ClientAuthentication,
         null,
         Now,
-        Life)).Current;
+        Validity)).Current;
 
     /// <summary>
     /// TLS settings for the store's port, which only clients with the certificate <c>pki/store-client</c> may use.
     /// </summary>
     public Func<SslServerAuthenticationOptions> ServeStore()
     {
-        Keep("store-client", () => StoreClients.Sign(
-            new X500DistinguishedName("CN=keelson-store-client"), Authority.ClientAuthentication, null, Now, Life));
-        KeptCertificate serving = ServingTls.Load(this, "store-serving", []);
+        Track("store-client", () => StoreClients.Sign(
+            new X500DistinguishedName("CN=keelson-store-client"), Authority.ClientAuthentication, null, Now, Validity));
+        RotatingCertificate serving = ServingTls.Load(this, "store-serving", []);
         return () => new SslServerAuthenticationOptions
         {
             ServerCertificateContext = serving.Context,
             ClientCertificateRequired = true,
-            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 shown
-                && StoreClients.HasSigned(shown, Authority.ClientAuthentication, Now),
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 presented
+                && StoreClients.HasSigned(presented, Authority.ClientAuthentication, Now),
         };
     }
 
@@ -150,9 +151,10 @@ public sealed class CertificateFiles : IDisposable
     {
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(address);
-        Keep(
+        Track(
             "store-peer",
-            () => StoreClients.Sign(new X500DistinguishedName("CN=keelson-store-peer"), "", names.Build(), Now, Life),
+            () => StoreClients.Sign(
+                new X500DistinguishedName("CN=keelson-store-peer"), "", names.Build(), Now, Validity),
             kept => kept.MatchesHostname($"{address}"));
         return (PathOf("store-peer", "crt"), PathOf("store-peer", "key"), PathOf("store-ca", "crt"));
     }
@@ -161,31 +163,31 @@ public sealed class CertificateFiles : IDisposable
     /// <param name="address">The node's.</param>
     public Func<SslServerAuthenticationOptions> ServeNode(IPAddress address)
     {
-        KeptCertificate serving = LoadNode(address);
+        RotatingCertificate serving = LoadNode(address);
         return () => new SslServerAuthenticationOptions
         {
             ServerCertificateContext = serving.Context,
             ClientCertificateRequired = true,
-            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 shown
-                && NodeClients.HasSigned(shown, Authority.ClientAuthentication, Now),
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 presented
+                && NodeClients.HasSigned(presented, Authority.ClientAuthentication, Now),
         };
     }
 
     /// <summary>The certificate of the node in the API server's process.</summary>
-    internal KeptCertificate LoadNode(IPAddress address) =>
+    internal RotatingCertificate LoadNode(IPAddress address) =>
         LoadServer("node-serving", "CN=keelson-node", [], [address]);
 
     /// <summary>TLS settings with which the API server connects to nodes.</summary>
-    internal SslClientAuthenticationOptions ReachNodes()
+    internal SslClientAuthenticationOptions NodeClientTls()
     {
         // Nodes elsewhere ask the API server what the members of a group may do.
         var subject = new X500DistinguishedName("CN=keelson-apiserver, O=system:masters");
         return new SslClientAuthenticationOptions
         {
-            LocalCertificateSelectionCallback = Keep(
+            LocalCertificateSelectionCallback = Track(
                 "node-client",
-                () => NodeClients.Sign(subject, Authority.ClientAuthentication, null, Now, Life),
-                kept => kept.SubjectName.RawData.AsSpan().SequenceEqual(subject.RawData)).ShowAsClient(),
+                () => NodeClients.Sign(subject, Authority.ClientAuthentication, null, Now, Validity),
+                kept => kept.SubjectName.RawData.AsSpan().SequenceEqual(subject.RawData)).ClientSelector(),
             CertificateChainPolicy = new X509ChainPolicy
             {
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
@@ -196,8 +198,8 @@ public sealed class CertificateFiles : IDisposable
     }
 
     /// <summary>The certificate with which the API server connects to aggregated servers.</summary>
-    internal KeptCertificate LoadFrontProxy() => Keep(FrontProxyName, () => FrontProxies.Sign(
-        new X500DistinguishedName($"CN={FrontProxyName}"), Authority.ClientAuthentication, null, Now, Life));
+    internal RotatingCertificate LoadFrontProxy() => Track(FrontProxyName, () => FrontProxies.Sign(
+        new X500DistinguishedName($"CN={FrontProxyName}"), Authority.ClientAuthentication, null, Now, Validity));
 
     /// <summary>Replaces those of the certificates in use that expire soon.</summary>
     /// <returns>What could not be done.</returns>
@@ -206,7 +208,7 @@ public sealed class CertificateFiles : IDisposable
         List<string> faults = [];
         lock (_lock)
         {
-            foreach ((string file, KeptCertificate kept) in _kept)
+            foreach ((string file, RotatingCertificate kept) in _rotating)
             {
                 try
                 {
@@ -238,7 +240,7 @@ public sealed class CertificateFiles : IDisposable
 
     /// <summary>One that is not valid yet was made while the clock was wrong.</summary>
     private bool HasTimeLeft(X509Certificate2 certificate) =>
-        certificate.NotAfter - Now.LocalDateTime > LeftMin && new DateTimeOffset(certificate.NotBefore) <= Now;
+        certificate.NotAfter - Now.LocalDateTime > RenewBefore && new DateTimeOffset(certificate.NotBefore) <= Now;
 
     private Authority LoadOrCreate(string file, string name)
     {
@@ -253,23 +255,23 @@ public sealed class CertificateFiles : IDisposable
     }
 
     /// <summary>The existing certificate while it is valid long enough, else a new one.</summary>
-    private KeptCertificate Keep(
-        string file, Func<X509Certificate2> create, Func<X509Certificate2, bool>? isGood = null)
+    private RotatingCertificate Track(
+        string file, Func<X509Certificate2> create, Func<X509Certificate2, bool>? isUsable = null)
     {
         X509Certificate2 Find() =>
-            Load(file) is { } found && HasTimeLeft(found) && isGood?.Invoke(found) != false
+            Load(file) is { } found && HasTimeLeft(found) && isUsable?.Invoke(found) != false
                 ? found
                 : Save(file, create());
 
         lock (_lock)
         {
-            if (_kept.TryGetValue(file, out KeptCertificate? kept))
+            if (_rotating.TryGetValue(file, out RotatingCertificate? kept))
             {
                 kept.Reload(Find);
                 return kept;
             }
 
-            return _kept[file] = new KeptCertificate(Find);
+            return _rotating[file] = new RotatingCertificate(Find);
         }
     }
 

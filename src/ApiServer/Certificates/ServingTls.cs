@@ -18,11 +18,11 @@ internal static class ServingTls
     /// <param name="files">The certificates.</param>
     /// <param name="file">The name under which it is kept.</param>
     /// <param name="own">The server's addresses.</param>
-    /// <param name="further">Names and addresses by which others reach it, such as a load balancer's.</param>
-    public static KeptCertificate Load(
-        CertificateFiles files, string file, IEnumerable<IPAddress> own, params IReadOnlyList<string> further)
+    /// <param name="extraNames">Names and addresses by which others reach it, such as a load balancer's.</param>
+    public static RotatingCertificate Load(
+        CertificateFiles files, string file, IEnumerable<IPAddress> own, params IReadOnlyList<string> extraNames)
     {
-        ILookup<bool, string> byKind = further.ToLookup(static one => IPAddress.TryParse(one, out _));
+        ILookup<bool, string> byKind = extraNames.ToLookup(static one => IPAddress.TryParse(one, out _));
         IPAddress[] addresses =
             [IPAddress.Loopback, IPAddress.IPv6Loopback, .. own, .. byKind[true].Select(IPAddress.Parse)];
         return files.LoadServing(file, Names.Union(byKind[false]), addresses.Distinct());

@@ -20,7 +20,7 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFo
 {
     private static readonly KindDescription Kind = CustomResourceDefinition.Definition;
     private static readonly StoredForm Form = new(Kind);
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly SchemaCompiler _compiler = new();
@@ -44,15 +44,15 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFo
 
     public ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)
     {
-        Note(name: null, revision);
+        MarkChanged(name: null, revision);
         return new(true);
     }
 
-    public void Apply(ServedKind kind, StoreEvent happened)
+    public void Apply(ServedKind kind, StoreEvent storeEvent)
     {
         if (kind.Description == Kind)
         {
-            Note(happened.KeyText[(happened.KeyText.LastIndexOf('/') + 1)..], happened.Revision);
+            MarkChanged(storeEvent.KeyText[(storeEvent.KeyText.LastIndexOf('/') + 1)..], storeEvent.Revision);
         }
     }
 
@@ -67,13 +67,13 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFo
     public ValueTask<bool> WaitAsync(Revision revision, CancellationToken cancellation) =>
         Volatile.Read(ref _reached) >= revision.Value
             ? new(true)
-            : _waiters.WaitAsync(revision, () => new Revision(Volatile.Read(ref _reached)), WaitMax, cancellation);
+            : _waiters.WaitAsync(revision, () => new Revision(Volatile.Read(ref _reached)), WaitTimeout, cancellation);
 
     public Task RunAsync(CancellationToken stop) => _loop.RunAsync(FollowAsync, stop);
 
     /// <param name="name">Null for all.</param>
     /// <param name="revision">Of the change.</param>
-    private void Note(string? name, Revision revision)
+    private void MarkChanged(string? name, Revision revision)
     {
         lock (_lock)
         {
@@ -120,7 +120,7 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFo
     {
         foreach (string name in names)
         {
-            ApiResult<KeyReading> read = await services.Storage.ReadAsync(ObjectKeys.Of(Kind, "", name), stop);
+            ApiResult<KeyResult> read = await services.Storage.ReadAsync(ObjectKeys.Of(Kind, "", name), stop);
             if (!read.IsOK)
             {
                 return false;

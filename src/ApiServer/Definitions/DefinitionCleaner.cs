@@ -18,7 +18,7 @@ namespace Keelson.ApiServer.Definitions;
 /// </summary>
 internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionServices services)
 {
-    private const int AtOnceMax = 16;
+    private const int ConcurrencyMax = 16;
 
     private readonly ObjectWriter _direct =
         new(services.Storage, new ObjectLifecycle(services.Time, services.Random), new AdmissionChain([]));
@@ -55,7 +55,7 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
             }
 
             using RangeReply page = read.Value;
-            foreach (StoredValue[] some in page.Values.Chunk(AtOnceMax))
+            foreach (StoredValue[] some in page.Values.Chunk(ConcurrencyMax))
             {
                 bool[] gone = await Task.WhenAll(some.Select(stored => DeleteAsync(
                     kinds.GetValueOrDefault(TypeMeta.Read(stored.Value.Span).ApiVersion)
@@ -70,13 +70,13 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
     }
 
     /// <param name="kind">In which the object is stored.</param>
-    /// <param name="place">Its namespace, if it has one, and its name.</param>
+    /// <param name="nameParts">Its namespace, if it has one, and its name.</param>
     /// <param name="stop">Cancels it.</param>
-    private async Task<bool> DeleteAsync(ServedKind kind, string[] place, CancellationToken stop)
+    private async Task<bool> DeleteAsync(ServedKind kind, string[] nameParts, CancellationToken stop)
     {
         ApiResult<WriteResult> deleted = await _direct.DeleteAsync(
             new DeleteOptions(),
-            new WriteRequest(kind, place.Length > 1 ? place[0] : "", place[^1])
+            new WriteRequest(kind, nameParts.Length > 1 ? nameParts[0] : "", nameParts[^1])
             {
                 User = UserInfo.Server,
                 Cancellation = stop,

@@ -36,7 +36,7 @@ internal sealed class DefinitionLifecycle(DefinitionCatalog catalog, ObjectStora
             return null;
         }
 
-        ApiResult<KeyReading> read = await storage.ReadAsync(key, request.Write.Cancellation);
+        ApiResult<KeyResult> read = await storage.ReadAsync(key, request.Write.Cancellation);
         if (read is not { IsOK: true, Value.Stored: { } stored })
         {
             return read.Error ?? StatusErrors.NoSuchPath;

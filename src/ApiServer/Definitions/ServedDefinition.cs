@@ -44,7 +44,7 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
         DefinitionServices services)
     {
         var served = new ServedDefinition(definition, revision) { Approval = ApiApproval.Of(definition) };
-        if (before is { Versions: not null } && SaysTheSame(before.Outline, definition))
+        if (before is { Versions: not null } && IsUnchanged(before.Outline, definition))
         {
             served = served with { Versions = before.Versions, Kinds = before.Kinds };
         }
@@ -66,7 +66,7 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
             Deprecation = deprecation,
         };
 
-    private static bool SaysTheSame(CustomResourceDefinition before, CustomResourceDefinition now) =>
+    private static bool IsUnchanged(CustomResourceDefinition before, CustomResourceDefinition now) =>
         (before.Metadata.Uid, before.Metadata.Generation) == (now.Metadata.Uid, now.Metadata.Generation)
         && before.Status.AcceptedNames.DeepEquals(now.Status.AcceptedNames);
 

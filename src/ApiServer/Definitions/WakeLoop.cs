@@ -7,7 +7,8 @@ namespace Keelson.ApiServer.Definitions;
 /// <summary>Does a piece of work whenever it is woken, and again after a growing pause while it is not done.</summary>
 internal sealed class WakeLoop(TimeProvider time, ILogger logger)
 {
-    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
+    private static readonly ExponentialBackoff RetryDelay =
+        new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
 
@@ -20,15 +21,15 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
     {
         await using ITimer timer =
             time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        TimeSpan pause = Pause.First;
+        TimeSpan delay = RetryDelay.First;
         try
         {
             // ReadAllAsync would continue on the thread pool, outside the control of a simulation.
             while (await _wake.Reader.ReadAsync(stop))
             {
                 bool isDone = await TryAsync(work, stop);
-                timer.Change(isDone ? Timeout.InfiniteTimeSpan : pause, Timeout.InfiniteTimeSpan);
-                pause = isDone ? Pause.First : Pause.After(pause);
+                timer.Change(isDone ? Timeout.InfiniteTimeSpan : delay, Timeout.InfiniteTimeSpan);
+                delay = isDone ? RetryDelay.First : RetryDelay.After(delay);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

@@ -54,20 +54,20 @@ internal sealed class AggregatedDiscovery(JsonWriter json)
         json.Texts("categories", kind.Categories);
         if (resource.Subresources.Count > 0)
         {
-            json.Array("subresources", resource.Subresources, below => json.Object(() =>
+            json.Array("subresources", resource.Subresources, subresource => json.Object(() =>
             {
-                json.Text("subresource", below.Name);
-                WriteKind(below.Kind, kind);
-                json.Texts("verbs", below.Verbs);
+                json.Text("subresource", subresource.Name);
+                WriteKind(subresource.Kind, kind);
+                json.Texts("verbs", subresource.Verbs);
             }));
         }
     });
 
     private void WriteKind(KindDescription kind, KindDescription listed) => json.Object("responseKind", () =>
     {
-        bool isNear = kind.ApiVersion == listed.ApiVersion;
-        json.Text("group", isNear ? "" : kind.Group);
-        json.Text("version", isNear ? "" : kind.Version);
+        bool isSameVersion = kind.ApiVersion == listed.ApiVersion;
+        json.Text("group", isSameVersion ? "" : kind.Group);
+        json.Text("version", isSameVersion ? "" : kind.Version);
         json.Text("kind", kind.Name);
     });
 }

@@ -16,8 +16,8 @@ internal sealed class DiscoveryDocuments(ServedGroups groups)
         string accept = http.Request.Headers.Accept.ToString();
         return (http.Request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries) switch
         {
-            ["api"] => FindAggregated(accept, isFirst: true) ?? DescribeFirstGroup(http.Connection),
-            ["apis"] => FindAggregated(accept, isFirst: false) ?? Find("apis", json => json.WriteGroups(Named)),
+            ["api"] => FindAggregated(accept, isCore: true) ?? DescribeCoreGroup(http.Connection),
+            ["apis"] => FindAggregated(accept, isCore: false) ?? Find("apis", json => json.WriteGroups(Named)),
             ["apis", var name] when Named.FirstOrDefault(group => group.Name == name) is { } group =>
                 Find($"apis/{name}", json => json.WriteGroup(group)),
             ["api" or "apis", ..] parts => FindVersion(string.Join('/', parts)),
@@ -53,7 +53,7 @@ internal sealed class DiscoveryDocuments(ServedGroups groups)
         _documents.Find(path, () => CachedDocument.Make(json => write(new GroupDiscovery(json)))).Answer();
 
     /// <summary>Null if the client does not accept aggregated discovery.</summary>
-    private DocumentAnswer? FindAggregated(string accept, bool isFirst)
+    private DocumentAnswer? FindAggregated(string accept, bool isCore)
     {
         MediaRange wanted = MediaRange.Parse(accept).FirstOrDefault(range => range.TakesJson);
         if (wanted.Form != AggregatedDiscovery.Name || wanted.Version is not ("v2" or "v2beta1"))
@@ -63,18 +63,18 @@ internal sealed class DiscoveryDocuments(ServedGroups groups)
 
         string version = wanted.Version;
         string type = $"{MediaRange.Json};g=apidiscovery.k8s.io;v={version};as={AggregatedDiscovery.Name}";
-        IEnumerable<ServedGroup> half = groups.All.Where(group => group.Name.Length == 0 == isFirst);
+        IEnumerable<ServedGroup> selected = groups.All.Where(group => group.Name.Length == 0 == isCore);
         return _documents.Find(
-            $"{version} {isFirst}",
-            () => CachedDocument.Make(json => new AggregatedDiscovery(json).Write(version, half), type)).Answer();
+            $"{version} {isCore}",
+            () => CachedDocument.Make(json => new AggregatedDiscovery(json).Write(version, selected), type)).Answer();
     }
 
-    private DocumentAnswer DescribeFirstGroup(ConnectionInfo connection)
+    private DocumentAnswer DescribeCoreGroup(ConnectionInfo connection)
     {
         IPAddress address = connection.LocalIpAddress ?? IPAddress.Loopback;
         var reached = new IPEndPoint(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, connection.LocalPort);
         IEnumerable<ServedGroupVersion> versions = groups.Versions().Where(version => version.Group.Length == 0);
         return CachedDocument.Make(json =>
-            new GroupDiscovery(json).WriteFirstGroup(versions, reached.ToString())).Answer();
+            new GroupDiscovery(json).WriteCoreGroup(versions, reached.ToString())).Answer();
     }
 }

@@ -7,7 +7,7 @@ internal sealed class GroupDiscovery(JsonWriter json)
 {
     /// <param name="versions">Of the core group.</param>
     /// <param name="address">The address that the client connected to.</param>
-    public void WriteFirstGroup(IEnumerable<ServedGroupVersion> versions, string address) => json.Object(() =>
+    public void WriteCoreGroup(IEnumerable<ServedGroupVersion> versions, string address) => json.Object(() =>
     {
         json.Text("kind", "APIVersions");
         json.Array("versions", versions, version => json.Text(version.Name));
@@ -22,14 +22,14 @@ internal sealed class GroupDiscovery(JsonWriter json)
     {
         json.Text("kind", "APIGroupList");
         json.Text("apiVersion", "v1");
-        json.Array("groups", groups, group => json.Object(() => WriteFacts(group)));
+        json.Array("groups", groups, group => json.Object(() => WriteGroupFields(group)));
     });
 
     public void WriteGroup(ServedGroup group) => json.Object(() =>
     {
         json.Text("kind", "APIGroup");
         json.Text("apiVersion", "v1");
-        WriteFacts(group);
+        WriteGroupFields(group);
     });
 
     public void WriteResources(ServedGroupVersion version) => json.Object(() =>
@@ -47,16 +47,16 @@ internal sealed class GroupDiscovery(JsonWriter json)
         foreach (ServedResource resource in version.Resources)
         {
             WriteResource(resource);
-            foreach (ServedSubresource below in resource.Subresources)
+            foreach (ServedSubresource subresource in resource.Subresources)
             {
-                WriteSubresource(resource.Kind, below);
+                WriteSubresource(resource.Kind, subresource);
             }
         }
 
         json.EndArray();
     });
 
-    private void WriteFacts(ServedGroup group)
+    private void WriteGroupFields(ServedGroup group)
     {
         json.Text("name", group.Name);
         json.Array("versions", group.Versions, version => json.Object(() => WriteVersion(version)));
@@ -87,20 +87,20 @@ internal sealed class GroupDiscovery(JsonWriter json)
         });
     }
 
-    private void WriteSubresource(KindDescription owner, ServedSubresource below)
+    private void WriteSubresource(KindDescription owner, ServedSubresource subresource)
     {
         json.Separate();
         json.Object(() =>
         {
-            WriteNames($"{owner.Plural}/{below.Name}", "", owner);
-            if (below.Kind.ApiVersion != owner.ApiVersion)
+            WriteNames($"{owner.Plural}/{subresource.Name}", "", owner);
+            if (subresource.Kind.ApiVersion != owner.ApiVersion)
             {
-                json.Text("group", below.Kind.Group);
-                json.Text("version", below.Kind.Version);
+                json.Text("group", subresource.Kind.Group);
+                json.Text("version", subresource.Kind.Version);
             }
 
-            json.Text("kind", below.Kind.Name);
-            json.Texts("verbs", below.Verbs);
+            json.Text("kind", subresource.Kind.Name);
+            json.Texts("verbs", subresource.Verbs);
         });
     }
 

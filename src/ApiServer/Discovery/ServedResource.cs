@@ -17,12 +17,12 @@ internal sealed class ServedResource
     {
         Kind = kind;
         Verbs = kind.Custom is null
-            ? Possible(kind.Verbs.Count == 0 ? verbs : kind.Verbs, verbs)
+            ? Intersect(kind.Verbs.Count == 0 ? verbs : kind.Verbs, verbs)
             : [.. CustomVerbs.Where(verbs.Contains)];
         Subresources =
         [
             .. kind.Subresources.Where(hasSubresource).Select(name => SubresourceTable.Describe(kind, name))
-                .Select(found => found with { Verbs = Possible(found.Verbs, verbs) })
+                .Select(found => found with { Verbs = Intersect(found.Verbs, verbs) })
                 .Where(found => found.Verbs.Count > 0),
         ];
     }
@@ -55,6 +55,6 @@ internal sealed class ServedResource
         _ => $"{Kind.Group}/{Kind.Custom?.StorageVersion ?? Kind.Version}",
     };
 
-    private static List<string> Possible(IEnumerable<string> allowed, IReadOnlyCollection<string> able) =>
-        [.. allowed.Where(able.Contains).Order(StringComparer.Ordinal)];
+    private static List<string> Intersect(IEnumerable<string> allowed, IReadOnlyCollection<string> supported) =>
+        [.. allowed.Where(supported.Contains).Order(StringComparer.Ordinal)];
 }

@@ -11,7 +11,7 @@ internal static partial class VersionOrder
     /// <summary>A higher rank is preferred.</summary>
     public static (int Maturity, int Major, int Minor) Rank(string version)
     {
-        Match match = Form().Match(version);
+        Match match = Pattern().Match(version);
         if (!match.Success)
         {
             return (0, 0, 0);
@@ -30,5 +30,5 @@ internal static partial class VersionOrder
         int.TryParse(digits.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
     [GeneratedRegex("^v(?<major>[0-9]+)((?<stage>alpha|beta)(?<minor>[0-9]+))?$", RegexOptions.ExplicitCapture)]
-    private static partial Regex Form();
+    private static partial Regex Pattern();
 }

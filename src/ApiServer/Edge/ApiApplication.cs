@@ -55,7 +55,7 @@ internal sealed class ApiApplication(
         {
             await ServeAsync(context, ending);
         }
-        catch (Exception exception) when (exception is OperationCanceledException or IOException && HasLeft(context))
+        catch (Exception exception) when (exception is OperationCanceledException or IOException && IsAborted(context))
         {
             // The client has gone. Aborting makes sure that a partial response does not look complete.
             context.Abort();
@@ -92,13 +92,13 @@ internal sealed class ApiApplication(
     }
 
     /// <summary>The client disconnected, or the server is stopping.</summary>
-    private bool HasLeft(HttpContext context) =>
+    private bool IsAborted(HttpContext context) =>
         context.RequestAborted.IsCancellationRequested || server.Stopping.IsCancellationRequested;
 
     /// <summary>The status code of a request that ended with an exception; 0 if the client has gone.</summary>
     private int CodeOf(Exception exception, HttpContext context) =>
         context.Response.HasStarted ? context.Response.StatusCode
-            : HasLeft(context) ? 0
+            : IsAborted(context) ? 0
             : exception switch
             {
                 OperationCanceledException => StatusErrors.TimedOut.Code,
@@ -152,14 +152,14 @@ internal sealed class ApiApplication(
     {
         (HttpContext context, RequestInfo info, UserInfo user, FlowTicket? ticket) = arrival;
         int retryAfter = ticket?.RetryAfterSeconds ?? 0;
-        using InFlightSlot place = retryAfter > 0
+        using InFlightSlot slot = retryAfter > 0
             ? new(IsRefused: true, null)
-            : limits.Enter(info, user, isModest: ticket?.IsModest == true);
-        StatusError? refusal = place.IsRefused
+            : limits.Enter(info, user, isLightFlow: ticket?.IsLightFlow == true);
+        StatusError? refusal = slot.IsRefused
             ? null
             : await access.CheckAsync(user, info, context.Request, audited?.Notes, cancellation);
         await (refusal is null
-            ? AnswerAsync(arrival, place.IsRefused ? Math.Max(1, retryAfter) : 0, cancellation)
+            ? AnswerAsync(arrival, slot.IsRefused ? Math.Max(1, retryAfter) : 0, cancellation)
             : Answer.OfError(refusal).SendAsync(context, cancellation));
     }
 
@@ -170,7 +170,7 @@ internal sealed class ApiApplication(
     private async Task AnswerAsync(Arrival arrival, int retryAfter, CancellationToken cancellation)
     {
         (HttpContext context, RequestInfo info, _, FlowTicket? ticket) = arrival;
-        long began = Stopwatch.GetTimestamp();
+        long started = Stopwatch.GetTimestamp();
         RequestSeries? series = Metrics.Find(info, context.Request);
         series?.Begin();
         int code = 0;
@@ -181,7 +181,7 @@ internal sealed class ApiApplication(
                 static step => step.Server.FindAnswerAsync(step.arrival, step.cancellation));
             if (info.Verb == "watch")
             {
-                ticket?.Vacate();
+                ticket?.ReleaseSeat();
             }
 
             if (Audit is not null && answer is not (NegotiatedAnswer or DocumentAnswer)
@@ -200,7 +200,7 @@ internal sealed class ApiApplication(
         }
         finally
         {
-            series?.End(code, Stopwatch.GetElapsedTime(began));
+            series?.End(code, Stopwatch.GetElapsedTime(started));
         }
     }
 
@@ -225,9 +225,9 @@ internal sealed class ApiApplication(
         }
 
         HttpRequest request = context.Request;
-        if (dispatcher.Aggregator.Find(request, user) is { } passedOn)
+        if (dispatcher.Aggregator.Find(request, user) is { } proxied)
         {
-            return passedOn;
+            return proxied;
         }
 
         await dispatcher.CatchUpAsync(info, cancellation);

@@ -21,7 +21,7 @@ internal sealed class Dispatcher
 
     private readonly KindCatalog _kinds;
     private readonly VerbServices _services;
-    private readonly DocumentCache _lasting = new();
+    private readonly DocumentCache _builtInCache = new();
     private readonly Derived<Documents> _documents;
     private readonly HealthHandler _health;
     private readonly ResourceVerbs _verbs;
@@ -132,7 +132,7 @@ internal sealed class Dispatcher
         ];
         return new Documents(
             new ServedGroups([.. resources, .. UsageApi.Resources]),
-            new OpenApiDocuments(new ServedGroups(resources), _services.Storage, _lasting));
+            new OpenApiDocuments(new ServedGroups(resources), _services.Storage, _builtInCache));
     }
 
     private async ValueTask<Answer> DescribeAsync(ApiCall call)

@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Edge;
 /// </summary>
 internal sealed class HealthHandler(ObjectStorage storage)
 {
-    private static readonly string[] OfLiveness = [HealthPaths.Ping];
+    private static readonly string[] LivenessChecks = [HealthPaths.Ping];
 
     /// <summary>Null if the path is no health check.</summary>
     public async ValueTask<Answer?> AnswerAsync(ApiCall call)
@@ -24,7 +24,7 @@ internal sealed class HealthHandler(ObjectStorage storage)
         {
             [var root] => await AnswerAsync(root, ChecksOf(root), call),
             [var root, var check] when HealthPaths.Checks.Contains(check) || ChecksOf(root).Contains(check) =>
-                await IsWellAsync(check, call.Cancellation)
+                await IsHealthyAsync(check, call.Cancellation)
                     ? DocumentAnswer.OfText("ok")
                     : Fail("internal server error: the check failed\n"),
             _ => null,
@@ -36,20 +36,22 @@ internal sealed class HealthHandler(ObjectStorage storage)
 
     private IReadOnlyList<string> ChecksOf(string root)
     {
-        IReadOnlyList<string> usual = root == "readyz" ? HealthPaths.Checks : OfLiveness;
-        return root != "livez" && storage.Transformer is { HasHealthCheck: true } ? [.. usual, HealthPaths.Kms] : usual;
+        IReadOnlyList<string> defaults = root == "readyz" ? HealthPaths.Checks : LivenessChecks;
+        return root != "livez" && storage.Transformer is { HasHealthCheck: true }
+            ? [.. defaults, HealthPaths.Kms]
+            : defaults;
     }
 
     private async ValueTask<Answer> AnswerAsync(string root, IReadOnlyList<string> checks, ApiCall call)
     {
         List<string> excluded = [.. call.Http.Request.Query["exclude"].OfType<string>().Distinct()];
         var text = new StringBuilder();
-        bool isWell = true;
+        bool isHealthy = true;
         foreach (string check in checks)
         {
             bool isExcluded = excluded.Remove(check);
-            bool isPassed = isExcluded || await IsWellAsync(check, call.Cancellation);
-            isWell &= isPassed;
+            bool isPassed = isExcluded || await IsHealthyAsync(check, call.Cancellation);
+            isHealthy &= isPassed;
             text.Append(isExcluded ? $"[+]{check} excluded: ok\n"
                 : isPassed ? $"[+]{check} ok\n"
                 : $"[-]{check} failed: reason withheld\n");
@@ -64,12 +66,12 @@ internal sealed class HealthHandler(ObjectStorage storage)
         }
 
         // A failed check always lists the details.
-        return !isWell ? Fail($"{text}{root} check failed\n")
+        return !isHealthy ? Fail($"{text}{root} check failed\n")
             : call.Http.Request.Query.ContainsKey("verbose") ? DocumentAnswer.OfText($"{text}{root} check passed\n")
             : DocumentAnswer.OfText("ok");
     }
 
-    private async ValueTask<bool> IsWellAsync(string check, CancellationToken cancellation)
+    private async ValueTask<bool> IsHealthyAsync(string check, CancellationToken cancellation)
     {
         if (check == HealthPaths.Ping)
         {
@@ -78,7 +80,7 @@ internal sealed class HealthHandler(ObjectStorage storage)
 
         if (check == HealthPaths.Kms)
         {
-            return await storage.Transformer!.IsWellAsync(cancellation);
+            return await storage.Transformer!.IsHealthyAsync(cancellation);
         }
 
         ApiResult<CurrentRevision> read = await storage.ReadRevisionAsync(cancellation);

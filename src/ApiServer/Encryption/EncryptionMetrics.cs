@@ -26,7 +26,7 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
         "apiserver_storage_transformation_duration_seconds",
         "How long encryptions and decryptions took that succeeded.",
         ["transformation_type", "transformer_prefix"],
-        Doubling(5e-6, 25));
+        ExponentialBuckets(5e-6, 25));
 
     private static readonly Family Reloads = new(
         "apiserver_encryption_config_controller_automatic_reloads_total",
@@ -40,7 +40,7 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
         "apiserver_envelope_encryption_kms_operations_latency_seconds",
         "How long calls of KMS plugins took.",
         ["provider_name", "method_name", "grpc_status_code"],
-        Doubling(1e-4, 20));
+        ExponentialBuckets(1e-4, 20));
 
     private static readonly Family KeyUses = new(
         "apiserver_envelope_encryption_key_id_hash_total",
@@ -50,12 +50,12 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
     private readonly ConcurrentDictionary<Series, Instrument> _all = new();
     private readonly Lock _adding = new();
 
-    public void Transform(string resource, string direction, string provider, bool isOK, long began)
+    public void Transform(string resource, string direction, string provider, bool isOK, long started)
     {
         Count(new(Operations, resource, direction, provider, isOK ? "OK" : "unknown-non-grpc"));
         if (isOK)
         {
-            Record(new(Seconds, direction, provider), began);
+            Record(new(Seconds, direction, provider), started);
         }
     }
 
@@ -63,8 +63,8 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
 
     public void Miss() => Count(new(Misses));
 
-    public void Call(string provider, string method, string code, long began) =>
-        Record(new(Calls, provider, method, code), began);
+    public void Call(string provider, string method, string code, long started) =>
+        Record(new(Calls, provider, method, code), started);
 
     public void UseKey(string direction, string provider, string hash) =>
         Count(new(KeyUses, direction, provider, hash));
@@ -76,13 +76,13 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
         null,
         "The encryption configuration that is in effect.");
 
-    private static double[] Doubling(double first, int count) =>
+    private static double[] ExponentialBuckets(double first, int count) =>
         [.. Enumerable.Range(0, count).Select(index => first * (1 << index))];
 
     private void Count(Series series) => (Find(series) as Counter<long>)?.Add(1);
 
-    private void Record(Series series, long began) =>
-        (Find(series) as Histogram<double>)?.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
+    private void Record(Series series, long started) =>
+        (Find(series) as Histogram<double>)?.Record(Stopwatch.GetElapsedTime(started).TotalSeconds);
 
     private Instrument? Find(Series series) => _all.TryGetValue(series, out Instrument? known) ? known : Add(series);
 

@@ -11,7 +11,7 @@ internal sealed class GcmCipher(byte[] secret) : IValueCipher
 {
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
-    private const string Forged = "cipher: message authentication failed";
+    private const string AuthenticationFailed = "cipher: message authentication failed";
 
     public Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain)
     {
@@ -29,7 +29,7 @@ internal sealed class GcmCipher(byte[] secret) : IValueCipher
         ReadOnlySpan<byte> all = stored.Span;
         if (all.Length < NonceBytes + TagBytes)
         {
-            return Transformed.Failed(all.Length < NonceBytes ? IValueCipher.TooShort : Forged);
+            return Transformed.Failed(all.Length < NonceBytes ? IValueCipher.TooShort : AuthenticationFailed);
         }
 
         byte[] plain = new byte[all.Length - NonceBytes - TagBytes];
@@ -41,7 +41,7 @@ internal sealed class GcmCipher(byte[] secret) : IValueCipher
         }
         catch (AuthenticationTagMismatchException)
         {
-            return Transformed.Failed(Forged);
+            return Transformed.Failed(AuthenticationFailed);
         }
     }
 }

@@ -15,7 +15,7 @@ namespace Keelson.ApiServer.Encryption;
 internal sealed class ResourceEncryption : IValueTransformer
 {
     /// <summary>Limits repeated log messages: clients and the server itself retry what has failed.</summary>
-    private static readonly TimeSpan LogPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
@@ -51,16 +51,16 @@ internal sealed class ResourceEncryption : IValueTransformer
     /// <summary>A reloaded file may add a plugin, but a server's set of health checks cannot change.</summary>
     public bool HasHealthCheck => _options?.Reloads == true || _rules?.Plugins.Count > 0;
 
-    public bool Concerns(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+    public bool AppliesTo(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         IdentityCipher.IsEncrypted(value) || _rules?.Find(key) is not null;
 
     public Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain) =>
-        Note(key, CipherOf(key).Encrypt(key, plain));
+        RecordFault(key, CipherOf(key).Encrypt(key, plain));
 
     public Transformed Decrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored) =>
-        Note(key, CipherOf(key).Decrypt(key, stored));
+        RecordFault(key, CipherOf(key).Decrypt(key, stored));
 
-    public async Task<bool> IsWellAsync(CancellationToken cancellation) =>
+    public async Task<bool> IsHealthyAsync(CancellationToken cancellation) =>
         _rules is not { } rules || await FindFaultAsync(rules).WaitAsync(cancellation) is null;
 
     /// <summary>
@@ -160,7 +160,7 @@ internal sealed class ResourceEncryption : IValueTransformer
         }
     }
 
-    private Transformed Note(ReadOnlySpan<byte> key, Transformed result)
+    private Transformed RecordFault(ReadOnlySpan<byte> key, Transformed result)
     {
         if (result is { Fault: { } fault, FetchKey: null })
         {
@@ -174,7 +174,7 @@ internal sealed class ResourceEncryption : IValueTransformer
     {
         lock (_reporting)
         {
-            if (LastFault is null || _time.GetElapsedTime(_loggedAt) >= LogPause)
+            if (LastFault is null || _time.GetElapsedTime(_loggedAt) >= LogInterval)
             {
                 _loggedAt = _time.GetTimestamp();
                 _logger.ValueNotTransformed(key, fault);

@@ -7,7 +7,7 @@ internal enum ClaimState
     Seated,
 
     /// <summary>It has released its seat, but may keep running, as a watch does.</summary>
-    Standing,
+    Released,
 
     /// <summary>Refused: no seat was free, and the level has no queues.</summary>
     NoSeat,
@@ -16,5 +16,5 @@ internal enum ClaimState
     QueueFull,
 
     /// <summary>Refused: its wait timed out, or its client disconnected.</summary>
-    GivenUp,
+    Abandoned,
 }

@@ -28,12 +28,12 @@ internal sealed class FlowControl
     private volatile FlowRoute[] _routes = [];
 
     /// <param name="seats">How many requests run at a time, exempt ones aside.</param>
-    /// <param name="threadsOfFlow">How many threads may work for one flow.</param>
+    /// <param name="threadsPerFlow">How many threads may work for one flow.</param>
     /// <param name="meter">The server's.</param>
     /// <param name="time">The clock.</param>
-    public FlowControl(long seats, int threadsOfFlow, Meter meter, TimeProvider time)
+    public FlowControl(long seats, int threadsPerFlow, Meter meter, TimeProvider time)
     {
-        (_seats, _table, _meter, _time) = (seats, new SeatTable(threadsOfFlow), meter, time);
+        (_seats, _table, _meter, _time) = (seats, new SeatTable(threadsPerFlow), meter, time);
         Configure([], []);
         meter.CreateObservableGauge(
             $"{FlowSeries.Prefix}nominal_limit_seats",
@@ -79,7 +79,7 @@ internal sealed class FlowControl
         FlowSeries? series = route.Series.Value;
         if (route.Level.Limits.IsExempt)
         {
-            return new(Conclude(series, null, TimeSpan.Zero));
+            return new(CreateTicket(series, null, TimeSpan.Zero));
         }
 
         SeatClaim claim;
@@ -89,7 +89,7 @@ internal sealed class FlowControl
         }
 
         return claim.Seated is null
-            ? new(Conclude(series, claim, TimeSpan.Zero))
+            ? new(CreateTicket(series, claim, TimeSpan.Zero))
             : WaitAsync(series, claim, timeout / WaitDivisor, http.RequestAborted);
     }
 
@@ -101,7 +101,7 @@ internal sealed class FlowControl
         TimeSpan elapsed = _time.GetElapsedTime(since);
         lock (_lock)
         {
-            _table.Vacate(claim, elapsed);
+            _table.ReleaseSeat(claim, elapsed);
             if (isEnd)
             {
                 SeatTable.End(claim);
@@ -138,14 +138,14 @@ internal sealed class FlowControl
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         lock (_lock)
         {
-            SeatTable.GiveUp(claim);
+            SeatTable.Abandon(claim);
         }
 
         series?.Waiting.Add(-1);
-        return Conclude(series, claim, _time.GetElapsedTime(began));
+        return CreateTicket(series, claim, _time.GetElapsedTime(began));
     }
 
-    private FlowTicket Conclude(FlowSeries? series, SeatClaim? claim, TimeSpan waited)
+    private FlowTicket CreateTicket(FlowSeries? series, SeatClaim? claim, TimeSpan waited)
     {
         if (claim is null or { State: ClaimState.Seated })
         {

@@ -78,7 +78,7 @@ internal sealed class FlowObjects : IAdmissionPlugin
     {
         try
         {
-            await Task.WhenAll(KeepDefaultsAsync(stop), KeepStatusesAsync(stop));
+            await Task.WhenAll(EnsureDefaultsAsync(stop), SyncStatusesAsync(stop));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -92,7 +92,7 @@ internal sealed class FlowObjects : IAdmissionPlugin
         _changes.Writer.TryWrite(true);
     }
 
-    private async Task KeepDefaultsAsync(CancellationToken stop)
+    private async Task EnsureDefaultsAsync(CancellationToken stop)
     {
         while (true)
         {
@@ -101,7 +101,7 @@ internal sealed class FlowObjects : IAdmissionPlugin
         }
     }
 
-    private async Task KeepStatusesAsync(CancellationToken stop)
+    private async Task SyncStatusesAsync(CancellationToken stop)
     {
         await foreach (bool _ in _changes.Reader.ReadAllAsync(stop))
         {
@@ -117,9 +117,9 @@ internal sealed class FlowObjects : IAdmissionPlugin
         {
             Report(request, await Writer().CreateAsync(expected.Clone(), request));
         }
-        else if (!FlowUpkeep.Restore(found, expected).DeepEquals(found))
+        else if (!FlowMaintenance.Restore(found, expected).DeepEquals(found))
         {
-            Report(request, await Writer().UpdateAsync(stored => FlowUpkeep.Restore(stored, expected), request));
+            Report(request, await Writer().UpdateAsync(stored => FlowMaintenance.Restore(stored, expected), request));
         }
     }
 
@@ -138,7 +138,7 @@ internal sealed class FlowObjects : IAdmissionPlugin
     {
         string level = schema.Spec.PriorityLevelConfiguration.Name;
         bool exists = _levels.In("").Any(one => one.Metadata.Name == level);
-        return FlowUpkeep.WithStatus(schema, exists, _time.GetUtcNow());
+        return FlowMaintenance.WithStatus(schema, exists, _time.GetUtcNow());
     }
 
     private WriteRequest RequestFor(KubernetesObject value, CancellationToken stop) =>

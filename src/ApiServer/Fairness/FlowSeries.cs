@@ -14,8 +14,8 @@ internal sealed class FlowSeries
     private readonly KeyValuePair<string, object?>[] _labels;
     private readonly Counter<long> _dispatched;
     private readonly UpDownCounter<long> _executing;
-    private readonly Histogram<double> _waitsOfServed;
-    private readonly Histogram<double> _waitsOfRefused;
+    private readonly Histogram<double> _servedWaits;
+    private readonly Histogram<double> _refusedWaits;
     private readonly Dictionary<ClaimState, Counter<long>> _refused;
 
     public FlowSeries(Meter meter, string schema, string level)
@@ -26,12 +26,12 @@ internal sealed class FlowSeries
             $"{Prefix}dispatched_requests_total", null, "Requests that got a seat.", Labels.Of(_labels));
         _executing = CreateGauge("current_executing_requests", "Requests that have a seat now.");
         Waiting = CreateGauge("current_inqueue_requests", "Requests that wait for a seat now.");
-        (_waitsOfServed, _waitsOfRefused) = (CreateWaits("true"), CreateWaits("false"));
+        (_servedWaits, _refusedWaits) = (CreateWaits("true"), CreateWaits("false"));
         _refused = new()
         {
             [ClaimState.NoSeat] = CreateRefusals("concurrency-limit"),
             [ClaimState.QueueFull] = CreateRefusals("queue-full"),
-            [ClaimState.GivenUp] = CreateRefusals("time-out"),
+            [ClaimState.Abandoned] = CreateRefusals("time-out"),
         };
     }
 
@@ -41,7 +41,7 @@ internal sealed class FlowSeries
     {
         _dispatched.Add(1);
         _executing.Add(1);
-        _waitsOfServed.Record(waited.TotalSeconds);
+        _servedWaits.Record(waited.TotalSeconds);
     }
 
     public void End() => _executing.Add(-1);
@@ -49,7 +49,7 @@ internal sealed class FlowSeries
     public void Refuse(ClaimState reason, TimeSpan waited)
     {
         _refused[reason].Add(1);
-        _waitsOfRefused.Record(waited.TotalSeconds);
+        _refusedWaits.Record(waited.TotalSeconds);
     }
 
     private UpDownCounter<long> CreateGauge(string name, string help) =>

@@ -15,12 +15,12 @@ internal sealed class FlowTicket(FlowControl control, FlowSeries? series, SeatCl
     public int RetryAfterSeconds => claim?.RetryAfterSeconds ?? 0;
 
     /// <summary>No other request of its flow has a seat.</summary>
-    public bool IsModest => claim is null or { Flow.Seats: <= 1 };
+    public bool IsLightFlow => claim is null or { Flow.Seats: <= 1 };
 
     public FlowTurns Turns => claim?.Flow.Turns ?? FlowTurns.Unlimited;
 
     /// <summary>Releases the seat while the request keeps running, limited only by its flow's turns.</summary>
-    public void Vacate() => Leave(isEnd: false);
+    public void ReleaseSeat() => Leave(isEnd: false);
 
     public void Dispose() => Leave(isEnd: true);
 

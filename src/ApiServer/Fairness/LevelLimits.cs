@@ -14,7 +14,7 @@ internal sealed record LevelLimits(int Nominal, int Lendable, int BorrowedMax)
     public long WaitingMax { get; init; }
 
     /// <summary>How many of them may be of one flow.</summary>
-    public long WaitingOfFlowMax { get; init; }
+    public long WaitingPerFlowMax { get; init; }
 
     /// <summary>All requests wait in the order of their arrival.</summary>
     public bool IsOneQueue { get; init; }
@@ -25,17 +25,17 @@ internal sealed record LevelLimits(int Nominal, int Lendable, int BorrowedMax)
     public static LevelLimits Of(PriorityLevelConfigurationSpec spec, long seats, long shares)
     {
         int nominal = int.CreateSaturating(Math.Ceiling((double)seats * SharesOf(spec) / Math.Max(1, shares)));
-        int PartOf(int percent) =>
+        int PercentOf(int percent) =>
             int.CreateSaturating(Math.Round(nominal * (double)percent / 100, MidpointRounding.AwayFromZero));
         QueuingConfiguration? queuing = spec.Limited?.LimitResponse.Queuing;
         return new LevelLimits(
             nominal,
-            PartOf(spec.Limited?.LendablePercent ?? spec.Exempt?.LendablePercent ?? 0),
-            spec.Limited?.BorrowingLimitPercent is { } limit ? PartOf(limit) : int.MaxValue)
+            PercentOf(spec.Limited?.LendablePercent ?? spec.Exempt?.LendablePercent ?? 0),
+            spec.Limited?.BorrowingLimitPercent is { } limit ? PercentOf(limit) : int.MaxValue)
         {
             IsExempt = spec.Limited is null,
             WaitingMax = queuing is null ? 0 : (long)queuing.Queues * queuing.QueueLengthLimit,
-            WaitingOfFlowMax = queuing is null ? 0 : (long)queuing.HandSize * queuing.QueueLengthLimit,
+            WaitingPerFlowMax = queuing is null ? 0 : (long)queuing.HandSize * queuing.QueueLengthLimit,
             IsOneQueue = queuing?.Queues == 1,
         };
     }

@@ -8,7 +8,7 @@ internal sealed class SeatClaim(RequestFlow flow)
     public ClaimState State { get; set; }
 
     /// <summary>Its node in the flow's queue, while it waits.</summary>
-    public LinkedListNode<SeatClaim>? Place { get; set; }
+    public LinkedListNode<SeatClaim>? QueueNode { get; set; }
 
     /// <summary>Completes when a request that had to wait gets its seat.</summary>
     public TaskCompletionSource? Seated { get; set; }

@@ -4,8 +4,8 @@ namespace Keelson.ApiServer.Fairness;
 /// Decides which requests run, wait or are refused (decision 20). A level has its own seats at any time, and
 /// borrows what others leave idle. Within a level, a free seat goes to the flow that has the fewest. Not thread-safe.
 /// </summary>
-/// <param name="threadsOfFlow">How many threads may work for one flow.</param>
-internal sealed class SeatTable(int threadsOfFlow)
+/// <param name="threadsPerFlow">How many threads may work for one flow.</param>
+internal sealed class SeatTable(int threadsPerFlow)
 {
     /// <summary>
     /// A flow may have three times as many seats as are still free, so that a single flow leaves a quarter for later
@@ -43,16 +43,16 @@ internal sealed class SeatTable(int threadsOfFlow)
         (string, string) key = limits.IsOneQueue ? ("", "") : (schema, distinguisher);
         if (!level.Flows.TryGetValue(key, out RequestFlow? flow))
         {
-            level.Flows[key] = flow = new RequestFlow(level, key, threadsOfFlow);
+            level.Flows[key] = flow = new RequestFlow(level, key, threadsPerFlow);
         }
 
         flow.Requests++;
         var claim = new SeatClaim(flow);
-        if (flow.Place is null && HasSeatFor(flow))
+        if (flow.BacklogNode is null && HasSeatFor(flow))
         {
             Seat(claim);
         }
-        else if (level.Waiting < limits.WaitingMax && flow.Waiting.Count < limits.WaitingOfFlowMax)
+        else if (level.Waiting < limits.WaitingMax && flow.Waiting.Count < limits.WaitingPerFlowMax)
         {
             Enqueue(claim);
         }
@@ -65,19 +65,19 @@ internal sealed class SeatTable(int threadsOfFlow)
     }
 
     /// <summary>Does nothing if it has got its seat meanwhile.</summary>
-    public static void GiveUp(SeatClaim claim)
+    public static void Abandon(SeatClaim claim)
     {
         if (claim.State == ClaimState.Waiting)
         {
             Dequeue(claim);
-            Refuse(claim, ClaimState.GivenUp);
+            Refuse(claim, ClaimState.Abandoned);
         }
     }
 
     /// <summary>Passes the claim's seat on, if it has one.</summary>
     /// <param name="claim">Stays in its flow.</param>
     /// <param name="elapsed">Since it was seated.</param>
-    public void Vacate(SeatClaim claim, TimeSpan elapsed)
+    public void ReleaseSeat(SeatClaim claim, TimeSpan elapsed)
     {
         if (claim.State != ClaimState.Seated)
         {
@@ -85,11 +85,11 @@ internal sealed class SeatTable(int threadsOfFlow)
         }
 
         PriorityLevel level = claim.Flow.Level;
-        claim.State = ClaimState.Standing;
+        claim.State = ClaimState.Released;
         claim.Flow.Seats--;
         level.Used--;
         level.MeanSeconds += Smoothing * (elapsed.TotalSeconds - level.MeanSeconds);
-        if (level.Used == 0 && FindPoorest(level) is { } next)
+        if (level.Used == 0 && FindLeastServed(level) is { } next)
         {
             // This also serves a level that was deleted.
             SeatFirst(next);
@@ -119,20 +119,20 @@ internal sealed class SeatTable(int threadsOfFlow)
     {
         RequestFlow flow = claim.Flow;
         claim.Seated = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        claim.Place = flow.Waiting.AddLast(claim);
-        flow.Place ??= flow.Level.Backlog.AddLast(flow);
+        claim.QueueNode = flow.Waiting.AddLast(claim);
+        flow.BacklogNode ??= flow.Level.Backlog.AddLast(flow);
         flow.Level.Waiting++;
     }
 
     private static void Dequeue(SeatClaim claim)
     {
         RequestFlow flow = claim.Flow;
-        flow.Waiting.Remove(claim.Place!);
+        flow.Waiting.Remove(claim.QueueNode!);
         flow.Level.Waiting--;
         if (flow.Waiting.Count == 0)
         {
-            flow.Level.Backlog.Remove(flow.Place!);
-            flow.Place = null;
+            flow.Level.Backlog.Remove(flow.BacklogNode!);
+            flow.BacklogNode = null;
         }
     }
 
@@ -149,15 +149,15 @@ internal sealed class SeatTable(int threadsOfFlow)
     }
 
     /// <summary>The waiting flow with the fewest seats; on a tie, the one that was served longest ago.</summary>
-    private static RequestFlow? FindPoorest(PriorityLevel level)
+    private static RequestFlow? FindLeastServed(PriorityLevel level)
     {
-        RequestFlow? poorest = null;
-        for (var one = level.Backlog.First; one is not null && poorest?.Seats != 0; one = one.Next)
+        RequestFlow? leastServed = null;
+        for (var one = level.Backlog.First; one is not null && leastServed?.Seats != 0; one = one.Next)
         {
-            poorest = poorest is null || one.Value.Seats < poorest.Seats ? one.Value : poorest;
+            leastServed = leastServed is null || one.Value.Seats < leastServed.Seats ? one.Value : leastServed;
         }
 
-        return poorest;
+        return leastServed;
     }
 
     private void ServeAll()
@@ -171,12 +171,12 @@ internal sealed class SeatTable(int threadsOfFlow)
     /// <summary>Levels that want to borrow get seats in proportion to their own.</summary>
     private RequestFlow? FindNext()
     {
-        (RequestFlow? next, double least) = (null, double.MaxValue);
+        (RequestFlow? next, double minLoad) = (null, double.MaxValue);
         foreach (PriorityLevel level in _levels)
         {
-            if (FindPoorest(level) is { } flow && LoadOf(level) < least && HasSeatFor(flow))
+            if (FindLeastServed(level) is { } flow && LoadOf(level) < minLoad && HasSeatFor(flow))
             {
-                (next, least) = (flow, LoadOf(level));
+                (next, minLoad) = (flow, LoadOf(level));
             }
         }
 
@@ -188,8 +188,8 @@ internal sealed class SeatTable(int threadsOfFlow)
     private static void SeatFirst(RequestFlow flow)
     {
         SeatClaim claim = flow.Waiting.First!.Value;
-        flow.Level.Backlog.Remove(flow.Place!);
-        flow.Level.Backlog.AddLast(flow.Place!);
+        flow.Level.Backlog.Remove(flow.BacklogNode!);
+        flow.Level.Backlog.AddLast(flow.BacklogNode!);
         Dequeue(claim);
         Seat(claim);
     }

@@ -21,7 +21,7 @@ internal sealed class EventHub : IAsyncDisposable
     private readonly ObjectStorage _storage;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly Lock _taking = new();
+    private readonly Lock _applyLock = new();
     private readonly Queue<(EventLog Log, int Bytes)> _kept = new();
     private readonly RevisionWaiters _waiters;
     private readonly LateObjects _late;
@@ -40,7 +40,8 @@ internal sealed class EventHub : IAsyncDisposable
         _time = time;
         _waiters = new RevisionWaiters(time);
         _logger = logger;
-        _late = new LateObjects(storage, _taking, (feed, happened) => Follower!.Apply(feed.Kind, happened), time);
+        _late =
+            new LateObjects(storage, _applyLock, (feed, storeEvent) => Follower!.Apply(feed.Kind, storeEvent), time);
         _feeds = kinds.GroupBy(kind => ObjectKeys.PrefixOf(kind.Description)).ToDictionary(
             group => group.Key,
             group => new KindFeed(group.First(), new EventLog(group.Key, default), storage));
@@ -82,7 +83,7 @@ internal sealed class EventHub : IAsyncDisposable
     public void Keep(ServedKinds kinds)
     {
         WakeAll();
-        lock (_taking)
+        lock (_applyLock)
         {
             ILookup<string, ServedKind> served =
                 kinds.All.ToLookup(static kind => ObjectKeys.PrefixOf(kind.Description));
@@ -119,7 +120,7 @@ internal sealed class EventHub : IAsyncDisposable
             try
             {
                 await FollowAsync(_stopping.Token);
-                await Task.Delay(RetryPauses.UntilReady, _time, _stopping.Token);
+                await Task.Delay(RetryDelays.UntilReady, _time, _stopping.Token);
             }
             catch (OperationCanceledException)
             {
@@ -135,7 +136,7 @@ internal sealed class EventHub : IAsyncDisposable
             return;
         }
 
-        bool stands = false;
+        bool isEstablished = false;
         await foreach (WatchReply batch in _storage.WatchAsync(default, Reached, null, cancellation))
         {
             if (batch.End is { } end)
@@ -150,12 +151,12 @@ internal sealed class EventHub : IAsyncDisposable
 
             // The first response only confirms the watch. It has the store's present revision, but earlier events
             // follow it.
-            if (stands)
+            if (isEstablished)
             {
-                Take(batch);
+                ApplyBatch(batch);
             }
 
-            stands = true;
+            isEstablished = true;
         }
     }
 
@@ -169,7 +170,7 @@ internal sealed class EventHub : IAsyncDisposable
             return false;
         }
 
-        lock (_taking)
+        lock (_applyLock)
         {
             _kept.Clear();
             _keptBytes = 0;
@@ -197,7 +198,7 @@ internal sealed class EventHub : IAsyncDisposable
     private KindFeed AddFeed(ServedKind kind, string prefix)
     {
         // No batch is being distributed now, so the feed will get every event after the hub's revision.
-        lock (_taking)
+        lock (_applyLock)
         {
             if (_feeds.TryGetValue(prefix, out KindFeed? feed))
             {
@@ -214,9 +215,9 @@ internal sealed class EventHub : IAsyncDisposable
         }
     }
 
-    private void Take(WatchReply batch)
+    private void ApplyBatch(WatchReply batch)
     {
-        lock (_taking)
+        lock (_applyLock)
         {
             Distribute(batch);
         }
@@ -224,33 +225,33 @@ internal sealed class EventHub : IAsyncDisposable
 
     private void Distribute(WatchReply batch)
     {
-        Dictionary<KindFeed, List<StoreEvent>> news = [];
+        Dictionary<KindFeed, List<StoreEvent>> byFeed = [];
         foreach (WatchEvent change in batch.Events)
         {
             _writtenBytes += change.Current.Key.Length + change.Current.Value.Length;
-            var happened = new StoreEvent(change);
-            if (FindFeed(happened.KeyText) is { } feed)
+            var storeEvent = new StoreEvent(change);
+            if (FindFeed(storeEvent.KeyText) is { } feed)
             {
-                happened = happened.DecryptNow(_storage.Transformer);
-                _late.Take(feed, happened, _stopping.Token);
-                feed.Log.Add(happened);
-                Keep(feed.Log, happened.Bytes);
-                if (!news.TryGetValue(feed, out List<StoreEvent>? events))
+                storeEvent = storeEvent.DecryptNow(_storage.Transformer);
+                _late.Take(feed, storeEvent, _stopping.Token);
+                feed.Log.Add(storeEvent);
+                Keep(feed.Log, storeEvent.Bytes);
+                if (!byFeed.TryGetValue(feed, out List<StoreEvent>? events))
                 {
-                    news.Add(feed, events = []);
+                    byFeed.Add(feed, events = []);
                 }
 
-                events.Add(happened);
+                events.Add(storeEvent);
             }
         }
 
-        foreach ((KindFeed feed, List<StoreEvent> events) in news)
+        foreach ((KindFeed feed, List<StoreEvent> events) in byFeed)
         {
             feed.Headers.Apply(events);
         }
 
         Publish(batch.Events.Count == 0 ? batch.Header.Revision : batch.Events[^1].Current.ModRevision);
-        foreach ((KindFeed feed, List<StoreEvent> events) in news)
+        foreach ((KindFeed feed, List<StoreEvent> events) in byFeed)
         {
             events.ForEach(feed.Log.Wake);
         }

@@ -47,31 +47,31 @@ internal sealed class EventLog
 
             int bytes = 0;
             Revision last = after;
-            for (long index = FindBehind(after); index < _next; index++)
+            for (long index = FindAfter(after); index < _next; index++)
             {
-                StoreEvent happened = At(index);
+                StoreEvent storeEvent = At(index);
                 // The hub may still be adding events of this revision.
-                if (happened.Revision > reached)
+                if (storeEvent.Revision > reached)
                 {
                     break;
                 }
 
                 // A watch resumes after a revision, so a piece never ends between two events of the same revision.
-                if (bytes >= PieceBytesMax && happened.Revision > last)
+                if (bytes >= PieceBytesMax && storeEvent.Revision > last)
                 {
                     return last;
                 }
 
-                into.Add(happened);
-                bytes += happened.Bytes;
-                last = happened.Revision;
+                into.Add(storeEvent);
+                bytes += storeEvent.Bytes;
+                last = storeEvent.Revision;
             }
 
             return last > reached ? last : reached;
         }
     }
 
-    public void Add(StoreEvent happened)
+    public void Add(StoreEvent storeEvent)
     {
         lock (_lock)
         {
@@ -80,7 +80,7 @@ internal sealed class EventLog
                 Grow();
             }
 
-            At(_next++) = happened;
+            At(_next++) = storeEvent;
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class EventLog
     }
 
     /// <summary>Registers a watcher to be woken by events under its prefix.</summary>
-    public void Enter(WatchSignal watcher)
+    public void Register(WatchSignal watcher)
     {
         lock (_lock)
         {
@@ -125,7 +125,7 @@ internal sealed class EventLog
         }
     }
 
-    public void Leave(WatchSignal watcher)
+    public void Unregister(WatchSignal watcher)
     {
         lock (_lock)
         {
@@ -141,9 +141,9 @@ internal sealed class EventLog
     }
 
     /// <summary>Wakes the watchers that an event may concern.</summary>
-    public void Wake(StoreEvent happened)
+    public void Wake(StoreEvent storeEvent)
     {
-        string key = happened.KeyText;
+        string key = storeEvent.KeyText;
         lock (_lock)
         {
             foreach (WatchSignal watcher in _watchers)
@@ -180,7 +180,7 @@ internal sealed class EventLog
 
     private ref StoreEvent At(long index) => ref _ring[index & (_ring.Length - 1)];
 
-    private long FindBehind(Revision revision)
+    private long FindAfter(Revision revision)
     {
         long low = _first;
         long high = _next;

@@ -24,7 +24,7 @@ internal sealed class HeaderIndex(ServedKind kind, EventLog log, ObjectStorage s
     public HeaderRoot? Root => _root;
 
     /// <summary>Starts building the index, unless that was done.</summary>
-    public void Want(CancellationToken cancellation)
+    public void StartBuilding(CancellationToken cancellation)
     {
         lock (_lock)
         {
@@ -37,11 +37,11 @@ internal sealed class HeaderIndex(ServedKind kind, EventLog log, ObjectStorage s
     }
 
     /// <summary>Reads the headers of an event's object before and after the change.</summary>
-    public void ReadHeaders(StoreEvent happened)
+    public void ReadHeaders(StoreEvent storeEvent)
     {
         lock (_lock)
         {
-            happened.ReadHeaders(kind, _reader);
+            storeEvent.ReadHeaders(kind, _reader);
         }
     }
 
@@ -76,27 +76,27 @@ internal sealed class HeaderIndex(ServedKind kind, EventLog log, ObjectStorage s
     {
         try
         {
-            return Follow(root, events);
+            return ApplyAll(root, events);
         }
-        catch (Exception exception) when (IsOfAnObject(exception))
+        catch (Exception exception) when (IsDecodeError(exception))
         {
             return null;
         }
     }
 
-    private static bool IsOfAnObject(Exception exception) =>
+    private static bool IsDecodeError(Exception exception) =>
         exception is ObjectFormatException or JsonException or InvalidOperationException;
 
-    private HeaderRoot Follow(HeaderRoot root, IEnumerable<StoreEvent> events)
+    private HeaderRoot ApplyAll(HeaderRoot root, IEnumerable<StoreEvent> events)
     {
         // Several events may have the same revision.
         Revision known = root.Revision;
-        foreach (StoreEvent happened in events.Where(happened => happened.Revision > known))
+        foreach (StoreEvent storeEvent in events.Where(storeEvent => storeEvent.Revision > known))
         {
-            happened.ReadHeaders(kind, _reader);
-            root = happened.Header is { } header
-                ? root.With(header, happened.Revision)
-                : root.Without(happened.KeyText, happened.Revision);
+            storeEvent.ReadHeaders(kind, _reader);
+            root = storeEvent.Header is { } header
+                ? root.With(header, storeEvent.Revision)
+                : root.Without(storeEvent.KeyText, storeEvent.Revision);
         }
 
         return root;
@@ -110,7 +110,7 @@ internal sealed class HeaderIndex(ServedKind kind, EventLog log, ObjectStorage s
         {
             await ReadAllAsync(cancellation);
         }
-        catch (Exception exception) when (IsOfAnObject(exception))
+        catch (Exception exception) when (IsDecodeError(exception))
         {
             // Selectors go on reading the objects themselves.
         }

@@ -80,10 +80,10 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
             _pairs.Clear();
             while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
             {
-                _pairs.Add(_texts.Share(reader.GetString()!));
+                _pairs.Add(_texts.Intern(reader.GetString()!));
             }
 
-            labels = _texts.Share(new LabelSet([.. _pairs]));
+            labels = _texts.Intern(new LabelSet([.. _pairs]));
         }
 
         return labels;
@@ -104,8 +104,8 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
         ulong matching = 0;
         for (int index = 0; index < _fields.Length; index++)
         {
-            bool isOn = (candidates & (1UL << index)) != 0 && LeadsTo(reader, _fields[index], depth);
-            matching |= isOn ? 1UL << index : 0;
+            bool isOnPath = (candidates & (1UL << index)) != 0 && LeadsTo(reader, _fields[index], depth);
+            matching |= isOnPath ? 1UL << index : 0;
         }
 
         reader.Read();
@@ -128,9 +128,9 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
 
     private static bool LeadsTo(in Utf8JsonReader reader, SelectableField field, int depth)
     {
-        foreach (string[] way in field.Ways)
+        foreach (string[] path in field.Segments)
         {
-            if (way.Length > depth && reader.ValueTextEquals(way[depth]))
+            if (path.Length > depth && reader.ValueTextEquals(path[depth]))
             {
                 return true;
             }
@@ -147,14 +147,14 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
             JsonTokenType.True => "true",
             JsonTokenType.False => "false",
             JsonTokenType.Null => "",
-            JsonTokenType.String => _texts.Share(reader.GetString()!),
+            JsonTokenType.String => _texts.Intern(reader.GetString()!),
             _ => Encoding.ASCII.GetString(reader.ValueSpan),
         };
         for (int index = 0; index < found.Length; index++)
         {
-            string[][] ways = _fields[index].Ways;
-            bool isFirst = ways[0].Length == depth + 1;
-            bool isHere = (matching & (1UL << index)) != 0 && (isFirst || ways[^1].Length == depth + 1);
+            string[][] paths = _fields[index].Segments;
+            bool isFirst = paths[0].Length == depth + 1;
+            bool isHere = (matching & (1UL << index)) != 0 && (isFirst || paths[^1].Length == depth + 1);
             if (isHere && text.Length > 0 && (isFirst || string.IsNullOrEmpty(found[index])))
             {
                 found[index] = text;

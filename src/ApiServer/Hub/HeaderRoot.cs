@@ -35,20 +35,20 @@ internal sealed class HeaderRoot
     public HeaderRoot With(ObjectHeader header, Revision revision)
     {
         int leaf = FindLeaf(header.Key);
-        int place = Find(_leaves[leaf], header.Key);
+        int index = Find(_leaves[leaf], header.Key);
         ObjectHeader[] old = _leaves[leaf];
-        return Replace(revision, leaf, place >= 0
-            ? [.. old[..place], header, .. old[(place + 1)..]]
-            : [.. old[..~place], header, .. old[~place..]]);
+        return Replace(revision, leaf, index >= 0
+            ? [.. old[..index], header, .. old[(index + 1)..]]
+            : [.. old[..~index], header, .. old[~index..]]);
     }
 
     public HeaderRoot Without(string key, Revision revision)
     {
         int leaf = FindLeaf(key);
-        int place = Find(_leaves[leaf], key);
-        return place < 0
+        int index = Find(_leaves[leaf], key);
+        return index < 0
             ? At(revision)
-            : Replace(revision, leaf, [.. _leaves[leaf][..place], .. _leaves[leaf][(place + 1)..]]);
+            : Replace(revision, leaf, [.. _leaves[leaf][..index], .. _leaves[leaf][(index + 1)..]]);
     }
 
     /// <summary>Adds the headers that match a prefix and a selection.</summary>

@@ -15,5 +15,5 @@ internal interface IObjectFollower
     /// Applies the next change, of any served kind. One that had to wait for its decryption key comes after later
     /// changes of other objects (<see cref="LateObjects"/>).
     /// </summary>
-    void Apply(ServedKind kind, StoreEvent happened);
+    void Apply(ServedKind kind, StoreEvent storeEvent);
 }

@@ -10,13 +10,13 @@ namespace Keelson.ApiServer.Hub;
 /// entry for each stored object.
 /// </summary>
 /// <param name="storage">Fetches decryption keys when it reads.</param>
-/// <param name="taking">The hub's lock, under which followers get changes.</param>
+/// <param name="applyLock">The hub's lock, under which followers get changes.</param>
 /// <param name="apply">Gives a change to the followers.</param>
 /// <param name="time">For pauses.</param>
 internal sealed class LateObjects(
-    ObjectStorage storage, Lock taking, Action<KindFeed, StoreEvent> apply, TimeProvider time)
+    ObjectStorage storage, Lock applyLock, Action<KindFeed, StoreEvent> apply, TimeProvider time)
 {
-    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(5));
+    private static readonly ExponentialBackoff RetryDelay = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(5));
 
     private readonly Dictionary<string, (KindFeed Feed, Revision Revision)> _missing = [];
     private bool _isReading;
@@ -25,23 +25,23 @@ internal sealed class LateObjects(
     public Task Reading { get; private set; } = Task.CompletedTask;
 
     /// <summary>Gives a change to the followers, now or later. The caller holds the lock.</summary>
-    public void Take(KindFeed feed, StoreEvent happened, CancellationToken stop)
+    public void Take(KindFeed feed, StoreEvent storeEvent, CancellationToken stop)
     {
-        if (!happened.IsEncrypted)
+        if (!storeEvent.IsEncrypted)
         {
-            _missing.Remove(happened.KeyText);
-            apply(feed, happened);
+            _missing.Remove(storeEvent.KeyText);
+            apply(feed, storeEvent);
             return;
         }
 
-        _missing[happened.KeyText] = (feed, happened.Revision);
+        _missing[storeEvent.KeyText] = (feed, storeEvent.Revision);
         Reading = _isReading ? Reading : ReadAllAsync(stop);
     }
 
     /// <summary>The followers are about to read everything themselves.</summary>
     public void Clear()
     {
-        lock (taking)
+        lock (applyLock)
         {
             _missing.Clear();
         }
@@ -53,15 +53,15 @@ internal sealed class LateObjects(
         await Task.Yield();
         try
         {
-            for (TimeSpan pause = Pause.First; List() is [_, ..] keys;)
+            for (TimeSpan delay = RetryDelay.First; List() is [_, ..] keys;)
             {
                 foreach (string key in keys)
                 {
                     await ReadAsync(key, stop);
                 }
 
-                await Task.Delay(pause, time, stop);
-                pause = Pause.After(pause);
+                await Task.Delay(delay, time, stop);
+                delay = RetryDelay.After(delay);
             }
         }
         catch (OperationCanceledException)
@@ -72,7 +72,7 @@ internal sealed class LateObjects(
 
     private string[] List()
     {
-        lock (taking)
+        lock (applyLock)
         {
             _isReading = _missing.Count > 0;
             return [.. _missing.Keys];
@@ -86,7 +86,7 @@ internal sealed class LateObjects(
             return;
         }
 
-        lock (taking)
+        lock (applyLock)
         {
             // If the revision differs, the hub is about to see that change anyway.
             if (_missing.TryGetValue(key, out var late) && late.Revision == stored.ModRevision)

@@ -21,18 +21,18 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
     private static readonly StoredForm Form = new(T.Definition);
 
     private readonly RevisionWaiters _waiters = new(time);
-    private volatile ImmutableDictionary<string, T[]> _bySpace = ImmutableDictionary<string, T[]>.Empty;
+    private volatile ImmutableDictionary<string, T[]> _byNamespace = ImmutableDictionary<string, T[]>.Empty;
     private long _reached;
 
     /// <summary>Raised by the hub after each change, before writers go on. A handler must return at once.</summary>
     public event Action? Changed;
 
     /// <summary>How long a write waits at most. Changes usually arrive within milliseconds.</summary>
-    public TimeSpan SettleMax { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan SettleTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>In the order of their names. They are shared and must not be changed.</summary>
-    /// <param name="space">Empty for a kind without namespaces.</param>
-    public IReadOnlyList<T> In(string space) => _bySpace.GetValueOrDefault(space) ?? [];
+    /// <param name="ns">Empty for a kind without namespaces.</param>
+    public IReadOnlyList<T> In(string ns) => _byNamespace.GetValueOrDefault(ns) ?? [];
 
     public async ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)
     {
@@ -48,30 +48,30 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
             return false;
         }
 
-        _bySpace = all.GroupBy(static one => one.Metadata.Namespace)
-            .ToImmutableDictionary(static space => space.Key, static space => space.ToArray());
-        Reach(revision);
+        _byNamespace = all.GroupBy(static one => one.Metadata.Namespace)
+            .ToImmutableDictionary(static ns => ns.Key, static ns => ns.ToArray());
+        AdvanceTo(revision);
         return true;
     }
 
-    public void Apply(ServedKind kind, StoreEvent happened)
+    public void Apply(ServedKind kind, StoreEvent storeEvent)
     {
-        if (kind.Description != T.Definition || happened.KeyText.Split('/') is not [.., var folder, var name])
+        if (kind.Description != T.Definition || storeEvent.KeyText.Split('/') is not [.., var folder, var name])
         {
             return;
         }
 
-        string space = T.Definition.IsNamespaced ? folder : "";
+        string ns = T.Definition.IsNamespaced ? folder : "";
         T[] all =
         [
-            .. In(space).Where(one => one.Metadata.Name != name)
-                .Concat(happened.IsDelete
+            .. In(ns).Where(one => one.Metadata.Name != name)
+                .Concat(storeEvent.IsDelete
                     ? []
-                    : Decode(happened.ObjectOf(kind).Value, happened.Revision, happened.KeyText))
+                    : Decode(storeEvent.ObjectOf(kind).Value, storeEvent.Revision, storeEvent.KeyText))
                 .OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal),
         ];
-        _bySpace = all.Length == 0 ? _bySpace.Remove(space) : _bySpace.SetItem(space, all);
-        Reach(happened.Revision);
+        _byNamespace = all.Length == 0 ? _byNamespace.Remove(ns) : _byNamespace.SetItem(ns, all);
+        AdvanceTo(storeEvent.Revision);
     }
 
     public async ValueTask SettleAsync(WriteRequest write, Revision revision)
@@ -79,7 +79,7 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
         if (write.Kind.Description == T.Definition)
         {
             await _waiters.WaitAsync(
-                revision, () => new Revision(Volatile.Read(ref _reached)), SettleMax, CancellationToken.None);
+                revision, () => new Revision(Volatile.Read(ref _reached)), SettleTimeout, CancellationToken.None);
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
         }
     }
 
-    private void Reach(Revision revision)
+    private void AdvanceTo(Revision revision)
     {
         Changed?.Invoke();
         Volatile.Write(ref _reached, revision.Value);

@@ -18,11 +18,11 @@ internal sealed class ObjectFollowers(params IObjectFollower[] all) : IObjectFol
         return true;
     }
 
-    public void Apply(ServedKind kind, StoreEvent happened)
+    public void Apply(ServedKind kind, StoreEvent storeEvent)
     {
         foreach (IObjectFollower one in all)
         {
-            one.Apply(kind, happened);
+            one.Apply(kind, storeEvent);
         }
     }
 }

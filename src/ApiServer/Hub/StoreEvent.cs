@@ -39,7 +39,7 @@ internal sealed class StoreEvent
     /// <summary>
     /// The deleted object is unknown because the store had compacted it; watches cannot report the deletion.
     /// </summary>
-    public bool IsBlind => IsDelete && _change.Previous is null;
+    public bool LacksPrevious => IsDelete && _change.Previous is null;
 
     /// <summary>Of the object after the change. Null until a selector needed it, and for a deletion.</summary>
     public ObjectHeader? Header { get; private set; }

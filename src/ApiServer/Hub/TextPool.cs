@@ -11,7 +11,7 @@ internal sealed class TextPool
     /// <summary>Made at first use: every list and watch has a pool, and few have selectors.</summary>
     private object?[]? _recent;
 
-    public T Share<T>(T value)
+    public T Intern<T>(T value)
         where T : class
     {
         ref object? slot = ref (_recent ??= new object?[Slots])[unchecked((uint)value.GetHashCode()) % Slots];

@@ -31,9 +31,9 @@ internal sealed record AppliedConfiguration(JsonElement Value, bool Forces)
         }
 
         JsonElement value = JsonValues.Write(json => Documents.Write(json, body));
-        string place = $"{TextOf(metadata, "namespace")}/{TextOf(metadata, "name")}";
+        string fullName = $"{TextOf(metadata, "namespace")}/{TextOf(metadata, "name")}";
         return ValueCheck.FaultOf(value, MergeType.Of(kind.Schema)) is { } fault
-            ? new StatusError(500, "", $"failed to create typed patch object ({place}; {type}): {fault}")
+            ? new StatusError(500, "", $"failed to create typed patch object ({fullName}; {type}): {fault}")
             : new AppliedConfiguration(value, forces);
     }
 

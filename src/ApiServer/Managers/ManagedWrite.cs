@@ -15,9 +15,9 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
 
     public DateTimeOffset Now => now;
 
-    public KindDescription Kind => request.Shown;
+    public KindDescription Kind => request.BodyKind;
 
-    public string ApiVersion { get; } = request.Shown.ApiVersion;
+    public string ApiVersion { get; } = request.BodyKind.ApiVersion;
 
     public MergeType Type => MergeType.Of(Kind.Schema);
 

@@ -16,7 +16,7 @@ internal static class OwnerTracking
     /// <param name="value">With its defaults.</param>
     /// <param name="before">The stored object; null for a creation.</param>
     /// <param name="write">Who writes, and how.</param>
-    public static async ValueTask NoteAsync(KubernetesObject value, KubernetesObject? before, ManagedWrite write)
+    public static async ValueTask UpdateAsync(KubernetesObject value, KubernetesObject? before, ManagedWrite write)
     {
         try
         {
@@ -24,7 +24,7 @@ internal static class OwnerTracking
                 write.Subresource.Length == 0 ? value.Metadata.ManagedFields : null, before?.Metadata.ManagedFields);
             if (owners.Count > 0 || before is null)
             {
-                await NoteAsync(owners, value, before, write);
+                await UpdateAsync(owners, value, before, write);
             }
 
             value.Metadata.ManagedFields = owners.ToEntries();
@@ -99,7 +99,7 @@ internal static class OwnerTracking
         }
     }
 
-    private static async ValueTask NoteAsync(
+    private static async ValueTask UpdateAsync(
         OwnerList owners, KubernetesObject value, KubernetesObject? before, ManagedWrite write)
     {
         var name = new OwnerName(write.Manager, write.Subresource, write.ApiVersion);
@@ -108,7 +108,7 @@ internal static class OwnerTracking
         {
             // If a conversion fails the write continues, assuming that the fields have the same names in that version.
             FieldChanges? there = before is null ? null : (await write.CompareAsync(before, value, version)).Value;
-            owners.Take(version.ApiVersion, there ?? changes, MergeType.Of(version.Schema), name);
+            owners.RemoveChanged(version.ApiVersion, there ?? changes, MergeType.Of(version.Schema), name);
         }
 
         owners.Update(name, changes, write.Type, write.Now);

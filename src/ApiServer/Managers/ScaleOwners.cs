@@ -16,7 +16,7 @@ internal static class ScaleOwners
     private static readonly string ScaleVersion = Scale.Definition.ApiVersion;
 
     /// <summary>The managedFields of an object's Scale.</summary>
-    public static List<ManagedFieldsEntry>? Show(KubernetesObject before, StoredForm form)
+    public static List<ManagedFieldsEntry>? ToScale(KubernetesObject before, StoredForm form)
     {
         var shown = new OwnerList();
         foreach ((Owner owner, _) in OfReplicas(before, form, out _))
@@ -28,7 +28,7 @@ internal static class ScaleOwners
     }
 
     /// <summary>The managedFields of an object after a write of its Scale.</summary>
-    public static List<ManagedFieldsEntry>? Take(KubernetesObject scale, KubernetesObject before, StoredForm form)
+    public static List<ManagedFieldsEntry>? FromScale(KubernetesObject scale, KubernetesObject before, StoredForm form)
     {
         HashSet<OwnerName> after =
         [

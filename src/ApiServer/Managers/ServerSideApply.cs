@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Managers;
 internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite write)
 {
     /// <summary>Owns what an object had when it had no managedFields.</summary>
-    private const string EarlierWriters = "before-first-apply";
+    private const string BeforeFirstApply = "before-first-apply";
 
     /// <summary>Counts as owned, so that the metadata is not pruned when its last label is removed.</summary>
     private static readonly FieldSet Name = FieldSet.OfPaths("metadata.name");
@@ -58,7 +58,8 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
 
         var value = (KubernetesObject)ObjectJson.Read(write.Kind, JsonValues.BytesOf(next.Value));
         FieldChanges changes = FieldChanges.Between(live, next.Value, write.Type).Through(write.Filter);
-        List<(OwnerName Owner, FieldSet Fields)> conflicts = owners.Take(write.ApiVersion, changes, write.Type, _name);
+        List<(OwnerName Owner, FieldSet Fields)> conflicts =
+            owners.RemoveChanged(write.ApiVersion, changes, write.Type, _name);
         foreach (KindDescription version in others)
         {
             ApiResult<FieldChanges> there = await write.CompareAsync(before, value, version);
@@ -67,7 +68,8 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
                 return there.Error;
             }
 
-            conflicts.AddRange(owners.Take(version.ApiVersion, there.Value, MergeType.Of(version.Schema), _name));
+            conflicts.AddRange(
+                owners.RemoveChanged(version.ApiVersion, there.Value, MergeType.Of(version.Schema), _name));
         }
 
         if (Refuse(conflicts, before, live) is { } refusal)
@@ -97,7 +99,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         if (owners.Count == 0)
         {
             owners.Update(
-                new OwnerName(EarlierWriters, write.Subresource, write.ApiVersion),
+                new OwnerName(BeforeFirstApply, write.Subresource, write.ApiVersion),
                 FieldChanges.Between(write.Blank(), before).Through(write.Filter), write.Type, write.Now);
         }
 
@@ -131,7 +133,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         }
 
         FieldSet had = ValueFields.Fit(last.Fields, type);
-        (JsonElement pruned, KindDescription at) = (Pruning.Begin(whole.Value, had, type), used);
+        (JsonElement pruned, KindDescription at) = (Pruning.RemoveApplied(whole.Value, had, type), used);
         foreach (KindDescription version in versions.OrderBy(version => version != used))
         {
             ApiResult<JsonElement> all = await write.ConvertAsync(merged, write.Kind, version);
@@ -148,7 +150,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
 
         ApiResult<JsonElement> kept = await write.ConvertAsync(pruned, at, used);
         return kept.IsOK
-            ? await write.ConvertAsync(Pruning.End(whole.Value, kept.Value, had, type), used, write.Kind)
+            ? await write.ConvertAsync(Pruning.RestoreDangling(whole.Value, kept.Value, had, type), used, write.Kind)
             : kept;
     }
 }

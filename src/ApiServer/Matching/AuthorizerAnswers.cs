@@ -18,7 +18,7 @@ internal sealed class AuthorizerAnswers(Authorizer authorizer, WriteRequest writ
     {
         AccessRequest request = RequestOf(question);
         return _known?.GetValueOrDefault(question)
-            ?? (authorizer.DecideAtOnce(request) is { } decision ? ValueOf(decision, request) : null);
+            ?? (authorizer.DecideSync(request) is { } decision ? ValueOf(decision, request) : null);
     }
 
     public async ValueTask AskAsync(AccessQuestion question)
@@ -43,7 +43,7 @@ internal sealed class AuthorizerAnswers(Authorizer authorizer, WriteRequest writ
         LabelSelector = question.LabelSelector,
     };
 
-    private UserInfo UserOf(AccessQuestion question) => question.ServiceAccount is var (space, name)
-        ? new(ServiceAccountName.Of(space, name), [ServiceAccountName.Group, ServiceAccountName.GroupOf(space)])
+    private UserInfo UserOf(AccessQuestion question) => question.ServiceAccount is var (ns, name)
+        ? new(ServiceAccountName.Of(ns, name), [ServiceAccountName.Group, ServiceAccountName.GroupOf(ns)])
         : write.User;
 }

@@ -9,14 +9,14 @@ namespace Keelson.ApiServer.Matching;
 /// <summary>
 /// What the expressions of a webhook or a policy are evaluated on (apiserver, pkg/admission/plugin/cel/activation.go).
 /// </summary>
-internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Services)
+internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices Services)
 {
     public const string OverBudget =
         "validation failed due to running out of cost budget, no further validation rules will be run";
 
     public CelValue Params { get; init; } = CelNull.Instance;
 
-    public Func<CelValue> Space { get; init; } = static () => CelNull.Instance;
+    public Func<CelValue> NamespaceObject { get; init; } = static () => CelNull.Instance;
 
     public IReadOnlyDictionary<string, CelProgram>? Variables { get; init; }
 
@@ -33,7 +33,7 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
         {
             AdmissionExpression? expression = expressions[index];
             CelResult? found = expression?.Program?.Evaluate(
-                bindings ??= Bind(answers = new(Services.Authorizer(), Shown.Submission.Write), budget), budget);
+                bindings ??= Bind(answers = new(Services.Authorizer(), Versioned.Submission.Write), budget), budget);
             // Authorizer calls cost so much of the budget that an expression makes only a few.
             while (found?.Question is { } question)
             {
@@ -78,7 +78,7 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
         {
             Services.Series.Count(
                 isExcluded ? AdmissionMetric.ConditionExclusions : AdmissionMetric.ConditionErrors,
-                [.. labels, Shown.Submission.Operation]);
+                [.. labels, Versioned.Submission.Operation]);
         }
 
         return isExcluded || errors.Length == 0 ? (!isExcluded, null)
@@ -87,21 +87,21 @@ internal sealed record ExpressionInput(ShownRequest Shown, MatchServices Service
 
     private CelBindings Bind(AuthorizerAnswers answers, CelBudget budget)
     {
-        Submission submission = Shown.Submission;
+        Submission submission = Versioned.Submission;
         var authorizer = CelAuthorizer.Of(answers.Find);
         CelBindings bindings = new CelBindings()
-            .Set("object", () => Shown.CelObject)
-            .Set("oldObject", () => Shown.CelOldObject)
-            .Set("request", () => Shown.CelRequest)
+            .Set("object", () => Versioned.CelObject)
+            .Set("oldObject", () => Versioned.CelOldObject)
+            .Set("request", () => Versioned.CelRequest)
             .Set("params", Params)
-            .Set("namespaceObject", Space)
+            .Set("namespaceObject", NamespaceObject)
             .Set("authorizer", authorizer)
             .Set("authorizer.requestResource", () => authorizer.ForResource(new AccessQuestion
             {
                 Group = submission.Path.Kind.Description.Group,
                 Resource = submission.Path.Kind.Description.Plural,
                 Subresource = submission.Path.Subresource,
-                Namespace = submission.Space,
+                Namespace = submission.NamespaceName,
                 Name = submission.Name,
             }));
         return Variables is null ? bindings : bindings.Set("variables", new CelVariables(Variables, bindings, budget));

@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Matching;
 internal sealed class Inspection(Submission submission, MatchServices services)
 {
     private readonly ServedKind[] _others = services.Index.OthersOf(submission.Path.Kind.Description);
-    private Dictionary<ServedKind, ShownRequest>? _shown;
+    private Dictionary<ServedKind, VersionedRequest>? _versioned;
 
     public Submission Submission => submission;
 
@@ -22,39 +22,39 @@ internal sealed class Inspection(Submission submission, MatchServices services)
     /// </summary>
     public ValueTask<(ServedKind? Form, StatusError? Error)> MatchAsync(RequestFilter filter) =>
         filter.FindForm(submission, _others) is not { } form ? default
-        : filter.Spaces is null || (submission.Write.Namespace.Length == 0 && !submission.IsOfNamespaces)
+        : filter.NamespaceSelector is null || (submission.Write.Namespace.Length == 0 && !submission.IsForNamespaces)
             ? new((form, null))
-        : MatchSpaceAsync(filter, form);
+        : MatchNamespaceAsync(filter, form);
 
     /// <summary>The request's namespace as the store has it now.</summary>
-    public async ValueTask<ApiResult<Namespace>> ReadSpaceAsync()
+    public async ValueTask<ApiResult<Namespace>> ReadNamespaceAsync()
     {
-        if (submission.Notes.Space is { } known)
+        if (submission.Notes.NamespaceObject is { } known)
         {
             return known;
         }
 
         ApiResult<KubernetesObject> read = await new ObjectReader(services.Storage)
-            .ReadAsync(Namespace.Definition, "", submission.Space, submission.Write.Cancellation);
-        return read.IsOK ? submission.Notes.Space = (Namespace)read.Value : read.Error;
+            .ReadAsync(Namespace.Definition, "", submission.NamespaceName, submission.Write.Cancellation);
+        return read.IsOK ? submission.Notes.NamespaceObject = (Namespace)read.Value : read.Error;
     }
 
-    public async ValueTask<ApiResult<ShownRequest>> ShowAsync(ServedKind form)
+    public async ValueTask<ApiResult<VersionedRequest>> ToVersionAsync(ServedKind form)
     {
-        if ((_shown ??= []).TryGetValue(form, out ShownRequest? known))
+        if ((_versioned ??= []).TryGetValue(form, out VersionedRequest? known))
         {
             return known;
         }
 
         (ApiDocument? value, StatusError? error) = await ConvertAsync(submission.Value, form);
         (ApiDocument? before, error) = error is null ? await ConvertAsync(submission.Before, form) : (null, error);
-        return error is null ? _shown[form] = new ShownRequest(submission, form, value, before) : error;
+        return error is null ? _versioned[form] = new VersionedRequest(submission, form, value, before) : error;
     }
 
     /// <summary>Makes what a webhook has changed the request's value.</summary>
-    public async ValueTask<StatusError?> TakeAsync(ApiDocument changed, ServedKind form)
+    public async ValueTask<StatusError?> SetValueAsync(ApiDocument changed, ServedKind form)
     {
-        _shown = null;
+        _versioned = null;
         ObjectDefaults.Apply(changed);
         if (submission.Attempt is not { Write: var write } attempt)
         {
@@ -65,7 +65,7 @@ internal sealed class Inspection(Submission submission, MatchServices services)
         var sent = (KubernetesObject)changed;
         ObjectView? view = form.ViewOf(submission.Path.Subresource);
         ApiResult<KubernetesObject> taken = view is not null
-                ? view.Take(sent, view is ScaleView ? attempt.Value : attempt.Before)
+                ? view.ToStored(sent, view is ScaleView ? attempt.Value : attempt.Before)
             : form == write.Kind ? sent
             : await form.ConvertAsync(sent, write.Kind, write.Cancellation);
         if (taken.IsOK)
@@ -77,15 +77,15 @@ internal sealed class Inspection(Submission submission, MatchServices services)
         return taken.Error;
     }
 
-    private async ValueTask<(ServedKind? Form, StatusError? Error)> MatchSpaceAsync(
+    private async ValueTask<(ServedKind? Form, StatusError? Error)> MatchNamespaceAsync(
         RequestFilter filter, ServedKind form)
     {
         // A namespace that is being written is matched by its new labels.
-        ApiResult<Namespace> space = submission is { Value: Namespace sent, Path.Subresource: "" } ? sent
+        ApiResult<Namespace> ns = submission is { Value: Namespace sent, Path.Subresource: "" } ? sent
             : submission.Before is Namespace stored ? stored
-            : await ReadSpaceAsync();
-        return (space.IsOK && LabelSelectors.Matches(filter.Spaces, space.Value.Metadata.Labels) ? form : null,
-            space.Error);
+            : await ReadNamespaceAsync();
+        return (ns.IsOK && LabelSelectors.Matches(filter.NamespaceSelector, ns.Value.Metadata.Labels) ? form : null,
+            ns.Error);
     }
 
     private async ValueTask<(ApiDocument? Value, StatusError? Error)> ConvertAsync(ApiDocument? value, ServedKind form)
@@ -95,7 +95,7 @@ internal sealed class Inspection(Submission submission, MatchServices services)
             return (value, null);
         }
 
-        ApiResult<KubernetesObject> shown = form.ViewOf(submission.Path.Subresource) is { } view ? view.Show(own)
+        ApiResult<KubernetesObject> shown = form.ViewOf(submission.Path.Subresource) is { } view ? view.FromStored(own)
             : form == write.Kind ? own
             : await write.Kind.ConvertAsync(own, form, write.Cancellation);
         return (shown.Value, shown.Error);

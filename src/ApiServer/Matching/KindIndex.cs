@@ -10,7 +10,7 @@ internal sealed class KindIndex
 
     public KindIndex(ServedKinds kinds)
     {
-        foreach (IGrouping<(string, string), ServedKind> same in kinds.All.GroupBy(PlaceOf))
+        foreach (IGrouping<(string, string), ServedKind> same in kinds.All.GroupBy(ResourceOf))
         {
             foreach (ServedKind kind in same)
             {
@@ -26,7 +26,7 @@ internal sealed class KindIndex
     public ServedKind[] OthersOf(KindDescription kind) =>
         _others.GetValueOrDefault((kind.Group, kind.Version, kind.Plural)) ?? [];
 
-    private static (string Group, string Plural) PlaceOf(ServedKind kind)
+    private static (string Group, string Plural) ResourceOf(ServedKind kind)
     {
         KindDescription stored = (kind.ViewOf("")?.Stored ?? kind).Description;
         return (stored.Group, stored.Plural);

@@ -22,12 +22,12 @@ internal sealed class RequestFilter
     private RequestFilter(MatchResources match, List<NamedRuleWithOperations>? rules)
     {
         (_rules, _excluded) = (rules, match.ExcludeResourceRules ?? []);
-        (_objects, Spaces) = (Narrow(match.ObjectSelector), Narrow(match.NamespaceSelector));
+        (_objects, NamespaceSelector) = (NullIfEmpty(match.ObjectSelector), NullIfEmpty(match.NamespaceSelector));
         _isExact = match.MatchPolicy == "Exact";
     }
 
     /// <summary>Null for all namespaces.</summary>
-    public LabelSelector? Spaces { get; }
+    public LabelSelector? NamespaceSelector { get; }
 
     /// <summary>Without rules, it is for every resource.</summary>
     public static RequestFilter Of(MatchResources? match) =>
@@ -63,7 +63,7 @@ internal sealed class RequestFilter
             ? form
             : null;
 
-    private static LabelSelector? Narrow(LabelSelector? selector) =>
+    private static LabelSelector? NullIfEmpty(LabelSelector? selector) =>
         selector is null || LabelRules.IsEmpty(selector) ? null : selector;
 
     private static bool Has(List<string>? all, string wanted) =>

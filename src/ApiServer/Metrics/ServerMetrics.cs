@@ -25,8 +25,8 @@ internal sealed class ServerMetrics : IDisposable
         _kinds = kinds;
         _exporter = new PrometheusExporter(Meter);
         ProcessMetrics.AddTo(Meter);
-        AddPlaces("readOnly", limits.Reads);
-        AddPlaces("mutating", limits.Writes);
+        AddSlots("readOnly", limits.Reads);
+        AddSlots("mutating", limits.Writes);
     }
 
     public Meter Meter { get; } = new("Keelson.ApiServer");
@@ -61,9 +61,9 @@ internal sealed class ServerMetrics : IDisposable
     private static bool IsReview(RequestInfo info) =>
         info.Subresource.Length == 0 && ReviewDispatcher.Find(info) is not null;
 
-    private void AddPlaces(string kind, InFlightSlots places) => Meter.CreateObservableGauge(
+    private void AddSlots(string kind, InFlightSlots slots) => Meter.CreateObservableGauge(
         "apiserver_current_inflight_requests",
-        () => (long)places.RecentMost,
+        () => (long)slots.RecentPeak,
         null,
         "Maximal number of currently used inflight request limit of this apiserver per request kind in last second.",
         [new("request_kind", kind)]);

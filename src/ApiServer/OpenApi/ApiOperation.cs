@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.OpenApi;
 internal sealed record ApiOperation(ResourcePath Path, string Verb)
 {
     /// <summary>Query parameters of lists and watches that deletecollection lacks.</summary>
-    private static readonly string[] OfWatches = ["watch", "allowWatchBookmarks", "sendInitialEvents"];
+    private static readonly string[] WatchParameters = ["watch", "allowWatchBookmarks", "sendInitialEvents"];
 
     /// <summary>The HTTP method in lower case.</summary>
     public string Method => Verb switch
@@ -53,7 +53,7 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
         _ => Definition.Of(Path.Subject),
     };
 
-    private bool IsLog => Path.Below?.Name == "log";
+    private bool IsLog => Path.Subresource?.Name == "log";
 
     private IEnumerable<FieldRow> Options => Path.IsConnection ? Path.Subject.Table.Fields
         : IsLog ? PodLogOptions.Table.Fields
@@ -65,7 +65,7 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
             "patch" => PatchOptions.Table.Fields,
             "delete" => DeleteOptions.Table.Fields,
             "deletecollection" => DeleteOptions.Table.Fields.Concat(
-                ListOptions.Table.Fields.Where(option => !OfWatches.Contains(option.Name))),
+                ListOptions.Table.Fields.Where(option => !WatchParameters.Contains(option.Name))),
             _ => [],
         };
 }

@@ -22,7 +22,7 @@ internal sealed class CustomSchemas(SpecificationVersion version)
 
     private readonly Dictionary<KindDescription, byte[]> _written = [];
 
-    private bool IsOld => version == SpecificationVersion.Two;
+    private bool IsV2 => version == SpecificationVersion.Two;
 
     /// <summary>Null if the store has answered.</summary>
     public async ValueTask<StatusError?> ReadAsync(
@@ -32,7 +32,7 @@ internal sealed class CustomSchemas(SpecificationVersion version)
             .GroupBy(static kind => $"{kind.Plural}.{kind.Group}"))
         {
             byte[] key = ObjectKeys.Of(CustomResourceDefinition.Definition, "", versions.Key);
-            ApiResult<KeyReading> read = await storage.ReadAsync(key, cancellation);
+            ApiResult<KeyResult> read = await storage.ReadAsync(key, cancellation);
             if (!read.IsOK)
             {
                 return read.Error;
@@ -96,7 +96,7 @@ internal sealed class CustomSchemas(SpecificationVersion version)
         var output = new PooledBuffer();
         var json = new JsonWriter(output);
         JSONSchemaProps? source = declared?.Schema?.OpenAPIV3Schema;
-        bool isOpen = source is null || (IsOld && source.XKubernetesPreserveUnknownFields == true);
+        bool isOpen = source is null || (IsV2 && source.XKubernetesPreserveUnknownFields == true);
         JSONSchemaProps.WriteJson(json, isOpen ? new JSONSchemaProps { Type = "object" } : source!);
         var root = (DocumentObject)DocumentNode.Parse(output.Written);
         if (!isOpen)
@@ -122,7 +122,7 @@ internal sealed class CustomSchemas(SpecificationVersion version)
     {
         schema.Members.Remove("example");
         schema.Members.Remove("externalDocs");
-        if (IsOld)
+        if (IsV2)
         {
             Loosen(schema);
         }
@@ -141,7 +141,7 @@ internal sealed class CustomSchemas(SpecificationVersion version)
             Prepare(member);
         }
 
-        if (Has(schema, "x-kubernetes-embedded-resource") && !(IsOld && Has(schema, Preserves)))
+        if (Has(schema, "x-kubernetes-embedded-resource") && !(IsV2 && Has(schema, Preserves)))
         {
             AddImplicit(schema);
             List<DocumentNode> required = (schema.Find("required") as DocumentList)?.Elements ?? [];
@@ -163,6 +163,6 @@ internal sealed class CustomSchemas(SpecificationVersion version)
             Of(("description", Text("APIVersion defines the group and version of this kind of object.")), text);
         properties.Members["kind"] = Of(("description", Text("The kind of object.")), text);
         properties.Members["metadata"] =
-            IsOld ? Of(about, reference) : Of(about, ("allOf", new DocumentList([Of(reference)])));
+            IsV2 ? Of(about, reference) : Of(about, ("allOf", new DocumentList([Of(reference)])));
     }
 }

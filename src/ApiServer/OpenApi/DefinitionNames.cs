@@ -38,10 +38,10 @@ internal static class DefinitionNames
         _ => RawExtension,
     };
 
-    /// <param name="home">"rbac.authorization.k8s.io/v1", for example.</param>
-    private static string PackageOf(string home)
+    /// <param name="groupVersion">"rbac.authorization.k8s.io/v1", for example.</param>
+    private static string PackageOf(string groupVersion)
     {
-        string[] parts = home.Split('/');
+        string[] parts = groupVersion.Split('/');
         string group = parts[0].Split('.')[0];
         return group switch
         {

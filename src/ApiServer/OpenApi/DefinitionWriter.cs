@@ -165,7 +165,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
                 break;
         }
 
-        FieldMarks.Write(json, owner, field);
+        MergeMarkers.Write(json, owner, field);
     }
 
     private void WriteSingle(TypeTable owner, FieldRow field)

@@ -20,10 +20,10 @@ internal static class OpenApiDocument
     {
         var definitions = new DefinitionWriter(json, version, apiVersions) { Custom = custom ?? new(version) };
         var paths = new PathWriter(json, version, definitions);
-        bool isOld = version == SpecificationVersion.Two;
+        bool isV2 = version == SpecificationVersion.Two;
         json.Object(() =>
         {
-            json.Text(isOld ? "swagger" : "openapi", isOld ? "2.0" : "3.0.0");
+            json.Text(isV2 ? "swagger" : "openapi", isV2 ? "2.0" : "3.0.0");
             json.Object("info", () =>
             {
                 json.Text("title", "Kubernetes");
@@ -37,8 +37,8 @@ internal static class OpenApiDocument
                     paths.Write(path);
                 }
             });
-            json.Property(isOld ? "definitions" : "components");
-            if (isOld)
+            json.Property(isV2 ? "definitions" : "components");
+            if (isV2)
             {
                 definitions.WriteAll();
                 return;

@@ -17,10 +17,10 @@ namespace Keelson.ApiServer.OpenApi;
 /// </summary>
 /// <param name="groups">What is served now.</param>
 /// <param name="storage">Has the definitions of custom kinds.</param>
-/// <param name="lasting">For the documents of built-in versions, which outlive changes of what else is served.</param>
-internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storage, DocumentCache lasting)
+/// <param name="builtInCache">For the documents of built-in versions, which outlive changes of the others.</param>
+internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storage, DocumentCache builtInCache)
 {
-    private const string Whole = "/openapi/v2";
+    private const string V2Path = "/openapi/v2";
     private const string Index = "/openapi/v3";
 
     private readonly DocumentCache _documents = new();
@@ -37,17 +37,17 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     {
         string path = (http.Request.Path.Value ?? "").TrimEnd('/');
         ServedGroupVersion? version = groups.Versions().FirstOrDefault(version => path == $"{Index}/{version.Path}");
-        if (path is not (Whole or Index) && version is null)
+        if (path is not (V2Path or Index) && version is null)
         {
             return null;
         }
 
         MediaRange form = MediaRange.Parse(http.Request.Headers.Accept.ToString()).FirstOrDefault(
-            range => range.TakesJson || (path == Whole && SwaggerProtobuf.Is(range.Type)));
+            range => range.TakesJson || (path == V2Path && SwaggerProtobuf.Is(range.Type)));
         return form.Type is null ? StatusErrors.NotAcceptable([MediaRange.Json])
             : version is not null ? await FindVersionAsync(version, http.Request.Query["hash"].ToString(), cancellation)
             : path == Index ? CachedDocument.Make(json => WriteIndex(json, remote)).Answer()
-            : await FindWholeAsync(form.TakesJson, cancellation);
+            : await FindV2Async(form.TakesJson, cancellation);
     }
 
     private static IEnumerable<KindDescription> KindsOf(ServedGroupVersion version) =>
@@ -64,9 +64,9 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         return CachedDocument.Keep(output, SwaggerProtobuf.ContentType);
     }
 
-    private async ValueTask<Answer> FindWholeAsync(bool isJson, CancellationToken cancellation)
+    private async ValueTask<Answer> FindV2Async(bool isJson, CancellationToken cancellation)
     {
-        string name = isJson ? Whole : SwaggerProtobuf.ContentType;
+        string name = isJson ? V2Path : SwaggerProtobuf.ContentType;
         var custom = new CustomSchemas(SpecificationVersion.Two);
         if (!_documents.Has(name)
             && await custom.ReadAsync(storage, groups.Versions().SelectMany(KindsOf), cancellation) is { } error)
@@ -119,7 +119,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         {
             Hash = current,
         };
-        DocumentAnswer answer = (IsCustom(version) ? Make() : lasting.Find(current, Make)).Answer();
+        DocumentAnswer answer = (IsCustom(version) ? Make() : builtInCache.Find(current, Make)).Answer();
         return hash.Length > 0 ? new ImmutableAnswer(answer) : answer;
     }
 

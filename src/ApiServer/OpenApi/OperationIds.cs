@@ -10,21 +10,22 @@ internal static class OperationIds
     {
         ResourcePath path = operation.Path;
         KindDescription kind = path.Owner;
-        string home = string.Concat(GroupWords(kind).Append(kind.Version).Select(Capitalize));
+        string groupVersion = string.Concat(GroupWords(kind).Append(kind.Version).Select(Capitalize));
         string target = $"{(kind.IsNamespaced && !path.IsForAllNamespaces ? "Namespaced" : "")}{kind.Name}"
-            + Capitalize(path.Below?.Name ?? "");
+            + Capitalize(path.Subresource?.Name ?? "");
         if (path.IsConnection)
         {
-            return $"connect{home}{Capitalize(operation.Method)}{target}{(path.Has("{path}") ? "WithPath" : "")}";
+            string suffix = path.Has("{path}") ? "WithPath" : "";
+            return $"connect{groupVersion}{Capitalize(operation.Method)}{target}{suffix}";
         }
 
         return operation.Verb switch
         {
-            "list" when path.IsForAllNamespaces => $"list{home}{target}ForAllNamespaces",
-            "get" => $"read{home}{target}",
-            "update" => $"replace{home}{target}",
-            "deletecollection" => $"delete{home}Collection{target}",
-            string verb => $"{verb}{home}{target}",
+            "list" when path.IsForAllNamespaces => $"list{groupVersion}{target}ForAllNamespaces",
+            "get" => $"read{groupVersion}{target}",
+            "update" => $"replace{groupVersion}{target}",
+            "deletecollection" => $"delete{groupVersion}Collection{target}",
+            string verb => $"{verb}{groupVersion}{target}",
         };
     }
 

@@ -16,18 +16,19 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         "application/strategic-merge-patch+json",
     ];
 
-    private static readonly (string Name, string Description)[] Places =
+    private static readonly (string Name, string Description)[] PathParameters =
     [
         ("name", "The object's name."), ("namespace", "Where the objects live."),
         ("path", "What is asked for behind the object."),
     ];
 
-    private bool IsOld => version == SpecificationVersion.Two;
+    private bool IsV2 => version == SpecificationVersion.Two;
 
     public void Write(ResourcePath path) => json.Object(path.Text, () =>
     {
-        IEnumerable<(string Name, string Description)> places = Places.Where(place => path.Has($"{{{place.Name}}}"));
-        json.Array("parameters", places, place => json.Object(() =>
+        IEnumerable<(string Name, string Description)> parameters =
+            PathParameters.Where(place => path.Has($"{{{place.Name}}}"));
+        json.Array("parameters", parameters, place => json.Object(() =>
         {
             WriteParameter(place.Name, place.Description, "path", "string");
             json.Property("required");
@@ -70,7 +71,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         string[] types = operation.Verb != "patch" ? AnyType
             : operation.Path.Owner.Custom is null ? PatchTypes
             : PatchTypes[..^1];
-        if (IsOld)
+        if (IsV2)
         {
             json.Texts("consumes", types);
             json.Texts("produces", operation.Result is null ? AnyType : Negotiation.Types);
@@ -85,34 +86,34 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
                 WriteParameter(field.Name, field.Documentation, "query", ScalarForm.Of(field.Type).Type));
         }
 
-        if (IsOld && operation.Body is { } old)
+        if (IsV2 && operation.Body is { } old)
         {
             json.Separate();
-            json.Object(() => WriteOldBody(old, operation));
+            json.Object(() => WriteV2Body(old, operation));
         }
 
         json.EndArray();
-        if (!IsOld && operation.Body is { } body)
+        if (!IsV2 && operation.Body is { } body)
         {
             json.Object("requestBody", () =>
             {
                 WriteContent(types, body);
-                WriteNeed(operation);
+                WriteRequired(operation);
             });
         }
     }
 
-    private void WriteOldBody(Definition body, ApiOperation operation)
+    private void WriteV2Body(Definition body, ApiOperation operation)
     {
         json.Text("name", "body");
         json.Text("in", "body");
-        WriteNeed(operation);
+        WriteRequired(operation);
         json.Property("schema");
         definitions.Refer(body);
     }
 
     /// <summary>The body of a deletion is optional.</summary>
-    private void WriteNeed(ApiOperation operation)
+    private void WriteRequired(ApiOperation operation)
     {
         if (operation.Method != "delete")
         {
@@ -126,7 +127,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         json.Text("name", name);
         json.Text("in", place);
         json.Text("description", description);
-        if (IsOld)
+        if (IsV2)
         {
             json.Text("type", type);
             return;
@@ -149,7 +150,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
             return;
         }
 
-        if (IsOld)
+        if (IsV2)
         {
             json.Property("schema");
             definitions.Refer(result);

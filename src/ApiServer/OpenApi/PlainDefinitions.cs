@@ -8,7 +8,7 @@ internal static class PlainDefinitions
 {
     public static void Write(JsonWriter json, string name, SpecificationVersion version)
     {
-        bool isNew = version == SpecificationVersion.Three;
+        bool isV3 = version == SpecificationVersion.Three;
         switch (name)
         {
             case DefinitionNames.Time or DefinitionNames.MicroTime:
@@ -17,12 +17,12 @@ internal static class PlainDefinitions
                 break;
             case DefinitionNames.Quantity:
                 json.Text("description", "An amount with an optional unit, such as 500m, 2 or 1Gi.");
-                WriteChoice(json, isNew ? ["string", "number"] : []);
+                WriteChoice(json, isV3 ? ["string", "number"] : []);
                 break;
             case DefinitionNames.IntOrString:
                 json.Text("description", "A number, or a text such as 25% or the name of a port.");
                 json.Text("format", "int-or-string");
-                WriteChoice(json, isNew ? ["integer", "string"] : []);
+                WriteChoice(json, isV3 ? ["integer", "string"] : []);
                 break;
             case DefinitionNames.RawExtension or DefinitionNames.FieldsV1 or DefinitionNames.Patch:
                 json.Text("description", "An object with any content.");

@@ -8,17 +8,17 @@ namespace Keelson.ApiServer.OpenApi;
 /// <param name="Verbs">The supported verbs, in Kubernetes' words.</param>
 internal sealed record ResourcePath(string Text, KindDescription Owner, IReadOnlyList<string> Verbs)
 {
-    private static readonly string[] OfCollections = ["create", "deletecollection", "list"];
-    private static readonly string[] OfObjects = ["delete", "get", "patch", "update"];
+    private static readonly string[] CollectionVerbs = ["create", "deletecollection", "list"];
+    private static readonly string[] ObjectVerbs = ["delete", "get", "patch", "update"];
 
     /// <summary>Set for a subresource.</summary>
-    public ServedSubresource? Below { get; init; }
+    public ServedSubresource? Subresource { get; init; }
 
     /// <summary>The kind of requests and responses: that of the subresource, or the owner.</summary>
-    public KindDescription Subject => Below?.Kind ?? Owner;
+    public KindDescription Subject => Subresource?.Kind ?? Owner;
 
     /// <summary>The path connects to a container or service.</summary>
-    public bool IsConnection => Below is not null && SubresourceTable.IsConnection(Below.Name);
+    public bool IsConnection => Subresource is not null && SubresourceTable.IsConnection(Subresource.Name);
 
     /// <summary>A path across all namespaces.</summary>
     public bool IsForAllNamespaces => Owner.IsNamespaced && !Has("{namespace}");
@@ -36,16 +36,17 @@ internal sealed record ResourcePath(string Text, KindDescription Owner, IReadOnl
         IEnumerable<ResourcePath> own =
         [
             new(everywhere, kind, kind.IsNamespaced ? [.. resource.Verbs.Intersect(["list"])] : []),
-            new(collection, kind, [.. resource.Verbs.Intersect(OfCollections)]),
-            new(single, kind, [.. resource.Verbs.Intersect(OfObjects)]),
+            new(collection, kind, [.. resource.Verbs.Intersect(CollectionVerbs)]),
+            new(single, kind, [.. resource.Verbs.Intersect(ObjectVerbs)]),
         ];
         return own.Where(path => path.Verbs.Count > 0)
-            .Concat(resource.Subresources.SelectMany(below => Under(single, kind, below)));
+            .Concat(resource.Subresources.SelectMany(subresource => Under(single, kind, subresource)));
     }
 
-    private static IEnumerable<ResourcePath> Under(string single, KindDescription kind, ServedSubresource below)
+    private static IEnumerable<ResourcePath> Under(string single, KindDescription kind, ServedSubresource subresource)
     {
-        var path = new ResourcePath($"{single}/{below.Name}", kind, below.Verbs) { Below = below };
-        return below.Name == "proxy" ? [path, path with { Text = $"{path.Text}/{{path}}" }] : [path];
+        var path =
+            new ResourcePath($"{single}/{subresource.Name}", kind, subresource.Verbs) { Subresource = subresource };
+        return subresource.Name == "proxy" ? [path, path with { Text = $"{path.Text}/{{path}}" }] : [path];
     }
 }

@@ -116,25 +116,25 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
 
     private void WriteParameter(JsonElement parameter)
     {
-        JsonElement place = parameter.GetProperty("in");
+        JsonElement location = parameter.GetProperty("in");
         bool isRequired = parameter.TryGetProperty("required", out JsonElement required) && required.GetBoolean();
-        if (place.ValueEquals("body"))
+        if (location.ValueEquals("body"))
         {
             Nest(1, () =>
             {
                 Text(2, parameter.GetProperty("name"));
-                Text(3, place);
+                Text(3, location);
                 output.Bool(4, isRequired);
                 Nest(5, () => WriteSchema(parameter.GetProperty("schema")));
             });
             return;
         }
 
-        bool isQuery = place.ValueEquals("query");
+        bool isQuery = location.ValueEquals("query");
         Nest(2, () => Nest(isQuery ? 3 : 4, () =>
         {
             output.Bool(1, isRequired);
-            Text(2, place);
+            Text(2, location);
             Text(3, parameter.GetProperty("description"));
             Text(4, parameter.GetProperty("name"));
             Text(isQuery ? 6 : 5, parameter.GetProperty("type"));

@@ -62,9 +62,9 @@ internal sealed class BundleTrust
         && anchor.Extensions.OfType<X509KeyUsageExtension>()
             .All(static one => one.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign));
 
-    private static bool HasSigned(X509Certificate2 anchor, X509Certificate2 shown)
+    private static bool HasSigned(X509Certificate2 anchor, X509Certificate2 presented)
     {
-        AsnReader parts = new AsnReader(shown.RawDataMemory, AsnEncodingRules.BER).ReadSequence();
+        AsnReader parts = new AsnReader(presented.RawDataMemory, AsnEncodingRules.BER).ReadSequence();
         ReadOnlySpan<byte> signed = parts.ReadEncodedValue().Span;
         string algorithm = parts.ReadSequence().ReadObjectIdentifier();
         byte[] signature = parts.ReadBitString(out _);
@@ -77,7 +77,7 @@ internal sealed class BundleTrust
         };
         using ECDsa? curve = anchor.GetECDsaPublicKey();
         using RSA? rsa = anchor.GetRSAPublicKey();
-        return hash is { } known && anchor.SubjectName.RawData.AsSpan().SequenceEqual(shown.IssuerName.RawData)
+        return hash is { } known && anchor.SubjectName.RawData.AsSpan().SequenceEqual(presented.IssuerName.RawData)
             && (curve?.VerifyData(signed, signature, known, DSASignatureFormat.Rfc3279DerSequence)
                 ?? rsa?.VerifyData(signed, signature, known, RSASignaturePadding.Pkcs1)
                 ?? false);
@@ -91,14 +91,14 @@ internal sealed class BundleTrust
             return true;
         }
 
-        if (certificate is not X509Certificate2 shown || chain is null)
+        if (certificate is not X509Certificate2 presented || chain is null)
         {
             throw Refuse("the server has shown no certificate");
         }
 
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
         {
-            IEnumerable<string> names = shown.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            IEnumerable<string> names = presented.Extensions.OfType<X509SubjectAlternativeNameExtension>()
                 .SelectMany(static one => one.EnumerateDnsNames()).DefaultIfEmpty("other names");
             throw Refuse($"certificate is valid for {string.Join(", ", names)}, not "
                 + (sender as SslStream)?.TargetHostName);
@@ -111,13 +111,14 @@ internal sealed class BundleTrust
                 ? throw Refuse("certificate specifies an incompatible key usage")
             : (faults & ~Unanchored) == 0 && HasAnchor(chain) ? true
             // OpenSSL took it for self-signed, and checked the signature with the certificate's own key.
-            : (faults & ~(Unanchored | X509ChainStatusFlags.NotSignatureValid)) == 0 && IsSigned(shown) ? true
+            : (faults & ~(Unanchored | X509ChainStatusFlags.NotSignatureValid)) == 0 && IsSigned(presented) ? true
             : throw Refuse("certificate signed by unknown authority");
     }
 
     private bool HasAnchor(X509Chain chain) => _anchors.Any(anchor =>
         chain.ChainElements.Any(link => link.Certificate.RawDataMemory.Span.SequenceEqual(anchor.RawDataMemory.Span)));
 
-    private bool IsSigned(X509Certificate2 shown) =>
-        _anchors.Any(anchor => MaySign(anchor, TimeProvider.System.GetLocalNow().DateTime) && HasSigned(anchor, shown));
+    private bool IsSigned(X509Certificate2 presented) =>
+        _anchors.Any(
+            anchor => MaySign(anchor, TimeProvider.System.GetLocalNow().DateTime) && HasSigned(anchor, presented));
 }

@@ -12,11 +12,11 @@ internal static class CallFaults
     public static string Of(Exception exception) => exception.GetBaseException() switch
     {
         SocketException { SocketErrorCode: SocketError.ConnectionRefused } =>
-            $"dial tcp{PlaceIn(exception)}: connect: connection refused",
+            $"dial tcp{AuthorityIn(exception)}: connect: connection refused",
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain } =>
-            $"dial tcp{PlaceIn(exception)}: no such host",
+            $"dial tcp{AuthorityIn(exception)}: no such host",
         SocketException { SocketErrorCode: SocketError.HostUnreachable } =>
-            $"dial tcp{PlaceIn(exception)}: connect: no route to host",
+            $"dial tcp{AuthorityIn(exception)}: connect: no route to host",
         TimeoutException or OperationCanceledException => "dial tcp: i/o timeout",
         HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } => "EOF",
         var cause => cause.Message,
@@ -37,16 +37,16 @@ internal static class CallFaults
     };
 
     /// <summary>apiserver, pkg/util/proxy: ResolveEndpoint.</summary>
-    public static string Of(ServiceReference service, ServicePlaces? places) => places?.Reason switch
+    public static string Of(ServiceReference service, ResolvedService? endpoints) => endpoints?.Reason switch
     {
         null => $"service \"{service.Name}\" cannot be read from the store",
-        ServicePlaces.NoService => $"service \"{service.Name}\" not found",
-        ServicePlaces.NoPort => $"no service port {service.Port} found for service \"{service.Name}\"",
+        ResolvedService.NoService => $"service \"{service.Name}\" not found",
+        ResolvedService.NoPort => $"no service port {service.Port} found for service \"{service.Name}\"",
         _ => $"no endpoints available for service \"{service.Name}\"",
     };
 
     /// <summary>.NET ends its message with host and port in brackets.</summary>
-    private static string PlaceIn(Exception exception) =>
+    private static string AuthorityIn(Exception exception) =>
         exception.Message is [.., ')'] text && text.LastIndexOf('(') is >= 0 and var start
             ? $" {text[(start + 1)..^1]}"
             : "";

@@ -15,15 +15,15 @@ internal sealed class ServiceLookup(ObjectStorage storage)
     private static readonly StoredForm Slices = new(EndpointSlice.Definition);
 
     /// <summary>Null if the store does not answer, or has an object that cannot be read.</summary>
-    public async Task<ServicePlaces?> FindAsync(ServiceReference wanted, CancellationToken cancellation)
+    public async Task<ResolvedService?> FindAsync(ServiceReference wanted, CancellationToken cancellation)
     {
         try
         {
             ApiResult<KubernetesObject> service = await new ObjectReader(storage)
                 .ReadAsync(Service.Definition, wanted.Namespace, wanted.Name, cancellation);
-            return service.Error?.Reason == "NotFound" ? ServicePlaces.Of(wanted, null, [])
+            return service.Error?.Reason == "NotFound" ? ResolvedService.Of(wanted, null, [])
                 : service.IsOK && await ReadSlicesAsync(wanted, cancellation) is { } slices
-                    ? ServicePlaces.Of(wanted, (Service)service.Value, slices)
+                    ? ResolvedService.Of(wanted, (Service)service.Value, slices)
                 : null;
         }
         catch (ObjectFormatException)
@@ -42,7 +42,7 @@ internal sealed class ServiceLookup(ObjectStorage storage)
         StatusError? error =
             await pages.VisitAsync(one => slices.Add((EndpointSlice)Slices.Decode(one.Value.Span, one.ModRevision)));
         return error is null
-            ? slices.FindAll(one => one.Metadata.Labels?.GetValueOrDefault(ServicePlaces.ServiceLabel) == wanted.Name)
+            ? slices.FindAll(one => one.Metadata.Labels?.GetValueOrDefault(ResolvedService.ServiceLabel) == wanted.Name)
             : null;
     }
 }

@@ -20,8 +20,8 @@ internal sealed record WebhookAddress(string Url, ServiceReference? Service, byt
             ? Of(service.Namespace, service.Name, service.Port, service.Path, config.CaBundle)
             : new(config.Url ?? "", null, config.CaBundle ?? []);
 
-    private static WebhookAddress Of(string space, string name, int? port, string? path, byte[]? bundle) => new(
-        $"https://{name}.{space}.svc:{port ?? HttpsPort}{(path is { Length: > 0 } ? path : "/")}",
-        new ServiceReference { Namespace = space, Name = name, Port = port ?? HttpsPort },
+    private static WebhookAddress Of(string ns, string name, int? port, string? path, byte[]? bundle) => new(
+        $"https://{name}.{ns}.svc:{port ?? HttpsPort}{(path is { Length: > 0 } ? path : "/")}",
+        new ServiceReference { Namespace = ns, Name = name, Port = port ?? HttpsPort },
         bundle ?? []);
 }

@@ -32,7 +32,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     private const int RefusalBytesMax = 2048;
 
     private readonly ConcurrentDictionary<string, HttpMessageInvoker> _clients = new(StringComparer.Ordinal);
-    private readonly RecentPlaces _places = new(new ServiceLookup(storage), time);
+    private readonly EndpointCache _endpoints = new(new ServiceLookup(storage), time);
 
     /// <summary>Null for TCP.</summary>
     public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
@@ -52,18 +52,18 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     {
         var call = new Call(address, $"{address.Url}?timeout={Math.Ceiling(timeout.TotalSeconds)}s", review, bytesMax);
         using var limit = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
         try
         {
             return address.Service is null
-                ? await SendAsync(call, new Uri(call.Url), host: null, either.Token)
-                : await SendToServiceAsync(call, either.Token);
+                ? await SendAsync(call, new Uri(call.Url), host: null, linked.Token)
+                : await SendToServiceAsync(call, linked.Token);
         }
         catch (Exception exception) when (
             exception is HttpRequestException or IOException or OperationCanceledException or UriFormatException)
         {
-            _places.Forget(address.Service);
-            return limit.IsCancellationRequested ? call.Failed("context deadline exceeded") with { IsLate = true }
+            _endpoints.Forget(address.Service);
+            return limit.IsCancellationRequested ? call.Failed("context deadline exceeded") with { IsTimeout = true }
                 : cancellation.IsCancellationRequested ? call.Failed("context canceled")
                 : call.Failed(CallFaults.Of(exception));
         }
@@ -107,16 +107,16 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         var named = new Uri(call.Url);
         for (List<string> tried = []; ;)
         {
-            ServicePlaces? places = await _places.FindAsync(service, cancellation);
+            ResolvedService? endpoints = await _endpoints.FindAsync(service, cancellation);
             cancellation.ThrowIfCancellationRequested();
-            if (places is not { Authorities.Count: > 0 })
+            if (endpoints is not { Authorities.Count: > 0 })
             {
-                return call.Failed(CallFaults.Of(service, places));
+                return call.Failed(CallFaults.Of(service, endpoints));
             }
 
-            string[] left = places.Authorities.Except(tried).ToArray() is { Length: > 0 } untried
+            string[] left = endpoints.Authorities.Except(tried).ToArray() is { Length: > 0 } untried
                 ? untried
-                : [.. places.Authorities];
+                : [.. endpoints.Authorities];
             tried.Add(left[random.NewNumber() % left.Length]);
             try
             {
@@ -126,7 +126,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
             catch (HttpRequestException exception)
                 when (exception.HttpRequestError == HttpRequestError.ConnectionError && tried.Count < PodsMax)
             {
-                _places.Forget(service);
+                _endpoints.Forget(service);
             }
         }
     }

@@ -9,5 +9,5 @@ internal sealed record WebhookReply(byte[]? Body, string Fault = "")
     public int Code { get; init; }
 
     /// <summary>The call timed out.</summary>
-    public bool IsLate { get; init; }
+    public bool IsTimeout { get; init; }
 }

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.PodSecurity;
 /// <summary>The level that prevents known escalations of privilege (pod-security-admission, policy).</summary>
 internal static class BaselineControls
 {
-    private static readonly string[] UsualCapabilities =
+    private static readonly string[] DefaultCapabilities =
     [
         "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "SETFCAP",
         "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT",
@@ -22,7 +22,7 @@ internal static class BaselineControls
             isRestricted && minor >= 22 ? null : pod.Find(
                 "non-default capabilities",
                 ofPod: null,
-                static one => one?.Capabilities?.Add?.Except(UsualCapabilities) ?? [],
+                static one => one?.Capabilities?.Add?.Except(DefaultCapabilities) ?? [],
                 static values => $"must not include {values} in securityContext.capabilities.add"),
             HostNamespaces(pod.Spec),
             isRestricted ? null : HostPaths(pod.Spec),
@@ -43,7 +43,7 @@ internal static class BaselineControls
             Sysctls(pod, minor),
             pod.Find(
                 "hostProcess",
-                pod.Own.WindowsOptions?.HostProcess == true,
+                pod.PodContext.WindowsOptions?.HostProcess == true,
                 static one => one?.WindowsOptions?.HostProcess == true,
                 "must not set securityContext.windowsOptions.hostProcess=true"),
         ];
@@ -51,7 +51,7 @@ internal static class BaselineControls
 
     public static Violation? Seccomp(CheckedPod pod) => pod.Find(
         "seccompProfile",
-        Unconfined(pod.Own.SeccompProfile?.Type),
+        Unconfined(pod.PodContext.SeccompProfile?.Type),
         static one => [Unconfined(one?.SeccompProfile?.Type)],
         static values => $"must not set securityContext.seccompProfile.type to {values}");
 
@@ -62,8 +62,9 @@ internal static class BaselineControls
 
     private static Violation? AppArmor(CheckedPod pod)
     {
-        string? own = Unconfined(pod.Own.AppArmorProfile?.Type);
-        string who = pod.Who(own is not null, static one => Unconfined(one?.AppArmorProfile?.Type) is not null);
+        string? own = Unconfined(pod.PodContext.AppArmorProfile?.Type);
+        string offenders =
+            pod.Offenders(own is not null, static one => Unconfined(one?.AppArmorProfile?.Type) is not null);
         string[] notes = Sorted(
             from one in pod.Annotations
             where one.Key.StartsWith("container.apparmor.security.beta.kubernetes.io/", StringComparison.Ordinal)
@@ -71,10 +72,12 @@ internal static class BaselineControls
             select $"{one.Key}={GoStrings.Quote(one.Value)}");
         var types = pod.Containers.Select(static one => Unconfined(one.SecurityContext?.AppArmorProfile?.Type));
         string[] values = [.. Sorted([own, .. types]), .. notes];
-        who += notes.Length == 0 ? "" : (who.Length > 0 ? " and " : "") + Plural("annotation", notes.Length);
+        offenders += notes.Length == 0
+            ? ""
+            : (offenders.Length > 0 ? " and " : "") + Plural("annotation", notes.Length);
         return values.Length == 0 ? null : new(
             Plural("forbidden AppArmor profile", values.Length),
-            $"{who} must not set AppArmor profile type to {Quote(values)}");
+            $"{offenders} must not set AppArmor profile type to {Quote(values)}");
     }
 
     private static Violation? HostNamespaces(PodSpec spec) => !spec.HostNetwork && !spec.HostPID && !spec.HostIPC
@@ -123,7 +126,8 @@ internal static class BaselineControls
             one is not null && (!IsAllowed(one.Type) || one.User.Length > 0 || one.Role.Length > 0);
         SELinuxOptions[] all =
         [
-            .. pod.Containers.Select(static one => one.SecurityContext?.SeLinuxOptions).Append(pod.Own.SeLinuxOptions)
+            .. pod.Containers.Select(static one => one.SecurityContext?.SeLinuxOptions)
+                .Append(pod.PodContext.SeLinuxOptions)
                 .OfType<SELinuxOptions>(),
         ];
         string[] types = Sorted(all.Select(static one => one.Type).Where(type => !IsAllowed(type)));
@@ -135,7 +139,7 @@ internal static class BaselineControls
         ];
         return pod.Find(
             "seLinuxOptions",
-            IsBad(pod.Own.SeLinuxOptions),
+            IsBad(pod.PodContext.SeLinuxOptions),
             one => IsBad(one?.SeLinuxOptions),
             $"set forbidden securityContext.seLinuxOptions: {string.Join("; ", parts.OfType<string>())}");
     }
@@ -156,7 +160,7 @@ internal static class BaselineControls
     private static Violation? Sysctls(CheckedPod pod, int minor)
     {
         string[] names =
-            [.. (pod.Own.Sysctls ?? []).Select(static one => one.Name).Where(name => !IsSafe(name, minor))];
+            [.. (pod.PodContext.Sysctls ?? []).Select(static one => one.Name).Where(name => !IsSafe(name, minor))];
         return names.Length == 0 ? null : new("forbidden sysctls", string.Join(", ", names));
     }
 

@@ -10,7 +10,7 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
 
     public Dictionary<string, string> Annotations => metadata.Annotations ?? [];
 
-    public PodSecurityContext Own { get; } = spec.SecurityContext ?? new();
+    public PodSecurityContext PodContext { get; } = spec.SecurityContext ?? new();
 
     /// <summary>Init containers first. Ephemeral ones have no ports, probes or hooks.</summary>
     public Container[] Containers { get; } =
@@ -38,7 +38,7 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
     public string[] Where(Func<Container, bool> isBad) => [.. Containers.Where(isBad).Select(static one => one.Name)];
 
     /// <summary>Names the offenders, as in: pod and container "a". Empty if there are none.</summary>
-    public string Who(bool isPodBad, Func<SecurityContext?, bool> isBad) => string.Join(
+    public string Offenders(bool isPodBad, Func<SecurityContext?, bool> isBad) => string.Join(
         " and ",
         (string[])
         [
@@ -50,7 +50,7 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
 
     /// <summary>Null if neither the pod nor a container violates the control.</summary>
     public Violation? Find(string control, bool isPodBad, Func<SecurityContext?, bool> isBad, string rule) =>
-        Who(isPodBad, isBad) is { Length: > 0 } who ? new(control, $"{who} {rule}") : null;
+        Offenders(isPodBad, isBad) is { Length: > 0 } offenders ? new(control, $"{offenders} {rule}") : null;
 
     /// <summary>For a field with forbidden values; <c>rule</c> gets those that were found, for the message.</summary>
     public Violation? Find(

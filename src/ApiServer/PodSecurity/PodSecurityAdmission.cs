@@ -22,21 +22,21 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
 
     private static readonly StoredForm Pods = new(Pod.Definition);
 
-    private readonly ObjectLookup<Namespace> _spaces = new(storage);
+    private readonly ObjectLookup<Namespace> _namespaces = new(storage);
 
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => request switch
     {
         { IsDelete: true } => default,
-        { Value: Pod pod } => IsNews(pod, request) ? CheckAsync(pod.Metadata, pod.Spec, request) : default,
+        { Value: Pod pod } => IsSignificant(pod, request) ? CheckAsync(pod.Metadata, pod.Spec, request) : default,
         { Write.Path.Subresource: not "" } or { Write.Path: null } => default,
-        { Value: Namespace space } => CheckAsync(space, (Namespace?)request.Before, request),
+        { Value: Namespace ns } => CheckAsync(ns, (Namespace?)request.Before, request),
         _ => TemplateOf(request.Value) is { } one ? CheckAsync(one.Metadata, one.Spec, request) : default,
     };
 
     /// <summary>
     /// Whether the pod is new or its images change. Other updates are allowed even if it no longer meets the level.
     /// </summary>
-    private static bool IsNews(Pod pod, AdmissionRequest request) => request.Before is not Pod before
+    private static bool IsSignificant(Pod pod, AdmissionRequest request) => request.Before is not Pod before
         || (request.Write.Subresource is not ("status" or "binding") && !ImagesOf(pod).SequenceEqual(ImagesOf(before)));
 
     private static IEnumerable<string> ImagesOf(Pod pod) =>
@@ -71,15 +71,15 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
 
     private async ValueTask<StatusError?> CheckAsync(ObjectMeta metadata, PodSpec spec, AdmissionRequest request)
     {
-        ApiResult<Found<Namespace>> space = request.Space is { } known
+        ApiResult<Found<Namespace>> ns = request.FoundNamespace is { } known
             ? known
-            : await _spaces.FindAsync(request, "", request.Write.Namespace);
-        if (!space.IsOK)
+            : await _namespaces.FindAsync(request, "", request.Write.Namespace);
+        if (!ns.IsOK)
         {
-            return space.Error;
+            return ns.Error;
         }
 
-        (SecurityLevel enforce, SecurityLevel warn) = SecurityLevel.Of(space.Value.Value?.Metadata.Labels, null);
+        (SecurityLevel enforce, SecurityLevel warn) = SecurityLevel.Of(ns.Value.Value?.Metadata.Labels, null);
         bool isPod = request.Value is Pod;
         if (request.Write.Audit is { } notes)
         {
@@ -88,7 +88,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
                 notes.Annotate("pod-security.kubernetes.io/enforce-policy", $"{enforce}");
             }
 
-            if (Describe(metadata, spec, SecurityLevel.OfAudit(space.Value.Value?.Metadata.Labels)) is { } violations)
+            if (Describe(metadata, spec, SecurityLevel.OfAudit(ns.Value.Value?.Metadata.Labels)) is { } violations)
             {
                 notes.Annotate("pod-security.kubernetes.io/audit-violations", $"would violate {violations}");
             }
@@ -107,16 +107,16 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
         return null;
     }
 
-    private async ValueTask<StatusError?> CheckAsync(Namespace space, Namespace? before, AdmissionRequest request)
+    private async ValueTask<StatusError?> CheckAsync(Namespace ns, Namespace? before, AdmissionRequest request)
     {
         (FieldFaults faults, FieldFaults earlier) = (new(), new());
-        SecurityLevel level = SecurityLevel.Of(space.Metadata.Labels, faults).Enforce;
+        SecurityLevel level = SecurityLevel.Of(ns.Metadata.Labels, faults).Enforce;
         SecurityLevel old = SecurityLevel.Of(before?.Metadata.Labels, earlier).Enforce;
         if (faults.Count > 0 && !faults.All.SequenceEqual(earlier.All))
         {
             return StatusErrors.Invalid(
-                space.Kind,
-                space.Metadata.Name,
+                ns.Kind,
+                ns.Metadata.Name,
                 [
                     .. faults.All.Select(static one =>
                         new StatusCause { Reason = one.Reason, Message = one.Message, Field = one.Field }),
@@ -126,16 +126,16 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
         if (before is not null && level.Strictness != SecurityLevel.Privileged
             && (level.Strictness > old.Strictness || level.Minor != old.Minor))
         {
-            await WarnOfPodsAsync(space.Metadata.Name, level, request);
+            await WarnOfPodsAsync(ns.Metadata.Name, level, request);
         }
 
         return null;
     }
 
-    private async Task WarnOfPodsAsync(string space, SecurityLevel level, AdmissionRequest request)
+    private async Task WarnOfPodsAsync(string ns, SecurityLevel level, AdmissionRequest request)
     {
         List<(string Controls, string Name)> all = [];
-        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(Pod.Definition, space))
+        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(Pod.Definition, ns))
         {
             Cancellation = request.Write.Cancellation,
         };
@@ -160,7 +160,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
         {
             // Warnings are deduplicated, so this one is sent only once.
             request.Warn(
-                $"existing pods in namespace \"{space}\" violate the new PodSecurity enforce level \"{level}\"");
+                $"existing pods in namespace \"{ns}\" violate the new PodSecurity enforce level \"{level}\"");
             request.Warn(pods);
         }
     }

@@ -21,7 +21,8 @@ internal static class RestrictedControls
             Volumes(pod.Spec),
             NonRoot(pod),
             minor < 23 ? null : pod.Find(
-                "runAsUser=0", pod.Own.RunAsUser == 0, static one => one?.RunAsUser == 0, "must not set runAsUser=0"),
+                "runAsUser=0", pod.PodContext.RunAsUser == 0, static one => one?.RunAsUser == 0,
+                "must not set runAsUser=0"),
             isLinux && minor >= 19 ? BaselineControls.Seccomp(pod) ?? MissingSeccomp(pod) : null,
         ];
     }
@@ -47,20 +48,20 @@ internal static class RestrictedControls
         const string Control = "runAsNonRoot != true";
         return pod.Find(
                 Control,
-                pod.Own.RunAsNonRoot == false,
+                pod.PodContext.RunAsNonRoot == false,
                 static one => one?.RunAsNonRoot == false,
                 "must not set securityContext.runAsNonRoot=false")
             ?? OrPod(pod.Find(
                 Control,
                 false,
-                one => (one?.RunAsNonRoot ?? pod.Own.RunAsNonRoot) is null,
+                one => (one?.RunAsNonRoot ?? pod.PodContext.RunAsNonRoot) is null,
                 "must set securityContext.runAsNonRoot=true"));
     }
 
     private static Violation? MissingSeccomp(CheckedPod pod) => OrPod(pod.Find(
         "seccompProfile",
         false,
-        one => (one?.SeccompProfile ?? pod.Own.SeccompProfile) is null,
+        one => (one?.SeccompProfile ?? pod.PodContext.SeccompProfile) is null,
         "must set securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\""));
 
     private static Violation? OrPod(Violation? found) =>

@@ -46,12 +46,12 @@ internal sealed class AdmissionPolicy
             .. (spec.AuditAnnotations ?? [])
                 .Select(one => compiler.Compile(one.ValueExpression, ExpressionUse.Annotation)),
         ];
-        NeedsSpace = _rules.Concat(_messages).Concat(_annotations).Select(static one => one?.Program)
+        NeedsNamespace = _rules.Concat(_messages).Concat(_annotations).Select(static one => one?.Program)
             .Concat(_variables.Values).Any(static program => program?.Uses("namespaceObject") == true);
     }
 
     /// <summary>An expression reads the request's namespace.</summary>
-    public bool NeedsSpace { get; }
+    public bool NeedsNamespace { get; }
 
     /// <summary>Empty if the request passes.</summary>
     /// <param name="input">What expressions see.</param>
@@ -61,7 +61,7 @@ internal sealed class AdmissionPolicy
         input = input with { Variables = _variables };
         // Upstream's match conditions see no namespace.
         (bool holds, string? fault) = _conditions.Length == 0 ? (true, null)
-            : await (input with { Space = static () => CelNull.Instance })
+            : await (input with { NamespaceObject = static () => CelNull.Instance })
                 .TestAsync(_conditions, _policy.Metadata.Name, "policy", "validate");
         if (!holds)
         {

@@ -33,7 +33,9 @@ internal sealed class ParameterAccess(MatchServices services, ObjectCache<Valida
         [new StatusCause { Reason = "FieldValueForbidden", Field = field, Message = $"Forbidden: {why}" }]);
 
     private async ValueTask<StatusError?> CheckAsync(ParamKind kind, AdmissionRequest request) =>
-        await MayAsync(Ask(request, "get", kind) with { Name = "*", Namespace = "*" }, request) ? null : Refuse(
+        await IsAllowedAsync(RequestFor(request, "get", kind) with { Name = "*", Namespace = "*" }, request)
+        ? null
+        : Refuse(
             request,
             "spec.paramKind",
             $"user {request.Write.User.Name} must have \"get\" permission on all objects of the referenced paramKind "
@@ -42,13 +44,14 @@ internal sealed class ParameterAccess(MatchServices services, ObjectCache<Valida
     private async ValueTask<StatusError?> CheckAsync(string name, ParamRef reference, AdmissionRequest request)
     {
         ValidatingAdmissionPolicy? policy = policies.In("").FirstOrDefault(one => one.Metadata.Name == name);
-        AccessRequest question = Ask(request, reference.Name.Length > 0 ? "get" : "list", policy?.Spec.ParamKind) with
+        string verb = reference.Name.Length > 0 ? "get" : "list";
+        AccessRequest question = RequestFor(request, verb, policy?.Spec.ParamKind) with
         {
             Name = reference.Name,
             Namespace = reference.Namespace,
         };
         string lacks = $"user {request.Write.User.Name} does not have \"{question.Verb}\" permission";
-        return await MayAsync(question, request) ? null : Refuse(
+        return await IsAllowedAsync(question, request) ? null : Refuse(
             request,
             "spec.paramRef",
             question.Resource != "*" ? $"{lacks} on the object referenced by paramRef"
@@ -56,15 +59,19 @@ internal sealed class ParameterAccess(MatchServices services, ObjectCache<Valida
                 + $"required permissions and {lacks} for all groups, versions and resources");
     }
 
-    private async ValueTask<bool> MayAsync(AccessRequest question, AdmissionRequest request) =>
+    private async ValueTask<bool> IsAllowedAsync(AccessRequest question, AdmissionRequest request) =>
         (await services.Authorizer().DecideAsync(question, request.Write.Cancellation)).IsAllowed;
 
     /// <summary>A group or resource that is not known yet could be any, so the user needs access to "*".</summary>
-    private AccessRequest Ask(AdmissionRequest request, string verb, ParamKind? kind) => new(request.Write.User, verb)
+    private AccessRequest RequestFor(AdmissionRequest request, string verb, ParamKind? kind)
     {
-        IsResource = true,
-        Group = kind is null ? "*" : kind.ApiVersion.Split('/') is [var group, _] ? group : "",
-        Version = kind?.ApiVersion.Split('/')[^1] ?? "*",
-        Resource = (kind is null ? null : services.Index.Find(kind.ApiVersion, kind.Kind))?.Description.Plural ?? "*",
-    };
+        string? plural = kind is null ? null : services.Index.Find(kind.ApiVersion, kind.Kind)?.Description.Plural;
+        return new(request.Write.User, verb)
+        {
+            IsResource = true,
+            Group = kind is null ? "*" : kind.ApiVersion.Split('/') is [var group, _] ? group : "",
+            Version = kind?.ApiVersion.Split('/')[^1] ?? "*",
+            Resource = plural ?? "*",
+        };
+    }
 }

@@ -105,22 +105,22 @@ internal sealed class PolicyAdmission
     {
         Submission submission = inspection.Submission;
         ApiResult<List<CelValue>> parameters = await _parameters.FindAsync(kind, reference, submission);
-        ApiResult<ShownRequest> shown = parameters.IsOK ? await inspection.ShowAsync(form) : parameters.Error;
+        ApiResult<VersionedRequest> shown = parameters.IsOK ? await inspection.ToVersionAsync(form) : parameters.Error;
         if (!shown.IsOK)
         {
             return shown.Error;
         }
 
         var input = new ExpressionInput(shown.Value, _services);
-        if (policy.NeedsSpace && submission.Write.Namespace.Length > 0)
+        if (policy.NeedsNamespace && submission.Write.Namespace.Length > 0)
         {
-            ApiResult<Namespace> space = await inspection.ReadSpaceAsync();
-            if (!space.IsOK)
+            ApiResult<Namespace> ns = await inspection.ReadNamespaceAsync();
+            if (!ns.IsOK)
             {
-                return space.Error;
+                return ns.Error;
             }
 
-            input = input with { Space = () => ShownRequest.CelOf(space.Value) };
+            input = input with { NamespaceObject = () => VersionedRequest.CelOf(ns.Value) };
         }
 
         List<PolicyFinding> findings = [];

@@ -27,8 +27,8 @@ internal sealed class PolicyParameters(MatchServices services)
         }
 
         bool isNamespaced = kind.Description.IsNamespaced;
-        string space = reference.Namespace.Length > 0 || !isNamespaced ? reference.Namespace : submission.Space;
-        if (isNamespaced != (space.Length > 0))
+        string ns = reference.Namespace.Length > 0 || !isNamespaced ? reference.Namespace : submission.NamespaceName;
+        if (isNamespaced != (ns.Length > 0))
         {
             return StatusErrors.BadRequest(isNamespaced
                 ? "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources"
@@ -38,9 +38,9 @@ internal sealed class PolicyParameters(MatchServices services)
         var search = new Search(kind, reference, submission.Write.Cancellation);
         try
         {
-            StatusError? error = Names.FaultsOfDnsLabel(space).Count > 0 && isNamespaced ? null
-                : reference.Name.Length > 0 ? await ReadOneAsync(search, space)
-                : await ReadAllAsync(search, space);
+            StatusError? error = Names.FaultsOfDnsLabel(ns).Count > 0 && isNamespaced ? null
+                : reference.Name.Length > 0 ? await ReadOneAsync(search, ns)
+                : await ReadAllAsync(search, ns);
             return error is not null ? error
                 : search.Found.Count == 0 && reference.ParameterNotFoundAction == "Deny"
                     ? StatusErrors.BadRequest("no params found for policy binding with `Deny` parameterNotFoundAction")
@@ -52,16 +52,16 @@ internal sealed class PolicyParameters(MatchServices services)
         }
     }
 
-    private async ValueTask<StatusError?> ReadOneAsync(Search search, string space)
+    private async ValueTask<StatusError?> ReadOneAsync(Search search, string ns)
     {
-        byte[] key = ObjectKeys.Of(search.Stored, space, search.Reference.Name);
-        ApiResult<KeyReading> read = await services.Storage.ReadAsync(key, search.Cancellation);
+        byte[] key = ObjectKeys.Of(search.Stored, ns, search.Reference.Name);
+        ApiResult<KeyResult> read = await services.Storage.ReadAsync(key, search.Cancellation);
         return read.Value?.Stored is { } stored ? await search.TakeAsync(stored) : read.Error;
     }
 
-    private async ValueTask<StatusError?> ReadAllAsync(Search search, string space)
+    private async ValueTask<StatusError?> ReadAllAsync(Search search, string ns)
     {
-        var pages = new ObjectPages(services.Storage, ObjectKeys.PrefixOf(search.Stored, space))
+        var pages = new ObjectPages(services.Storage, ObjectKeys.PrefixOf(search.Stored, ns))
         {
             Cancellation = search.Cancellation,
         };
@@ -99,7 +99,7 @@ internal sealed class PolicyParameters(MatchServices services)
             if (one.IsOK
                 && (Reference.Name.Length > 0 || LabelSelectors.Matches(Reference.Selector, one.Value.Metadata.Labels)))
             {
-                Found.Add(ShownRequest.CelOf(one.Value));
+                Found.Add(VersionedRequest.CelOf(one.Value));
             }
 
             return one.Error;

@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Policies;
 /// </summary>
 internal sealed class PolicyStatuses
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly MatchServices _services;
     private readonly ObjectCache<ValidatingAdmissionPolicy> _policies;
@@ -40,7 +40,7 @@ internal sealed class PolicyStatuses
 
                 if (!isDone)
                 {
-                    await Task.Delay(Pause, _services.Time, stop);
+                    await Task.Delay(RetryDelay, _services.Time, stop);
                     Wake();
                 }
             }

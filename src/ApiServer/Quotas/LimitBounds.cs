@@ -46,33 +46,33 @@ internal sealed class LimitBounds(LimitRangeItem item, ResourceRequirements own)
     private IEnumerable<string> Check(bool hasLimits) =>
     [
         .. Each(item.Min, CheckMinimum),
-        .. Each(item.Max, (name, most) => CheckMaximum(name, most, hasLimits)),
+        .. Each(item.Max, (name, max) => CheckMaximum(name, max, hasLimits)),
         .. hasLimits ? Each(item.MaxLimitRequestRatio, CheckRatio) : [],
     ];
 
-    private string? CheckMinimum(string name, Quantity least)
+    private string? CheckMinimum(string name, Quantity min)
     {
-        string rule = $"minimum {name} usage per {item.Type} is {least}";
+        string rule = $"minimum {name} usage per {item.Type} is {min}";
         (Quantity? request, Quantity? limit) = (Find(own.Requests, name), Find(own.Limits, name));
         return request is null ? $"{rule}.  No request is specified"
-            : request < least ? $"{rule}, but request is {request}"
-            : limit < least ? $"{rule}, but limit is {limit}"
+            : request < min ? $"{rule}, but request is {request}"
+            : limit < min ? $"{rule}, but limit is {limit}"
             : null;
     }
 
-    private string? CheckMaximum(string name, Quantity most, bool hasLimits)
+    private string? CheckMaximum(string name, Quantity max, bool hasLimits)
     {
-        string rule = $"maximum {name} usage per {item.Type} is {most}";
+        string rule = $"maximum {name} usage per {item.Type} is {max}";
         (Quantity? request, Quantity? limit) = (Find(own.Requests, name), Find(own.Limits, name));
         return (hasLimits ? limit : request) is null ? $"{rule}.  No {(hasLimits ? "limit" : "request")} is specified"
-            : limit > most ? $"{rule}, but limit is {limit}"
-            : request > most ? $"{rule}, but request is {request}"
+            : limit > max ? $"{rule}, but limit is {limit}"
+            : request > max ? $"{rule}, but request is {request}"
             : null;
     }
 
-    private string? CheckRatio(string name, Quantity most)
+    private string? CheckRatio(string name, Quantity max)
     {
-        string rule = $"{name} max limit to request ratio per {item.Type} is {most}";
+        string rule = $"{name} max limit to request ratio per {item.Type} is {max}";
         if (Find(own.Requests, name) is not { IsZero: false } request)
         {
             return $"{rule}, but no request is specified or request is 0";
@@ -84,7 +84,7 @@ internal sealed class LimitBounds(LimitRangeItem item, ResourceRequirements own)
         }
 
         double ratio = (double)limit.MilliValue / request.MilliValue;
-        return ratio * 1000 > most.MilliValue
+        return ratio * 1000 > max.MilliValue
             ? $"{rule}, but provided ratio is {ratio.ToString("F6", CultureInfo.InvariantCulture)}"
             : null;
     }

@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Quotas;
 /// </summary>
 internal sealed class PendingQuotas(ObjectStorage storage)
 {
-    public static byte[] KeyOf(string space) => Encoding.UTF8.GetBytes($"/registry/pendingquotas/{space}");
+    public static byte[] KeyOf(string ns) => Encoding.UTF8.GetBytes($"/registry/pendingquotas/{ns}");
 
     /// <summary>Replaces a quota on the condition of its resourceVersion.</summary>
     public static ObjectWrite WriteOf(ResourceQuota next) => new(
@@ -21,16 +21,16 @@ internal sealed class PendingQuotas(ObjectStorage storage)
         StoredForm.Encode(next));
 
     /// <summary>A line for each write: the expected revision, the key and the value, with spaces between.</summary>
-    public static ObjectWrite Postpone(string space, IEnumerable<ObjectWrite> writes) => new(
-        KeyOf(space),
+    public static ObjectWrite Postpone(string ns, IEnumerable<ObjectWrite> writes) => new(
+        KeyOf(ns),
         default,
         Encoding.UTF8.GetBytes(string.Join('\n', writes.Select(static write =>
             $"{write.Expected.Value} {Text(write.Key)} {Convert.ToBase64String(write.Value!.Value.Span)}"))));
 
     /// <summary>Applies the pending writes, if any. Concurrent calls are safe: each write happens once.</summary>
-    public async ValueTask<StatusError?> FinishAsync(string space, CancellationToken cancellation)
+    public async ValueTask<StatusError?> FinishAsync(string ns, CancellationToken cancellation)
     {
-        ApiResult<KeyReading> read = await storage.ReadAsync(KeyOf(space), cancellation);
+        ApiResult<KeyResult> read = await storage.ReadAsync(KeyOf(ns), cancellation);
         if (!read.IsOK || read.Value.Stored is not { } pending)
         {
             return read.Error;
@@ -47,8 +47,8 @@ internal sealed class PendingQuotas(ObjectStorage storage)
         }
 
         // If the last quota changed while this key stayed, the writer was a server that does not know the key.
-        ApiResult<WriteOutcome> last = await storage.WriteAsync(writes[^1] with { Further = [end] }, cancellation);
-        return last is { IsOK: true, Value.Happened: false }
+        ApiResult<WriteOutcome> last = await storage.WriteAsync(writes[^1] with { ExtraWrites = [end] }, cancellation);
+        return last is { IsOK: true, Value.Succeeded: false }
             ? (await storage.WriteAsync(end, cancellation)).Error
             : last.Error;
     }

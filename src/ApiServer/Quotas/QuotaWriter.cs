@@ -24,11 +24,11 @@ internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuo
     /// <summary>
     /// Serializes this server's writes in a namespace: of concurrent changes of a quota, all but one would fail.
     /// </summary>
-    private readonly NamespaceTurns _turns = new();
+    private readonly NamespaceLocks _locks = new();
 
     public ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted) =>
         admitted.Value is ResourceQuota || IsCharged(admitted)
-            ? WriteInTurnAsync(write, admitted)
+            ? WriteLockedAsync(write, admitted)
             : next.WriteAsync(write, admitted);
 
     /// <summary>The spec counts too: clients may read a new status before the hub has it.</summary>
@@ -41,37 +41,37 @@ internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuo
         .SelectMany(static quota => (quota.Spec.Hard ?? []).Concat(quota.Status.Hard ?? []))
         .Any(limit => QuotaUsage.Counts(kind, limit.Key));
 
-    private async ValueTask<ApiResult<WriteOutcome>> WriteInTurnAsync(ObjectWrite write, AdmissionRequest admitted)
+    private async ValueTask<ApiResult<WriteOutcome>> WriteLockedAsync(ObjectWrite write, AdmissionRequest admitted)
     {
-        string space = admitted.Value.Metadata.Namespace;
-        await _turns.EnterAsync(space);
+        string ns = admitted.Value.Metadata.Namespace;
+        await _locks.EnterAsync(ns);
         try
         {
             // Writes are pending only if another server is busy or has failed. The first attempt fails then.
-            if (admitted.IsRetry && await _pending.FinishAsync(space, admitted.Write.Cancellation) is { } error)
+            if (admitted.IsRetry && await _pending.FinishAsync(ns, admitted.Write.Cancellation) is { } error)
             {
                 return error;
             }
 
-            ApiResult<List<ResourceQuota>> charged = await ChargeAsync(space, admitted);
+            ApiResult<List<ResourceQuota>> charged = await ChargeAsync(ns, admitted);
             return charged.IsOK ? await WriteAsync(write, admitted, charged.Value)
-                : admitted is { ReliesOnMemory: true, IsCreate: true } ? new WriteOutcome(false, default, null)
+                : admitted is { ReliesOnCache: true, IsCreate: true } ? new WriteOutcome(false, default, null)
                 : charged.Error;
         }
         finally
         {
-            _turns.Leave(space);
+            _locks.Leave(ns);
         }
     }
 
-    private async ValueTask<ApiResult<List<ResourceQuota>>> ChargeAsync(string space, AdmissionRequest admitted)
+    private async ValueTask<ApiResult<List<ResourceQuota>>> ChargeAsync(string ns, AdmissionRequest admitted)
     {
         if (!QuotaCharge.IsPossible(admitted))
         {
             return new List<ResourceQuota>();
         }
 
-        var all = new RangeCommand(KeyBounds.Prefix(ObjectKeys.All(ResourceQuota.Definition, space)));
+        var all = new RangeCommand(KeyBounds.Prefix(ObjectKeys.All(ResourceQuota.Definition, ns)));
         ApiResult<RangeReply> read = await storage.ReadAsync(all, admitted.Write.Cancellation);
         if (!read.IsOK)
         {
@@ -86,27 +86,27 @@ internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuo
     private async ValueTask<ApiResult<WriteOutcome>> WriteAsync(
         ObjectWrite write, AdmissionRequest admitted, List<ResourceQuota> charged)
     {
-        string space = admitted.Value.Metadata.Namespace;
+        string ns = admitted.Value.Metadata.Namespace;
         ObjectWrite[] changes = [.. charged.Select(PendingQuotas.WriteOf)];
         ObjectWrite[] later = admitted.Value is ResourceQuota ? changes : [.. changes.Skip(1)];
         write = write with
         {
             Guards =
             [
-                .. write.Guards, (PendingQuotas.KeyOf(space), default),
+                .. write.Guards, (PendingQuotas.KeyOf(ns), default),
                 .. later.Select(static change => (change.Key, change.Expected)),
             ],
-            Further =
+            ExtraWrites =
             [
-                .. write.Further, .. changes[..^later.Length],
-                .. later.Length > 0 ? [PendingQuotas.Postpone(space, later)] : Array.Empty<ObjectWrite>(),
+                .. write.ExtraWrites, .. changes[..^later.Length],
+                .. later.Length > 0 ? [PendingQuotas.Postpone(ns, later)] : Array.Empty<ObjectWrite>(),
             ],
         };
         ApiResult<WriteOutcome> outcome = await next.WriteAsync(write, admitted);
-        if (outcome is { IsOK: true, Value.Happened: true } && later.Length > 0 && !write.IsDryRun)
+        if (outcome is { IsOK: true, Value.Succeeded: true } && later.Length > 0 && !write.IsDryRun)
         {
             // The object is already stored, so a failure here is ignored.
-            _ = await _pending.FinishAsync(space, admitted.Write.Cancellation);
+            _ = await _pending.FinishAsync(ns, admitted.Write.Cancellation);
         }
 
         return outcome;

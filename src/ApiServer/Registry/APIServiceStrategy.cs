@@ -13,7 +13,7 @@ internal sealed class APIServiceStrategy : StatusStrategy<APIService>
     {
         _time = time;
         AllowsUnconditionalUpdate = false;
-        StatusBringsMetadata = false;
+        StatusUpdatesMetadata = false;
         FaultsOfName = Names.FaultsOfPathSegment;
     }
 

@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Registry;
 /// </summary>
 internal static class AppArmorProfiles
 {
-    public static void WriteOut(Pod pod)
+    public static void CopyToFields(Pod pod)
     {
         if (pod.Metadata.Annotations is not { } annotations || pod.Spec.Os?.Name == "windows")
         {

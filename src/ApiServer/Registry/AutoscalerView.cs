@@ -15,18 +15,18 @@ internal sealed class AutoscalerView(ServedKind stored)
     /// <summary>Target utilization in percent of an autoscaler without metrics.</summary>
     private const int DefaultUtilization = 80;
 
-    public override KubernetesObject Show(KubernetesObject value)
+    public override KubernetesObject FromStored(KubernetesObject value)
     {
         var scaler = (HorizontalPodAutoscaler)value.Clone();
         var annotations = new AutoscalerAnnotations(AutoscalerAnnotations.Clear(scaler.Metadata.Annotations) ?? []);
         List<MetricSpec> others = (scaler.Spec.Metrics ?? []).FindAll(static metric => UtilizationOf(metric) is null);
         annotations.Write(
-            AutoscalerAnnotations.Metrics, others, MetricSpec.WriteJson, MetricForm.Wanted.Flatten);
+            AutoscalerAnnotations.Metrics, others, MetricSpec.WriteJson, MetricForm.ForTarget.Flatten);
         annotations.Write(
             AutoscalerAnnotations.CurrentMetrics,
             scaler.Status.CurrentMetrics,
             MetricStatus.WriteJson,
-            MetricForm.Found.Flatten);
+            MetricForm.ForCurrent.Flatten);
         annotations.Write(
             AutoscalerAnnotations.Conditions,
             scaler.Status.Conditions,
@@ -42,15 +42,15 @@ internal sealed class AutoscalerView(ServedKind stored)
         };
     }
 
-    public override ApiResult<KubernetesObject> Take(KubernetesObject shown, KubernetesObject? before)
+    public override ApiResult<KubernetesObject> ToStored(KubernetesObject shown, KubernetesObject? before)
     {
         var scaler = (First.HorizontalPodAutoscaler)shown.Clone();
         var annotations = new AutoscalerAnnotations(scaler.Metadata.Annotations ?? []);
         List<MetricSpec> metrics =
-            annotations.Read(AutoscalerAnnotations.Metrics, MetricSpec.ReadJson, MetricForm.Wanted.Nest) ?? [];
+            annotations.Read(AutoscalerAnnotations.Metrics, MetricSpec.ReadJson, MetricForm.ForTarget.Nest) ?? [];
         if (scaler.Spec.TargetCPUUtilizationPercentage is { } wanted)
         {
-            metrics.Add(Processor(wanted));
+            metrics.Add(CpuMetric(wanted));
         }
 
         var value = new HorizontalPodAutoscaler
@@ -59,10 +59,10 @@ internal sealed class AutoscalerView(ServedKind stored)
             Spec = Take(scaler.Spec),
             Status = Take(scaler.Status),
         };
-        value.Spec.Metrics = metrics.Count > 0 ? metrics : [Processor(DefaultUtilization)];
+        value.Spec.Metrics = metrics.Count > 0 ? metrics : [CpuMetric(DefaultUtilization)];
         value.Spec.Behavior = annotations.Behavior;
         value.Status.CurrentMetrics =
-            annotations.Read(AutoscalerAnnotations.CurrentMetrics, MetricStatus.ReadJson, MetricForm.Found.Nest)
+            annotations.Read(AutoscalerAnnotations.CurrentMetrics, MetricStatus.ReadJson, MetricForm.ForCurrent.Nest)
             ?? value.Status.CurrentMetrics;
         value.Status.Conditions = annotations.Read(
             AutoscalerAnnotations.Conditions,
@@ -77,7 +77,7 @@ internal sealed class AutoscalerView(ServedKind stored)
             ? percent
             : null;
 
-    private static MetricSpec Processor(int percent) => new()
+    private static MetricSpec CpuMetric(int percent) => new()
     {
         Type = "Resource",
         Resource = new ResourceMetricSource

@@ -53,17 +53,17 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
             conditions[index] = IsDecision(sent) ? old.Find(one => one.Type == sent.Type) ?? sent : sent;
         }
 
-        Date(conditions, old);
+        FillTimes(conditions, old);
         return after;
     }
 
     /// <summary>The "approval" subresource, where requests are approved or denied.</summary>
-    public override KubernetesObject PreparePart(string part, KubernetesObject value, KubernetesObject before)
+    public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
     {
         var request = (CertificateSigningRequest)value;
         List<CertificateSigningRequestCondition> conditions = request.Status.Conditions ?? [];
         var old = ((CertificateSigningRequest)before).Clone();
-        Date(conditions, old.Status.Conditions ?? []);
+        FillTimes(conditions, old.Status.Conditions ?? []);
         request.Spec = old.Spec;
         request.Status = old.Status;
         request.Status.Conditions = conditions;
@@ -71,7 +71,8 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
     }
 
     /// <summary>kubernetes, pkg/apis/certificates/validation: validateCertificateSigningRequestUpdate.</summary>
-    public override IReadOnlyList<FieldFault> CheckPart(string part, KubernetesObject value, KubernetesObject before)
+    public override IReadOnlyList<FieldFault> CheckSubresource(
+        string part, KubernetesObject value, KubernetesObject before)
     {
         if (part != "status")
         {
@@ -99,7 +100,8 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
         condition.Type is Approved or Denied;
 
     /// <summary>Fills in missing times of conditions.</summary>
-    private void Date(List<CertificateSigningRequestCondition> conditions, List<CertificateSigningRequestCondition> old)
+    private void FillTimes(
+        List<CertificateSigningRequestCondition> conditions, List<CertificateSigningRequestCondition> old)
     {
         DateTimeOffset now = ObjectLifecycle.Now(_time);
         foreach (CertificateSigningRequestCondition condition in conditions)

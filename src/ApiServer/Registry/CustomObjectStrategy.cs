@@ -57,7 +57,7 @@ internal sealed class CustomObjectStrategy : ObjectStrategy
         KubernetesObject value, KubernetesObject? before, WriteRequest request) => CustomObjectRules.Check(
         (CustomObject)value, (CustomObject?)before, request.Subresource == Status, text => request.Warnings?.Add(text));
 
-    public override IEnumerable<string> WarnOfNew(KubernetesObject value) =>
+    public override IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
         DefinitionWarnings.OfFinalizers(value.Metadata.Finalizers ?? []);
 
     /// <summary>A removed status is defaulted at once; upstream defaults it when it reads the object.</summary>

@@ -21,13 +21,13 @@ internal sealed class DefinitionStrategy : StatusStrategy<CustomResourceDefiniti
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)
     {
         base.PrepareCreate(value, request);
-        NoteStorageVersion((CustomResourceDefinition)value);
+        RecordStorageVersion((CustomResourceDefinition)value);
     }
 
     public override void PrepareUpdate(KubernetesObject value, KubernetesObject before)
     {
         base.PrepareUpdate(value, before);
-        NoteStorageVersion((CustomResourceDefinition)value);
+        RecordStorageVersion((CustomResourceDefinition)value);
     }
 
     /// <summary>The first deletion adds the finalizer.</summary>
@@ -55,7 +55,7 @@ internal sealed class DefinitionStrategy : StatusStrategy<CustomResourceDefiniti
         DefinitionConditions.Set(definition.Status, pending, metadata.DeletionTimestamp);
     }
 
-    private static void NoteStorageVersion(CustomResourceDefinition definition)
+    private static void RecordStorageVersion(CustomResourceDefinition definition)
     {
         if (definition.Spec.Versions?.Find(static version => version.Storage) is { } storage)
         {

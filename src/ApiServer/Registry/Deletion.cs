@@ -44,12 +44,12 @@ internal static class Deletion
         if (metadata is { DeletionTimestamp: { } end, DeletionGracePeriodSeconds: { } given } && given > 0)
         {
             // The object is terminating already; its grace period can only be shortened.
-            if (asked is not { } sooner || sooner >= given)
+            if (asked is not { } shorter || shorter >= given)
             {
                 return false;
             }
 
-            metadata.DeletionTimestamp = end - Seconds.ToTimeSpan(given) + Seconds.ToTimeSpan(sooner);
+            metadata.DeletionTimestamp = end - Seconds.ToTimeSpan(given) + Seconds.ToTimeSpan(shorter);
             metadata.DeletionGracePeriodSeconds = asked;
             DependentFinalizers.Apply(metadata, options, strategy.Dependents);
             return asked == 0 && !strategy.HasFinalizers(value);

@@ -24,7 +24,7 @@ internal sealed class DisruptionBudgets(
     private const string Allowed = "DisruptionAllowed";
 
     /// <summary>The disruption controller has not processed the budget yet.</summary>
-    public static StatusError Undecided(string name) =>
+    public static StatusError StillProcessing(string name) =>
         Refuse($"The disruption budget {name} is still being processed by the server.") with
         {
             RetryAfterSeconds = RetrySeconds,
@@ -76,7 +76,7 @@ internal sealed class DisruptionBudgets(
             : status.DisruptedPods?.Count > DisruptedMax
                 ? "DisruptedPods map too big - too many evictions not confirmed by PDB controller"
             : null;
-        return status.ObservedGeneration < budget.Metadata.Generation ? Undecided(name)
+        return status.ObservedGeneration < budget.Metadata.Generation ? StillProcessing(name)
             : fault is not null ? StatusErrors.Forbidden("policy", "poddisruptionbudget", name, fault)
             : status.DisruptionsAllowed == 0 ? Refuse(
                 $"The disruption budget {name} needs {status.DesiredHealthy} healthy pods and has "

@@ -12,7 +12,7 @@ internal sealed class EventView(ServedKind stored) : ObjectView(Objects.EventsV1
     /// <summary>Events written through the core group need not follow the stricter rules of this one.</summary>
     public override bool HasRules => true;
 
-    public override KubernetesObject Show(KubernetesObject value)
+    public override KubernetesObject FromStored(KubernetesObject value)
     {
         var one = (Event)value;
         return new Objects.EventsV1.Event
@@ -39,7 +39,7 @@ internal sealed class EventView(ServedKind stored) : ObjectView(Objects.EventsV1
         };
     }
 
-    public override ApiResult<KubernetesObject> Take(KubernetesObject shown, KubernetesObject? before)
+    public override ApiResult<KubernetesObject> ToStored(KubernetesObject shown, KubernetesObject? before)
     {
         var one = (Objects.EventsV1.Event)shown;
         return new Event

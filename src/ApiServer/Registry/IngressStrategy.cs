@@ -13,7 +13,7 @@ internal sealed class IngressStrategy : StatusStrategy<Ingress>
         HasGeneration = true;
     }
 
-    public override IEnumerable<string> WarnOfNew(KubernetesObject value) =>
+    public override IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
         ((Ingress)value).Spec.IngressClassName is null
         && value.Metadata.Annotations?.ContainsKey(ClassAnnotation) == true
             ? [$"annotation \"{ClassAnnotation}\" is deprecated, please use 'spec.ingressClassName' instead"]

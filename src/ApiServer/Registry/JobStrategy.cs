@@ -41,7 +41,7 @@ internal sealed class JobStrategy : StatusStrategy<Job>
     }
 
     /// <summary>Many users expect the pods to be deleted too (kubernetes, pkg/registry/batch/job/storage).</summary>
-    public override IEnumerable<string> WarnOfDeletion(DeleteOptions options) =>
+    public override IEnumerable<string> WarnOnDelete(DeleteOptions options) =>
         options is { PropagationPolicy: null, OrphanDependents: null }
             ? ["child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove "
                 + "them or set propagationPolicy=Orphan to suppress this warning"]

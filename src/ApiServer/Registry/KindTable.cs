@@ -26,10 +26,10 @@ internal static class KindTable
 {
     private static readonly ObjectStrategy Plain = ObjectStrategy.Default;
 
-    private static readonly ObjectStrategy Counted = new() { HasGeneration = true };
+    private static readonly ObjectStrategy WithGeneration = new() { HasGeneration = true };
 
     /// <summary>The deletion returns the deleted object.</summary>
-    private static readonly ObjectStrategy Returned = new() { ReturnsDeleted = true };
+    private static readonly ObjectStrategy ReturnDeleted = new() { ReturnsDeleted = true };
 
     private static readonly ObjectStrategy Versioned = new() { AllowsUnconditionalUpdate = false };
 
@@ -37,18 +37,18 @@ internal static class KindTable
         new() { HasGeneration = true, AllowsUnconditionalUpdate = false };
 
     /// <summary>Written by controllers that use an update to create.</summary>
-    private static readonly ObjectStrategy Declared = new() { CreatesOnUpdate = true };
+    private static readonly ObjectStrategy CreateByUpdate = new() { CreatesOnUpdate = true };
 
     private static readonly ObjectStrategy Access =
         new() { CreatesOnUpdate = true, FaultsOfName = Names.FaultsOfPathSegment };
 
     /// <param name="time">For strategies that record times.</param>
-    /// <param name="eventLife">Time to live of events; zero for ever.</param>
-    public static ServedKinds Create(TimeProvider time, TimeSpan eventLife = default)
+    /// <param name="eventTtl">Time to live of events; zero for ever.</param>
+    public static ServedKinds Create(TimeProvider time, TimeSpan eventTtl = default)
     {
         ServedKind[] stored =
         [
-            .. Core(time, eventLife), .. Extensions(time), .. Workloads(), .. Network(), .. Storage(), .. Devices(),
+            .. Core(time, eventTtl), .. Extensions(time), .. Workloads(), .. Network(), .. Storage(), .. Devices(),
             .. Cluster(time), .. Admission(),
         ];
         var kinds = new ServedKinds(stored);
@@ -60,12 +60,12 @@ internal static class KindTable
         ]);
     }
 
-    private static IEnumerable<ServedKind> Core(TimeProvider time, TimeSpan eventLife) =>
+    private static IEnumerable<ServedKind> Core(TimeProvider time, TimeSpan eventTtl) =>
     [
         // Bindings can only be created and are not stored.
         new(Binding.Definition, Plain),
         new(ConfigMap.Definition, Plain),
-        new(Endpoints.Definition, Declared)
+        new(Endpoints.Definition, CreateByUpdate)
         {
             Deprecation = "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
         },
@@ -74,7 +74,7 @@ internal static class KindTable
             CreatesOnUpdate = true,
             Dependents = GarbageCollectionPolicy.Unsupported,
             FaultsOfName = Names.FaultsOfPathSegment,
-            TimeToLive = eventLife,
+            TimeToLive = eventTtl,
         }),
         new(LimitRange.Definition, new LimitRangeStrategy()),
         new(Namespace.Definition, new NamespaceStrategy()),
@@ -112,7 +112,7 @@ internal static class KindTable
         {
             HasGeneration = true,
             AllowsUnconditionalUpdate = false,
-            StatusBringsMetadata = false,
+            StatusUpdatesMetadata = false,
         }),
     ];
 
@@ -152,9 +152,9 @@ internal static class KindTable
     [
         new(EndpointSlice.Definition, new EndpointSliceStrategy()),
         new(Ingress.Definition, new IngressStrategy()),
-        new(IngressClass.Definition, Counted),
-        new(IPAddress.Definition, new() { AddsSuffix = false, FaultsOfName = NetworkRules.FaultsOfPlainAddress }),
-        new(NetworkPolicy.Definition, Counted),
+        new(IngressClass.Definition, WithGeneration),
+        new(IPAddress.Definition, new() { AddsSuffix = false, FaultsOfName = NetworkRules.FaultsOfCanonicalAddress }),
+        new(NetworkPolicy.Definition, WithGeneration),
         new(ServiceCIDR.Definition, new ServiceCIDRStrategy()),
     ];
 
@@ -167,22 +167,22 @@ internal static class KindTable
         }),
         new(CSINode.Definition, new() { AllowsUnconditionalUpdate = false, ReturnsDeleted = true }),
         new(CSIStorageCapacity.Definition, Versioned),
-        new(StorageClass.Definition, Returned),
+        new(StorageClass.Definition, ReturnDeleted),
         new(VolumeAttachment.Definition, new StatusStrategy<VolumeAttachment>(
             static (to, from) => to.Status = from.Status)
         {
             AllowsUnconditionalUpdate = false,
             ReturnsDeleted = true,
-            StatusBringsMetadata = false,
+            StatusUpdatesMetadata = false,
         }),
-        new(VolumeAttributesClass.Definition, Returned),
+        new(VolumeAttributesClass.Definition, ReturnDeleted),
     ];
 
     private static IEnumerable<ServedKind> Devices() =>
     [
         new(DeviceClass.Definition, new() { HasGeneration = true, ReturnsDeleted = true }),
         new(Objects.ResourceV1.ResourceClaim.Definition, new ResourceClaimStrategy()),
-        new(ResourceClaimTemplate.Definition, Returned),
+        new(ResourceClaimTemplate.Definition, ReturnDeleted),
         new(ResourceSlice.Definition, new() { HasGeneration = true, ReturnsDeleted = true }),
     ];
 
@@ -193,13 +193,13 @@ internal static class KindTable
         new(FlowSchema.Definition, new StatusStrategy<FlowSchema>(static (to, from) => to.Status = from.Status)
         {
             HasGeneration = true,
-            StatusBringsMetadata = false,
+            StatusUpdatesMetadata = false,
         }),
         new(PriorityLevelConfiguration.Definition, new StatusStrategy<PriorityLevelConfiguration>(
             static (to, from) => to.Status = from.Status)
         {
             HasGeneration = true,
-            StatusBringsMetadata = false,
+            StatusUpdatesMetadata = false,
         }),
         new(RuntimeClass.Definition, new() { CreatesOnUpdate = true, AllowsUnconditionalUpdate = false }),
         new(ClusterRole.Definition, Access),

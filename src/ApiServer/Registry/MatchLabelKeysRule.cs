@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Registry;
 /// </summary>
 internal static class MatchLabelKeysRule
 {
-    public static void WriteOut(Pod pod)
+    public static void Apply(Pod pod)
     {
         Dictionary<string, string> labels = pod.Metadata.Labels ?? [];
         foreach (PodAffinityTerm term in TermsOf(pod.Spec.Affinity))

@@ -9,8 +9,8 @@ namespace Keelson.ApiServer.Registry;
 /// <param name="value">The field with the amounts: "target" in the spec, "current" in the status.</param>
 internal sealed class MetricForm(string value)
 {
-    public static readonly MetricForm Wanted = new("target");
-    public static readonly MetricForm Found = new("current");
+    public static readonly MetricForm ForTarget = new("target");
+    public static readonly MetricForm ForCurrent = new("current");
 
     /// <summary>Metric types; in lower case they are field names.</summary>
     private static readonly string[] Sources = ["object", "pods", "resource", "containerResource", "external"];
@@ -44,7 +44,7 @@ internal sealed class MetricForm(string value)
     private static string NameOfSelector(string source) => source == "external" ? "metricSelector" : "selector";
 
     /// <summary>Fields that version 1 always has.</summary>
-    private string? DemandedAmount(string source) => source switch
+    private string? RequiredAmount(string source) => source switch
     {
         "object" => $"{value}Value",
         "external" when value == "current" => $"{value}Value",
@@ -67,9 +67,9 @@ internal sealed class MetricForm(string value)
         Copy(amounts?["value"], flat, $"{value}Value");
         Copy(amounts?["averageValue"], flat, NameOfAverage(source));
         Copy(amounts?["averageUtilization"], flat, $"{value}AverageUtilization");
-        if (DemandedAmount(source) is { } demanded)
+        if (RequiredAmount(source) is { } required)
         {
-            flat[demanded] ??= "0";
+            flat[required] ??= "0";
         }
 
         return flat;

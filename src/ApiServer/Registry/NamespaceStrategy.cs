@@ -23,9 +23,9 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)
     {
-        var space = (Namespace)value;
-        space.Status = new NamespaceStatus { Phase = "Active" };
-        List<string> finalizers = space.Spec.Finalizers ??= [];
+        var ns = (Namespace)value;
+        ns.Status = new NamespaceStatus { Phase = "Active" };
+        List<string> finalizers = ns.Spec.Finalizers ??= [];
         if (!finalizers.Contains(Finalizer))
         {
             finalizers.Add(Finalizer);
@@ -45,7 +45,7 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
     /// <summary>
     /// The "finalize" subresource: the namespace controller removes the finalizer once the namespace is empty.
     /// </summary>
-    public override KubernetesObject PreparePart(string part, KubernetesObject value, KubernetesObject before)
+    public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
     {
         base.PrepareUpdate(value, before);
         WriteName(value);

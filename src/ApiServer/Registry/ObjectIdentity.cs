@@ -11,22 +11,22 @@ internal static class ObjectIdentity
 {
     /// <summary>Sets a missing namespace; returns an error if it differs.</summary>
     /// <param name="metadata">Of the object that the client sent.</param>
-    /// <param name="space">The namespace in the path; empty for cluster-scoped kinds.</param>
-    public static StatusError? Apply(ObjectMeta metadata, string space)
+    /// <param name="ns">The namespace in the path; empty for cluster-scoped kinds.</param>
+    public static StatusError? Apply(ObjectMeta metadata, string ns)
     {
-        if (space.Length > 0 && metadata.Namespace.Length > 0 && metadata.Namespace != space)
+        if (ns.Length > 0 && metadata.Namespace.Length > 0 && metadata.Namespace != ns)
         {
             return StatusErrors.BadRequest(
                 "the namespace of the provided object does not match the namespace sent on the request");
         }
 
-        metadata.Namespace = space;
+        metadata.Namespace = ns;
         return null;
     }
 
     /// <summary>The same for an update, where the name must match too.</summary>
-    public static StatusError? Apply(ObjectMeta metadata, string space, string name) =>
-        Apply(metadata, space)
+    public static StatusError? Apply(ObjectMeta metadata, string ns, string name) =>
+        Apply(metadata, ns)
         ?? (metadata.Name == name ? null
             : metadata.Name.Length == 0
                 ? StatusErrors.BadRequest(

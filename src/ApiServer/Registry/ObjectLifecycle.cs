@@ -20,7 +20,7 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
     /// <param name="before">The stored object; null for a creation.</param>
     /// <param name="request">Has the place of the object.</param>
     public static StatusError? Receive(KubernetesObject value, KubernetesObject? before, WriteRequest request) =>
-        before is null ? ReceiveNew(value.Metadata, request) : ReceiveNext(value.Metadata, before.Metadata, request);
+        before is null ? ReceiveNew(value.Metadata, request) : ReceiveUpdate(value.Metadata, before.Metadata, request);
 
     /// <summary>Gives a new object its uid, creation time, generation and, if it has none, its name.</summary>
     /// <param name="value">The new object.</param>
@@ -36,7 +36,7 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         if (metadata.Name.Length == 0 && metadata.GenerateName.Length > 0)
         {
             metadata.Name = earlier?.Name
-                ?? (strategy.AddsSuffix ? names.Begin(metadata.GenerateName) : metadata.GenerateName);
+                ?? (strategy.AddsSuffix ? names.Generate(metadata.GenerateName) : metadata.GenerateName);
         }
     }
 
@@ -70,11 +70,11 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         return ObjectIdentity.Apply(metadata, request.Namespace);
     }
 
-    private static StatusError? ReceiveNext(ObjectMeta metadata, ObjectMeta old, WriteRequest request)
+    private static StatusError? ReceiveUpdate(ObjectMeta metadata, ObjectMeta old, WriteRequest request)
     {
         if (IsVersion(metadata.ResourceVersion) && metadata.ResourceVersion != old.ResourceVersion)
         {
-            return StatusErrors.Conflict(request.Asked, request.Name, Modified);
+            return StatusErrors.Conflict(request.PathKind, request.Name, Modified);
         }
 
         if (ObjectIdentity.Apply(metadata, request.Namespace, request.Name) is { } error)
@@ -85,7 +85,7 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         if (metadata.Uid.Length > 0 && metadata.Uid != old.Uid)
         {
             return StatusErrors.Conflict(
-                request.Asked,
+                request.PathKind,
                 request.Name,
                 $"Precondition failed: UID in precondition: {metadata.Uid}, UID in object meta: {old.Uid}");
         }

@@ -13,14 +13,14 @@ namespace Keelson.ApiServer.Registry;
 /// repeated if another write came between. An update that names a resourceVersion fails if the object has changed
 /// since; one without applies to the newest version.
 /// </summary>
-internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, AdmissionChain admission)
+internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecycle, AdmissionChain admission)
 {
     /// <summary>Attempts to find a free generated name (apiserver, pkg/registry/generic/registry/store.go).</summary>
     private const int NameTriesMax = 8;
 
     private const int TooLargeCode = 413;
 
-    private readonly WritePreparation _preparation = new(life, admission);
+    private readonly WritePreparation _preparation = new(lifecycle, admission);
     private readonly WriteCommit _commit = new(storage, admission);
 
     /// <summary>Null if objects are stored without claims.</summary>
@@ -41,9 +41,9 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
             || strategy.AllowsUnconditionalUpdate || request.View is ScaleView;
         var intent = new WriteIntent
         {
-            Change = before => mayReplace || IsAnother(value, before)
+            Change = before => mayReplace || HasOtherUid(value, before)
                 ? value.Clone()
-                : StatusErrors.NoVersion(request.Asked, request.Name),
+                : StatusErrors.NoVersion(request.PathKind, request.Name),
             Create = strategy.CreatesOnUpdate && request.Subresource.Length == 0 ? () => WithoutVersion(value) : null,
         };
         return WriteAsync(intent, request);
@@ -66,7 +66,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
     /// <summary>
     /// Whether the client's uid names a deleted object that had the same name. This error comes before all others.
     /// </summary>
-    private static bool IsAnother(KubernetesObject value, KubernetesObject before) =>
+    private static bool HasOtherUid(KubernetesObject value, KubernetesObject before) =>
         value.Metadata.Uid.Length > 0 && value.Metadata.Uid != before.Metadata.Uid;
 
     private static KubernetesObject WithoutVersion(KubernetesObject value)
@@ -88,25 +88,26 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
     {
         WriteRequest request = attempt.Admitted.Write;
         string name = attempt.Admitted.Value.Metadata.Name;
-        return !attempt.IsNameGenerated ? StatusErrors.AlreadyExists(request.Asked, name)
-            : count == NameTriesMax || !request.Kind.Strategy.AddsSuffix ? StatusErrors.NotUnique(request.Asked, name)
+        return !attempt.IsNameGenerated ? StatusErrors.AlreadyExists(request.PathKind, name)
+            : count == NameTriesMax || !request.Kind.Strategy.AddsSuffix
+                ? StatusErrors.NotUnique(request.PathKind, name)
             : null;
     }
 
     private ValueTask<ApiResult<WriteResult>> WriteAsync(WriteIntent intent, WriteRequest request) =>
-        request.View is { } view ? WriteThroughAsync(view, intent, request) : RepeatAsync(intent, request);
+        request.View is { } view ? WriteThroughAsync(view, intent, request) : RetryAsync(intent, request);
 
     private async ValueTask<ApiResult<WriteResult>> WriteThroughAsync(
         ObjectView view, WriteIntent intent, WriteRequest request) =>
-        view.Show(await RepeatAsync(intent, request));
+        view.FromStored(await RetryAsync(intent, request));
 
-    private async ValueTask<ApiResult<WriteResult>> RepeatAsync(WriteIntent intent, WriteRequest request)
+    private async ValueTask<ApiResult<WriteResult>> RetryAsync(WriteIntent intent, WriteRequest request)
     {
         StoredValue? current = null;
         if (!intent.IsCreation)
         {
             byte[] key = ObjectKeys.Of(request.Kind.Description, request.Namespace, request.Name);
-            ApiResult<KeyReading> read = await storage.ReadAsync(key, request.Cancellation);
+            ApiResult<KeyResult> read = await storage.ReadAsync(key, request.Cancellation);
             if (!read.IsOK)
             {
                 return read.Error;
@@ -117,7 +118,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
 
         int taken = 0;
         // One time for all attempts: managedFields record it, and a changed object means new webhook calls.
-        DateTimeOffset now = life.Now();
+        DateTimeOffset now = lifecycle.Now();
         AdmissionRequest? previous = null;
         bool creates = intent.Create is not null
             || (intent.Apply is not null && request is { Subresource: "", View: not ScaleView });
@@ -130,7 +131,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
             }
 
             WriteAttempt attempt = begun.Value;
-            attempt.Admitted.Follow(previous);
+            attempt.Admitted.ContinueFrom(previous);
             previous = attempt.Admitted;
             ApiResult<WriteResult>? end = await TryAsync(attempt);
             if (end?.Error?.Code == TooLargeCode && MayDropOwners(attempt))
@@ -154,7 +155,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
             (current, isRetry) = isTaken ? (null, false) : (attempt.Current, true);
         }
 
-        return StatusErrors.NotFound(request.Asked, request.Name);
+        return StatusErrors.NotFound(request.PathKind, request.Name);
     }
 
     /// <summary>Null if the write must be repeated: the object or a key that a plugin required has changed.</summary>
@@ -165,7 +166,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle life, 
             if (await _preparation.RunAsync(attempt) is { } refusal)
             {
                 // The refusal may be due to a plugin's stale cache.
-                return attempt.Admitted.ReliesOnMemory ? default(ApiResult<WriteResult>?) : refusal;
+                return attempt.Admitted.ReliesOnCache ? default(ApiResult<WriteResult>?) : refusal;
             }
 
             return await _commit.RunAsync(attempt);

@@ -30,7 +30,7 @@ internal sealed class PodEviction(
         byte[] key = ObjectKeys.Of(request.Kind.Description, request.Namespace, request.Name);
         for (int tries = 1; ; tries++)
         {
-            ApiResult<KeyReading> read = await storage.ReadAsync(key, request.Cancellation);
+            ApiResult<KeyResult> read = await storage.ReadAsync(key, request.Cancellation);
             if (!read.IsOK)
             {
                 return read.Error;
@@ -55,7 +55,7 @@ internal sealed class PodEviction(
             }
 
             // A pending pod may have started since, and then counts for budgets: delete it only if unchanged.
-            StatusError? error = await DeleteAsync(pod, IsOver(pod) ? null : pod, options, request);
+            StatusError? error = await DeleteAsync(pod, IsEnding(pod) ? null : pod, options, request);
             if (error?.Code != ConflictCode || options.Preconditions?.ResourceVersion is not null || tries == TriesMax)
             {
                 return error;
@@ -63,14 +63,14 @@ internal sealed class PodEviction(
         }
     }
 
-    private static bool IsOver(Pod pod) =>
+    private static bool IsEnding(Pod pod) =>
         pod.Status.Phase is "Succeeded" or "Failed" || pod.Metadata.DeletionTimestamp is not null;
 
     /// <summary>Pods that finished or have not started do not count for budgets.</summary>
-    private static bool IsUncounted(Pod pod) => IsOver(pod) || pod.Status.Phase == "Pending";
+    private static bool IsUncounted(Pod pod) => IsEnding(pod) || pod.Status.Phase == "Pending";
 
     /// <summary>The pod is not ready, so evicting it does not reduce the number of healthy pods.</summary>
-    private static bool IsFree(Pod pod, PodDisruptionBudget budget) => !PodConditions.IsReady(pod)
+    private static bool CanBypassBudget(Pod pod, PodDisruptionBudget budget) => !PodConditions.IsReady(pod)
         && (budget.Spec.UnhealthyPodEvictionPolicy == "AlwaysAllow"
             || (budget.Status.DesiredHealthy > 0 && budget.Status.CurrentHealthy >= budget.Status.DesiredHealthy));
 
@@ -86,15 +86,15 @@ internal sealed class PodEviction(
         {
             case []:
                 return await DeleteAsync(pod, null, options, request);
-            case [var budget] when IsFree(pod, budget):
+            case [var budget] when CanBypassBudget(pod, budget):
                 StatusError? error = await DeleteAsync(pod, pod, options, request);
                 // The pod may have become ready meanwhile; the client's own precondition is reported as a conflict.
                 return error?.Code == ConflictCode && options.Preconditions?.ResourceVersion is null
-                    ? DisruptionBudgets.Undecided(budget.Metadata.Name)
+                    ? DisruptionBudgets.StillProcessing(budget.Metadata.Name)
                     : error;
             case [var budget]:
                 return await budgets.TakeAsync(budget, pod, request)
-                    ?? (await DeleteAsync(pod, null, options, request))?.AfterAPart;
+                    ?? (await DeleteAsync(pod, null, options, request))?.WithoutRetry;
             default:
                 return TooManyBudgets;
         }
@@ -102,13 +102,13 @@ internal sealed class PodEviction(
 
     /// <summary>Records the reason in the pod's status, then deletes it.</summary>
     /// <param name="pod">As it was read.</param>
-    /// <param name="demanded">A pod that must not have changed; null if that does not matter.</param>
+    /// <param name="expected">A pod that must not have changed; null if that does not matter.</param>
     /// <param name="options">Options of the deletion.</param>
     /// <param name="request">Targets the pod.</param>
     private async ValueTask<StatusError?> DeleteAsync(
-        Pod pod, Pod? demanded, DeleteOptions options, WriteRequest request)
+        Pod pod, Pod? expected, DeleteOptions options, WriteRequest request)
     {
-        string? version = options.Preconditions?.ResourceVersion ?? demanded?.Metadata.ResourceVersion;
+        string? version = options.Preconditions?.ResourceVersion ?? expected?.Metadata.ResourceVersion;
         string uid = options.Preconditions?.Uid ?? pod.Metadata.Uid;
         if (!request.IsDryRun)
         {
@@ -126,7 +126,7 @@ internal sealed class PodEviction(
 
         DeleteOptions exact = options.Clone();
         exact.Preconditions = new Preconditions { Uid = uid, ResourceVersion = version };
-        return (await writer.DeleteAsync(exact, request)).Error?.AfterAPart;
+        return (await writer.DeleteAsync(exact, request)).Error?.WithoutRetry;
     }
 
     private ApiResult<KubernetesObject> Mark(Pod before, string? version, string uid)

@@ -28,8 +28,8 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)
     {
         var pod = (Pod)value;
-        MatchLabelKeysRule.WriteOut(pod);
-        AppArmorProfiles.WriteOut(pod);
+        MatchLabelKeysRule.Apply(pod);
+        AppArmorProfiles.CopyToFields(pod);
         pod.Status = new PodStatus
         {
             Phase = "Pending",
@@ -68,7 +68,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         return after;
     }
 
-    public override KubernetesObject PreparePart(string part, KubernetesObject value, KubernetesObject before)
+    public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
     {
         if (part == PodBinding.Part)
         {
@@ -93,11 +93,11 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
     }
 
     /// <summary>Only for creations: most updates come from controllers, not people.</summary>
-    public override IEnumerable<string> WarnOfNew(KubernetesObject value) =>
-        [.. base.WarnOfNew(value), .. PodWarnings.Of((Pod)value)];
+    public override IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
+        [.. base.WarnOnCreate(value), .. PodWarnings.Of((Pod)value)];
 
     /// <summary>A binding was validated before.</summary>
-    public override IReadOnlyList<FieldFault> CheckPart(
+    public override IReadOnlyList<FieldFault> CheckSubresource(
         string part, KubernetesObject value, KubernetesObject before) => part switch
         {
             EphemeralPart => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before),

@@ -9,7 +9,7 @@ internal sealed class ResourceClaimStrategy : StatusStrategy<ResourceClaim>
         : base(static (to, from) => to.Status = from.Status)
     {
         ReturnsDeleted = true;
-        StatusBringsMetadata = false;
+        StatusUpdatesMetadata = false;
     }
 
     /// <summary>Drops the status of devices that are no longer allocated.</summary>

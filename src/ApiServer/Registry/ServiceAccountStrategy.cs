@@ -19,7 +19,7 @@ internal sealed class ServiceAccountStrategy : ObjectStrategy
     public override void PrepareUpdate(KubernetesObject value, KubernetesObject before) =>
         KeepNames((ServiceAccount)value);
 
-    public override IEnumerable<string> WarnOfNew(KubernetesObject value) =>
+    public override IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
         value.Metadata.Annotations?.ContainsKey(EnforcedSecrets) == true
             ? [$"metadata.annotations[{EnforcedSecrets}]: deprecated in v1.32+; prefer separate namespaces to isolate "
                 + "access to mounted secrets"]

@@ -12,7 +12,7 @@ internal sealed class ServiceCIDRStrategy : StatusStrategy<ServiceCIDR>
     public ServiceCIDRStrategy()
         : base(static (to, from) => to.Status = from.Status)
     {
-        StatusBringsMetadata = false;
+        StatusUpdatesMetadata = false;
     }
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)

@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Registry;
 /// </summary>
 internal static class ServiceFields
 {
-    private const string Balanced = "LoadBalancer";
+    private const string LoadBalancerType = "LoadBalancer";
 
     /// <summary>
     /// Older clients only know the field clusterIP, which must equal the first entry of clusterIPs. An update without
@@ -48,7 +48,7 @@ internal static class ServiceFields
             spec.HealthCheckNodePort = 0;
         }
 
-        if (old.Type == Balanced && spec.Type != Balanced)
+        if (old.Type == LoadBalancerType && spec.Type != LoadBalancerType)
         {
             DropBalancing(spec, old);
         }
@@ -58,7 +58,7 @@ internal static class ServiceFields
             spec.ExternalTrafficPolicy = "";
         }
 
-        if (spec.Type != Balanced)
+        if (spec.Type != LoadBalancerType)
         {
             service.Status = new ServiceStatus { Conditions = service.Status.Conditions };
         }
@@ -72,14 +72,14 @@ internal static class ServiceFields
 
     public static bool HasAddress(ServiceSpec spec) => spec.Type != "ExternalName";
 
-    public static bool HasNodePorts(ServiceSpec spec) => spec.Type is "NodePort" or Balanced;
+    public static bool HasNodePorts(ServiceSpec spec) => spec.Type is "NodePort" or LoadBalancerType;
 
     /// <summary>The service is reachable from outside the cluster.</summary>
     private static bool IsExternal(ServiceSpec spec) =>
         HasNodePorts(spec) || (HasAddress(spec) && spec.ExternalIPs is { Count: > 0 });
 
     public static bool HasHealthPort(ServiceSpec spec) =>
-        spec is { Type: Balanced, ExternalTrafficPolicy: "Local" };
+        spec is { Type: LoadBalancerType, ExternalTrafficPolicy: "Local" };
 
     private static bool HasNewNodePort(ServiceSpec spec, ServiceSpec before)
     {

@@ -12,7 +12,7 @@ internal class StatusStrategy<T>(Action<T, T> copyStatus) : ObjectStrategy
     where T : KubernetesObject, new()
 {
     /// <summary>A status update may also change labels, owner references and other metadata.</summary>
-    public bool StatusBringsMetadata { get; init; } = true;
+    public bool StatusUpdatesMetadata { get; init; } = true;
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request) => copyStatus((T)value, new T());
 
@@ -22,7 +22,7 @@ internal class StatusStrategy<T>(Action<T, T> copyStatus) : ObjectStrategy
     public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
     {
         var after = (T)before.Clone();
-        after.Metadata = StatusBringsMetadata ? value.Metadata : Keep(after.Metadata, value.Metadata);
+        after.Metadata = StatusUpdatesMetadata ? value.Metadata : Keep(after.Metadata, value.Metadata);
         copyStatus(after, (T)value);
         return after;
     }

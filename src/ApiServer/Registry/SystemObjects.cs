@@ -16,13 +16,13 @@ internal static class SystemObjects
     /// <summary>On the APIServices that the server makes.</summary>
     public const string ManagedLabel = "kube-aggregator.kubernetes.io/automanaged";
 
-    private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Creates those that are missing, and waits for the store if necessary.</summary>
     /// <exception cref="IOException">The store did not answer in time.</exception>
     public static async Task CreateAsync(ObjectWriter writer, ServedKinds kinds, TimeProvider time)
     {
-        using var limit = new CancellationTokenSource(StartMax, time);
+        using var limit = new CancellationTokenSource(StartTimeout, time);
         async Task CreateOneAsync(KubernetesObject value)
         {
             var request = new WriteRequest(kinds.Find(value.Kind), value.Metadata.Namespace, "")
@@ -32,7 +32,7 @@ internal static class SystemObjects
             };
             while (!await TryCreateAsync(writer, value, request))
             {
-                await Task.Delay(RetryPauses.UntilReady, time, limit.Token);
+                await Task.Delay(RetryDelays.UntilReady, time, limit.Token);
             }
         }
 
@@ -65,7 +65,7 @@ internal static class SystemObjects
             "system-node-critical"),
         new ConfigMap
         {
-            Metadata = new() { Namespace = TokenSecrets.TrackingSpace, Name = TokenSecrets.TrackingName },
+            Metadata = new() { Namespace = TokenSecrets.TrackingNamespace, Name = TokenSecrets.TrackingName },
             Data = new() { [TokenSecrets.TrackingKey] = TokenSecrets.WriteDay(now) },
         },
     ];

@@ -19,7 +19,7 @@ internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admissio
         ApiResult<ReadOnlyMemory<byte>> encoded =
             await request.Kind.Form.EncodeAsync(admitted.Value, request.Cancellation);
         ApiResult<ReadOnlyMemory<byte>> shown =
-            encoded.IsOK ? await request.Kind.Form.ShowAsync(encoded.Value, admitted.Value, request) : encoded;
+            encoded.IsOK ? await request.Kind.Form.ToResponseAsync(encoded.Value, admitted.Value, request) : encoded;
         if (!shown.IsOK)
         {
             return shown.Error;
@@ -40,7 +40,7 @@ internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admissio
             return outcome.Error;
         }
 
-        if (!outcome.Value.Happened)
+        if (!outcome.Value.Succeeded)
         {
             attempt.Current = outcome.Value.Current;
             return null;
@@ -77,7 +77,7 @@ internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admissio
         return new ObjectWrite(key, attempt.Current?.ModRevision ?? default, value)
         {
             Guards = admitted.Guards,
-            Further = admitted.Further,
+            ExtraWrites = admitted.ExtraWrites,
             IsDryRun = admitted.Write.IsDryRun,
             TimeToLive = kind.Strategy.TimeToLive,
         };

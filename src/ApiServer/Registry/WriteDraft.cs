@@ -14,7 +14,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
     /// <param name="before">The stored object; null if there is none.</param>
     public async ValueTask<ApiResult<KubernetesObject>> MakeAsync(KubernetesObject? before)
     {
-        KubernetesObject? shown = before is null ? null : Show(before);
+        KubernetesObject? shown = before is null ? null : FromStored(before);
         ApiResult<KubernetesObject> asked = intent.Apply is { } applied ? await ApplyAsync(applied, shown)
             : shown is null ? intent.Create!()
             : intent.Change!(shown);
@@ -31,42 +31,42 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         }
         else if (intent.Apply is null)
         {
-            await OwnerTracking.NoteAsync(value, shown, new ManagedWrite(request, now));
+            await OwnerTracking.UpdateAsync(value, shown, new ManagedWrite(request, now));
         }
 
-        ApiResult<KubernetesObject> meant = request.View is { } view ? Take(view, value, before) : value;
-        if (!meant.IsOK)
+        ApiResult<KubernetesObject> converted = request.View is { } view ? ToStored(view, value, before) : value;
+        if (!converted.IsOK)
         {
-            return meant;
+            return converted;
         }
 
-        meant.Value.Metadata.ManagedFields = intent.DropsOwners ? null : meant.Value.Metadata.ManagedFields;
-        return ObjectLifecycle.Receive(meant.Value, before, request) is { } error ? error : meant;
+        converted.Value.Metadata.ManagedFields = intent.DropsOwners ? null : converted.Value.Metadata.ManagedFields;
+        return ObjectLifecycle.Receive(converted.Value, before, request) is { } error ? error : converted;
     }
 
-    private KubernetesObject Show(KubernetesObject before)
+    private KubernetesObject FromStored(KubernetesObject before)
     {
-        KubernetesObject shown = request.View?.Show(before) ?? before;
+        KubernetesObject shown = request.View?.FromStored(before) ?? before;
         if (request.View is ScaleView)
         {
-            shown.Metadata.ManagedFields = ScaleOwners.Show(before, request.Kind.Form);
+            shown.Metadata.ManagedFields = ScaleOwners.ToScale(before, request.Kind.Form);
         }
 
         return shown;
     }
 
-    private ApiResult<KubernetesObject> Take(ObjectView view, KubernetesObject shown, KubernetesObject? before)
+    private ApiResult<KubernetesObject> ToStored(ObjectView view, KubernetesObject shown, KubernetesObject? before)
     {
-        ApiResult<KubernetesObject> meant = view.Take(shown, before);
-        if (meant.IsOK)
+        ApiResult<KubernetesObject> converted = view.ToStored(shown, before);
+        if (converted.IsOK)
         {
-            ObjectDefaults.Apply(meant.Value);
-            meant.Value.Metadata.ManagedFields = view is ScaleView
-                ? ScaleOwners.Take(shown, before!, request.Kind.Form)
+            ObjectDefaults.Apply(converted.Value);
+            converted.Value.Metadata.ManagedFields = view is ScaleView
+                ? ScaleOwners.FromScale(shown, before!, request.Kind.Form)
                 : shown.Metadata.ManagedFields;
         }
 
-        return meant;
+        return converted;
     }
 
     /// <summary>apiserver, pkg/endpoints/handlers/patch.go: applyPatch.</summary>
@@ -85,7 +85,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         StatusError? error = metadata.Uid.Length == 0
             ? ObjectIdentity.Apply(metadata, request.Namespace, request.Name)
             : StatusErrors.Conflict(
-                request.Asked,
+                request.PathKind,
                 request.Name,
                 $"uid mismatch: the provided object specified uid {metadata.Uid}, and no existing object was found");
         return error is null ? merged : error;

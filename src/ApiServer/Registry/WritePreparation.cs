@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Registry;
 /// plugins, what the server decides, the kind's rules, validating plugins (apiserver, pkg/endpoints/handlers:
 /// create.go, update.go, patch.go, delete.go; pkg/registry/generic/registry/store.go).
 /// </summary>
-internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admission)
+internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain admission)
 {
     /// <summary>Makes the object that the client asks for, from what is stored or from nothing.</summary>
     public static async ValueTask<ApiResult<WriteAttempt>> BeginAsync(
@@ -64,7 +64,7 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
 
         if (request.Subresource.Length > 0)
         {
-            return strategy.PreparePart(request.Subresource, value, before);
+            return strategy.PrepareSubresource(request.Subresource, value, before);
         }
 
         strategy.PrepareUpdate(value, before);
@@ -75,7 +75,8 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
     private static StatusError? Check(KubernetesObject value, KubernetesObject? before, WriteRequest request)
     {
         IReadOnlyList<FieldFault> faults = request.Rules is { } view
-            ? KindRules.Check(view.Show(value), before is null ? null : view.Show(before), Names.FaultsOfSubdomain)
+            ? KindRules.Check(
+                view.FromStored(value), before is null ? null : view.FromStored(before), Names.FaultsOfSubdomain)
             : request.Kind.Strategy.Check(value, before, request);
         return faults.Count == 0 ? null : StatusErrors.Invalid(
             value.Kind,
@@ -112,7 +113,7 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
         if (before is null)
         {
             attempt.IsNameGenerated = admitted.Value.Metadata.Name.Length == 0;
-            life.Stamp(admitted.Value, strategy, admitted.IsRetry ? admitted.Earlier?.Metadata : null);
+            lifecycle.Stamp(admitted.Value, strategy, admitted.IsRetry ? admitted.PreviousValue?.Metadata : null);
             strategy.PrepareCreate(admitted.Value, request);
         }
         else
@@ -142,7 +143,8 @@ internal sealed class WritePreparation(ObjectLifecycle life, AdmissionChain admi
         StatusError? error = await admission.MutateAsync(admitted)
             ?? Deletion.Check(admitted.Value, options.Preconditions)
             ?? await admission.ValidateAsync(admitted);
-        attempt.Removes = error is null && life.PrepareDelete(admitted.Value, options, admitted.Write.Kind.Strategy);
+        attempt.Removes = error is null
+            && lifecycle.PrepareDelete(admitted.Value, options, admitted.Write.Kind.Strategy);
         return error;
     }
 }

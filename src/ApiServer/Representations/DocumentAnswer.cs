@@ -69,7 +69,7 @@ internal sealed class DocumentAnswer : Answer
             }
         }
 
-        if (Compression.Pays(
+        if (Compression.ShouldCompress(
             _content.Length, http.Request.Headers.AcceptEncoding.ToString(), http.Connection.RemoteIpAddress))
         {
             await CompressAsync(http, cancellation);

@@ -3,7 +3,7 @@ using Keelson.ApiServer.Requests;
 namespace Keelson.ApiServer.Representations;
 
 /// <summary>JSON with indentation, for the query parameter "pretty".</summary>
-internal sealed class IndentedRepresentation(Representation json) : WholeRepresentation(json)
+internal sealed class IndentedRepresentation(Representation json) : BufferedRepresentation(json)
 {
     public override string ContentType => MediaRange.Json;
 

@@ -38,7 +38,7 @@ internal sealed class JsonRepresentation : Representation
         value.Kind.Form.Serve(json, value.Value.Span, value.Revision, isItem: true);
     }
 
-    public override void EndList(PooledBuffer output, ListFacts facts)
+    public override void EndList(PooledBuffer output, ListMetadata facts)
     {
         var json = new JsonWriter(output);
         if (!_isCustom || facts.Continue.Length > 0)
@@ -81,7 +81,7 @@ internal sealed class JsonRepresentation : Representation
     }
 
     /// <summary>Closes the items and writes the list's metadata, which is complete only now.</summary>
-    internal static void EndList(JsonWriter json, ListFacts facts)
+    internal static void EndList(JsonWriter json, ListMetadata facts)
     {
         json.EndArray();
         json.Property("\"metadata\":"u8);

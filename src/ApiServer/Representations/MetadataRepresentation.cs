@@ -34,7 +34,7 @@ internal sealed class MetadataRepresentation(string apiVersion) : Representation
         Write(json, value, apiVersion);
     }
 
-    public override void EndList(PooledBuffer output, ListFacts facts) =>
+    public override void EndList(PooledBuffer output, ListMetadata facts) =>
         JsonRepresentation.EndList(new JsonWriter(output), facts);
 
     public override void WriteEvent(PooledBuffer output, string type, in StoredObject value)

@@ -13,7 +13,7 @@ internal sealed class NegotiatedAnswer(ApiDocument document) : Answer
 
     public override Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
-        AuditNotes.Of(http)?.NoteResponse(document);
+        AuditNotes.Of(http)?.RecordResponse(document);
         string type = Negotiation.ChooseType(http.Request.Headers.Accept.ToString());
         var answer = new DocumentAnswer(Write(type, http.Request.IsTrue("pretty")))
         {

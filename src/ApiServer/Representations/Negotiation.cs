@@ -13,9 +13,9 @@ internal sealed class Negotiation(TimeProvider time)
     /// <summary>
     /// Parsed headers are cached, but only this many and none longer: clients can send arbitrary ones.
     /// </summary>
-    private const int KnownMax = 256;
+    private const int CachedMax = 256;
 
-    private const int KnownLengthMax = 512;
+    private const int CachedLengthMax = 512;
 
     /// <summary>The supported media types; the first is the default.</summary>
     private static readonly string[] Offered = [MediaRange.Json, MediaRange.Yaml, MediaRange.Protobuf];
@@ -81,7 +81,7 @@ internal sealed class Negotiation(TimeProvider time)
                         + $"\"{includeObject}\": must be 'Metadata', 'Object', 'None', or empty");
                 }
 
-                return Create(range, type, includeObject, Array.Exists(ranges, other => TakesInstead(other, range)));
+                return Create(range, type, includeObject, Array.Exists(ranges, other => IsJsonFallback(other, range)));
             }
         }
 
@@ -97,7 +97,7 @@ internal sealed class Negotiation(TimeProvider time)
         }
 
         MediaRange[] ranges = [.. MediaRange.Parse(accept)];
-        if (accept.Length <= KnownLengthMax && _known.Count < KnownMax)
+        if (accept.Length <= CachedLengthMax && _known.Count < CachedMax)
         {
             _known.TryAdd(accept, ranges);
         }
@@ -106,7 +106,7 @@ internal sealed class Negotiation(TimeProvider time)
     }
 
     /// <summary>Whether a client that asked for protobuf also accepts the same form as JSON.</summary>
-    private static bool TakesInstead(MediaRange other, MediaRange range) =>
+    private static bool IsJsonFallback(MediaRange other, MediaRange range) =>
         other.TakesJson && other.Form == range.Form && other.Version == range.Version;
 
     private static bool CanHave(MediaRange range, string type, AnswerShape shape)
@@ -142,7 +142,7 @@ internal sealed class Negotiation(TimeProvider time)
                 ? new ObjectMessages()
                 : new MetadataMessages(apiVersion))
             {
-                Instead = takesJson ? json : null,
+                Fallback = takesJson ? json : null,
             },
             _ => json,
         };

@@ -22,19 +22,19 @@ internal sealed class ProtobufRepresentation(MessageSource source) : Representat
     private readonly ProtoBuffer _items = new();
     private readonly ProtoBuffer _document = new();
     private ServedKind? _kind;
-    private Representation? _successor;
+    private Representation? _activeFallback;
 
     /// <summary>Used for lists that are too long; null if the client accepts protobuf only.</summary>
-    public Representation? Instead { get; init; }
+    public Representation? Fallback { get; init; }
 
     /// <summary>The limit of the buffer.</summary>
     public int ListBytesMax { get; init; } = 16 * 1024 * 1024;
 
-    public override string ContentType => _successor?.ContentType ?? MediaRange.Protobuf;
+    public override string ContentType => _activeFallback?.ContentType ?? MediaRange.Protobuf;
 
     public override string StreamContentType => $"{MediaRange.Protobuf};stream=watch";
 
-    public override long KeptBytes => _successor is null ? _items.Length : 0;
+    public override long BufferedBytes => _activeFallback is null ? _items.Length : 0;
 
     public override void WriteObject(PooledBuffer output, in StoredObject value)
     {
@@ -50,26 +50,26 @@ internal sealed class ProtobufRepresentation(MessageSource source) : Representat
 
     public override void WriteItem(PooledBuffer output, in StoredObject value)
     {
-        if (_successor is not null)
+        if (_activeFallback is not null)
         {
-            _successor.WriteItem(output, value);
+            _activeFallback.WriteItem(output, value);
             return;
         }
 
         int mark = _items.BeginMessage(ListItemField);
         source.Write(_items, value);
         _items.EndMessage(mark);
-        if (_items.Length > ListBytesMax && Instead is not null)
+        if (_items.Length > ListBytesMax && Fallback is not null)
         {
-            Succeed(output, value.Kind, Instead);
+            FallBackTo(output, value.Kind, Fallback);
         }
     }
 
-    public override void EndList(PooledBuffer output, ListFacts facts)
+    public override void EndList(PooledBuffer output, ListMetadata facts)
     {
-        if (_successor is not null)
+        if (_activeFallback is not null)
         {
-            _successor.EndList(output, facts);
+            _activeFallback.EndList(output, facts);
             return;
         }
 
@@ -130,10 +130,10 @@ internal sealed class ProtobufRepresentation(MessageSource source) : Representat
     }
 
     /// <summary>Converts the buffered items to JSON and continues the list in that format.</summary>
-    private void Succeed(PooledBuffer output, ServedKind kind, Representation successor)
+    private void FallBackTo(PooledBuffer output, ServedKind kind, Representation fallback)
     {
-        _successor = successor;
-        successor.BeginList(output, kind);
+        _activeFallback = fallback;
+        fallback.BeginList(output, kind);
         var json = new Objects.Json.JsonWriter(output);
         var items = new ProtoObjectReader(_items.Written);
         while (items.Next())

@@ -109,13 +109,13 @@ internal sealed class ProxiedAnswer(Backend backend, string prefix) : Answer
         }
         else if (http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody ?? http.Request.ContentLength > 0)
         {
-            request.Content = new PassedBody(http.Request.Body);
+            request.Content = new ForwardedBody(http.Request.Body);
         }
 
         ProxyHeaders.Copy(http, request);
         if (User is not null)
         {
-            FrontProxy.Name(request, User);
+            FrontProxy.SetUser(request, User);
         }
 
         return request;

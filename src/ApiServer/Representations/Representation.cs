@@ -21,7 +21,7 @@ internal abstract class Representation
     public bool IsMetadataOnly { get; set; }
 
     /// <summary>How many bytes of a list are buffered here until its end.</summary>
-    public virtual long KeptBytes => 0;
+    public virtual long BufferedBytes => 0;
 
     public abstract void WriteObject(PooledBuffer output, in StoredObject value);
 
@@ -30,7 +30,7 @@ internal abstract class Representation
 
     public abstract void WriteItem(PooledBuffer output, in StoredObject value);
 
-    public abstract void EndList(PooledBuffer output, ListFacts facts);
+    public abstract void EndList(PooledBuffer output, ListMetadata facts);
 
     /// <param name="output">The destination.</param>
     /// <param name="type">"ADDED", "MODIFIED" or "DELETED".</param>

@@ -27,7 +27,7 @@ internal sealed class TableRepresentation(TimeProvider time, string apiVersion, 
         var json = new JsonWriter(output);
         Begin(json, value.Kind);
         WriteRow(json, value);
-        End(json, new ListFacts(value.Revision));
+        End(json, new ListMetadata(value.Revision));
     }
 
     public override void BeginList(PooledBuffer output, ServedKind kind) => Begin(new JsonWriter(output), kind);
@@ -35,7 +35,7 @@ internal sealed class TableRepresentation(TimeProvider time, string apiVersion, 
     public override void WriteItem(PooledBuffer output, in StoredObject value) =>
         WriteRow(new JsonWriter(output), value);
 
-    public override void EndList(PooledBuffer output, ListFacts facts) => End(new JsonWriter(output), facts);
+    public override void EndList(PooledBuffer output, ListMetadata facts) => End(new JsonWriter(output), facts);
 
     public override void WriteEvent(PooledBuffer output, string type, in StoredObject value)
     {
@@ -60,13 +60,13 @@ internal sealed class TableRepresentation(TimeProvider time, string apiVersion, 
                 : new TypeMeta(apiVersion, MetadataRepresentation.Form),
             bookmark);
         json.EndObject();
-        End(json, new ListFacts(revision));
+        End(json, new ListMetadata(revision));
         JsonEvents.End(json);
     }
 
     public override void WriteError(PooledBuffer output, StatusError error) => JsonEvents.WriteError(output, error);
 
-    private static void End(JsonWriter json, ListFacts facts) => JsonRepresentation.EndList(json, facts);
+    private static void End(JsonWriter json, ListMetadata facts) => JsonRepresentation.EndList(json, facts);
 
     private static void WriteColumn(JsonWriter json, ColumnDefinition column)
     {

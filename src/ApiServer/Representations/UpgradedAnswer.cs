@@ -12,14 +12,14 @@ internal sealed class UpgradedAnswer(Backend backend) : Answer
     private const string TunnelPrefix = "SPDY/3.1+";
 
     /// <summary>Set for exec and attach.</summary>
-    public ProgramStreams? Program { get; init; }
+    public ExecStreams? Exec { get; init; }
 
-    public static bool IsAsked(HttpContext http) =>
+    public static bool IsRequested(HttpContext http) =>
         http.Request.Headers.Connection.ToString().Contains("upgrade", StringComparison.OrdinalIgnoreCase);
 
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
-        string[] offered = WebSocketHandshake.IsAsked(http) ? WebSocketHandshake.ProtocolsOf(http) : [];
+        string[] offered = WebSocketHandshake.IsRequested(http) ? WebSocketHandshake.ProtocolsOf(http) : [];
         string[] tunnelled =
         [
             .. offered.Where(static one => one.StartsWith(TunnelPrefix, StringComparison.Ordinal))
@@ -27,8 +27,8 @@ internal sealed class UpgradedAnswer(Backend backend) : Answer
         ];
         try
         {
-            await (Program is { } program && offered.Contains(ChannelTranslator.Protocol)
-                ? TranslateAsync(http, program, cancellation)
+            await (Exec is { } exec && offered.Contains(ChannelTranslator.Protocol)
+                ? TranslateAsync(http, exec, cancellation)
                 : tunnelled.Length > 0 ? TunnelAsync(http, tunnelled, cancellation)
                 : UpgradeRelay.RunAsync(http, backend.Client, backend.Target, backend.Host, cancellation));
         }
@@ -50,17 +50,17 @@ internal sealed class UpgradedAnswer(Backend backend) : Answer
         }
     }
 
-    private async Task TranslateAsync(HttpContext http, ProgramStreams program, CancellationToken cancellation)
+    private async Task TranslateAsync(HttpContext http, ExecStreams exec, CancellationToken cancellation)
     {
         using WebSocket socket = await WebSocketHandshake.AcceptAsync(http, ChannelTranslator.Protocol);
-        await new ChannelTranslator(socket, program).RunAsync(backend, cancellation);
+        await new ChannelTranslator(socket, exec).RunAsync(backend, cancellation);
     }
 
     /// <summary>apiserver, pkg/util/proxy/streamtunnel.go.</summary>
     private async Task TunnelAsync(HttpContext http, string[] protocols, CancellationToken cancellation)
     {
-        using HttpResponseMessage response = await backend.AskForSpdyAsync(protocols, cancellation);
-        if (!Backend.HasAgreed(response))
+        using HttpResponseMessage response = await backend.UpgradeToSpdyAsync(protocols, cancellation);
+        if (!Backend.IsUpgraded(response))
         {
             string refusal = await Backend.ReadRefusalAsync(response, cancellation);
             await DocumentAnswer.OfText(refusal, (int)response.StatusCode).SendAsync(http, cancellation);

@@ -167,7 +167,7 @@ internal sealed class YamlReader
         while (_events.Allow<MappingEnd>() is null)
         {
             bool isMerge = _events.Peek<Scalar>() is { Value: MergeKey, Style: ScalarStyle.Plain };
-            Mark place = _events.Parser.Current?.Start ?? default;
+            Mark position = _events.Parser.Current?.Start ?? default;
             Node name = Read(depth + 1);
             int line = (_events.Parser.Current?.Start.Line ?? 0) + 1;
             Node value = Read(depth + 1);
@@ -186,7 +186,7 @@ internal sealed class YamlReader
             }
             else
             {
-                throw new YamlException(place, place, "a name must be a text, a number, true or false");
+                throw new YamlException(position, position, "a name must be a text, a number, true or false");
             }
         }
 

@@ -3,7 +3,7 @@ using Keelson.ApiServer.Requests;
 namespace Keelson.ApiServer.Representations;
 
 /// <summary>Objects in YAML.</summary>
-internal sealed class YamlRepresentation(Representation json) : WholeRepresentation(json)
+internal sealed class YamlRepresentation(Representation json) : BufferedRepresentation(json)
 {
     public override string ContentType => MediaRange.Yaml;
 

@@ -34,7 +34,7 @@ internal readonly partial record struct YamlScalar(string Text, bool IsText)
     /// (yaml.org/type).
     /// </summary>
     public static bool IsTextWithoutQuotes(string text) =>
-        text is not ("=" or "<<") && Resolve(text).IsText && !Foreign().IsMatch(text);
+        text is not ("=" or "<<") && Resolve(text).IsText && !Ambiguous().IsMatch(text);
 
     /// <summary>Resolves a plain scalar.</summary>
     public static YamlScalar Resolve(string word) => word switch
@@ -68,7 +68,7 @@ internal readonly partial record struct YamlScalar(string Text, bool IsText)
             return new YamlScalar(plain.TrimStart('+'), IsText: false);
         }
 
-        if (Based().Match(plain) is { Success: true } based && ReadBased(based) is { } number)
+        if (Prefixed().Match(plain) is { Success: true } prefixed && ReadPrefixed(prefixed) is { } number)
         {
             return new YamlScalar(number, IsText: false);
         }
@@ -80,7 +80,7 @@ internal readonly partial record struct YamlScalar(string Text, bool IsText)
     }
 
     /// <summary>Null if the number exceeds 64 bits.</summary>
-    private static string? ReadBased(Match number)
+    private static string? ReadPrefixed(Match number)
     {
         int numberBase = number.Groups["prefix"].Value.ToLowerInvariant() switch
         {
@@ -105,14 +105,14 @@ internal readonly partial record struct YamlScalar(string Text, bool IsText)
     /// <summary>Sexagesimal numbers, infinity and NaN, dates and times.</summary>
     [GeneratedRegex(@"^([-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?|[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN)"
         + @"|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}.*)$")]
-    private static partial Regex Foreign();
+    private static partial Regex Ambiguous();
 
     [GeneratedRegex("^[-+]?(0|[1-9][0-9]*)$")]
     private static partial Regex Decimal();
 
     [GeneratedRegex("^(?<sign>[-+]?)((?<prefix>0[xX])(?<digits>[0-9a-fA-F]+)|(?<prefix>0[bB])(?<digits>[01]+)"
         + "|(?<prefix>0[oO]?)(?<digits>[0-7]+))$")]
-    private static partial Regex Based();
+    private static partial Regex Prefixed();
 
     [GeneratedRegex(@"^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$")]
     private static partial Regex Fraction();

@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Representations;
 /// <summary>Writes JSON as YAML in block style with sorted names, as sigs.k8s.io/yaml does.</summary>
 internal sealed class YamlWriter
 {
-    private const int Step = 2;
+    private const int IndentWidth = 2;
 
     /// <summary>
     /// Parsers look for the colon only this far after the beginning of a name (YAML 1.1, section 4.3.1).
@@ -64,7 +64,7 @@ internal sealed class YamlWriter
             }
 
             WriteName(properties[index].Name, indent);
-            WriteBehindName(properties[index].Value, indent);
+            WriteAfterName(properties[index].Value, indent);
         }
     }
 
@@ -86,11 +86,11 @@ internal sealed class YamlWriter
     }
 
     /// <summary>A nested block begins on the next line. The dashes of a sequence stand below its name.</summary>
-    private void WriteBehindName(JsonElement value, int indent)
+    private void WriteAfterName(JsonElement value, int indent)
     {
         bool isMapping = value.ValueKind == JsonValueKind.Object && value.EnumerateObject().Any();
         bool isSequence = value.ValueKind == JsonValueKind.Array && value.GetArrayLength() > 0;
-        int inner = isSequence ? indent : indent + Step;
+        int inner = isSequence ? indent : indent + IndentWidth;
         if (isMapping || isSequence)
         {
             BeginLine(inner);
@@ -115,7 +115,7 @@ internal sealed class YamlWriter
 
             isFirst = false;
             _text.Append("- ");
-            Write(element, indent + Step);
+            Write(element, indent + IndentWidth);
         }
     }
 

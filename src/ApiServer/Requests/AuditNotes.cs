@@ -58,7 +58,7 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
         }
     }
 
-    public void NoteRequest(ApiDocument body)
+    public void RecordRequest(ApiDocument body)
     {
         Sent = body is KubernetesObject { Metadata: var one } ? (one.Name, one.Uid, one.ResourceVersion) : Sent;
         if (wantsRequest)
@@ -70,9 +70,9 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
         }
     }
 
-    public void NotePatch(ReadOnlySpan<byte> json) => Request = wantsRequest ? json.ToArray() : null;
+    public void RecordPatch(ReadOnlySpan<byte> json) => Request = wantsRequest ? json.ToArray() : null;
 
-    public void NoteResponse(ApiDocument body)
+    public void RecordResponse(ApiDocument body)
     {
         Status = body as Status;
         Response = wantsResponse ? JsonOf(body) : null;

@@ -13,7 +13,7 @@ internal static class Compression
     /// <param name="length">Of the response.</param>
     /// <param name="accepted">The request's Accept-Encoding.</param>
     /// <param name="client">The client's address; null if the request did not come over the network.</param>
-    public static bool Pays(long length, string accepted, IPAddress? client) =>
+    public static bool ShouldCompress(long length, string accepted, IPAddress? client) =>
         length > BytesMin && client is not null && !IPAddress.IsLoopback(client) && Accepts(accepted);
 
     private static bool Accepts(string accepted)

@@ -4,5 +4,5 @@ namespace Keelson.ApiServer.Requests;
 /// <param name="Turns">Null if the flow is not limited.</param>
 internal readonly record struct FlowTurn(FlowTurns? Turns) : IDisposable
 {
-    public void Dispose() => Turns?.GiveBack();
+    public void Dispose() => Turns?.Release();
 }

@@ -18,7 +18,7 @@ internal sealed class FlowTurns(int threads)
     private int _taken;
 
     /// <summary>Several steps wait for a turn.</summary>
-    public bool IsCrowded => _waiting?.Count > 1;
+    public bool IsContended => _waiting?.Count > 1;
 
     /// <summary>The caller must not await anything before it disposes of the turn.</summary>
     public ValueTask<FlowTurn> TakeAsync()
@@ -57,7 +57,7 @@ internal sealed class FlowTurns(int threads)
     /// <summary>The code after the await runs in a turn, which ends when that code next has to wait.</summary>
     public TurnAwaiter ResumeAsync() => new(this);
 
-    public void GiveBack()
+    public void Release()
     {
         TaskCompletionSource<FlowTurn>? next = null;
         lock (_lock)

@@ -15,8 +15,8 @@ internal sealed class RandomNames(IRandom? random)
     private const int NameLengthMax = 63;
 
     /// <summary>Appends a random suffix; a long prefix is truncated.</summary>
-    public string Begin(string beginning) =>
-        beginning[..Math.Min(beginning.Length, NameLengthMax - SuffixLength)] + Suffix();
+    public string Generate(string prefix) =>
+        prefix[..Math.Min(prefix.Length, NameLengthMax - SuffixLength)] + Suffix();
 
     public string NewUid()
     {

@@ -42,15 +42,15 @@ internal sealed record RequestInfo
     /// <summary>
     /// The namespace of the objects; empty for all namespaces and for cluster-scoped objects, namespaces among them.
     /// </summary>
-    public string Place => IsOfNamespaces ? "" : Namespace;
+    public string ObjectNamespace => IsForNamespaces ? "" : Namespace;
 
-    private bool IsOfNamespaces => Group.Length == 0 && Resource == "namespaces";
+    private bool IsForNamespaces => Group.Length == 0 && Resource == "namespaces";
 
     /// <summary>
     /// Whether the kind has objects at this path: namespaced ones below a namespace, cluster-scoped ones not.
     /// </summary>
     public bool IsPathOf(KindDescription kind) =>
-        IsOfNamespaces ? Namespace == (IsCollection ? "" : Name)
+        IsForNamespaces ? Namespace == (IsCollection ? "" : Name)
         : kind.IsNamespaced ? IsCollection || Namespace.Length > 0
         : Namespace.Length == 0;
 

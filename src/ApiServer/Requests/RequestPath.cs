@@ -37,12 +37,12 @@ internal static class RequestPath
         // The deprecated form /api/v1/watch/namespaces/default/pods.
         bool isOldWatch = parts is ["watch", _, ..];
         parts = isOldWatch ? parts[1..] : parts;
-        bool hasGap = HasGap(parts);
-        string space = parts is ["namespaces", var name, ..] ? name : "";
+        bool hasGap = HasEmptySegment(parts);
+        string ns = parts is ["namespaces", var name, ..] ? name : "";
         if (parts is ["namespaces", _, not ("status" or "finalize"), ..])
         {
             parts = parts[2..];
-            hasGap |= HasGap(parts);
+            hasGap |= HasEmptySegment(parts);
         }
 
         string target = parts.Length > 1 ? parts[1] : "";
@@ -52,7 +52,7 @@ internal static class RequestPath
             IsResource = true,
             IsCollection = target.Length == 0,
             Verb = isOldWatch ? VerbOfOldWatch(method) : VerbOf(method, target.Length == 0, isWatch),
-            Namespace = space,
+            Namespace = ns,
             Resource = parts[0],
             Name = target,
             // What follows "proxy" is the path on the other server.
@@ -61,7 +61,7 @@ internal static class RequestPath
     }
 
     /// <summary>A path with an empty segment names nothing.</summary>
-    private static bool HasGap(string[] parts) => parts is ["", ..] or [_, "", ..] or [_, _, "", ..];
+    private static bool HasEmptySegment(string[] parts) => parts is ["", ..] or [_, "", ..] or [_, _, "", ..];
 
     /// <summary>These paths can only be watched.</summary>
     private static string VerbOfOldWatch(string method) =>

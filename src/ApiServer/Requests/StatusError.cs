@@ -22,7 +22,7 @@ internal sealed record StatusError(int Code, string Reason, string Message)
     public int RetryAfterSeconds { get; init; }
 
     /// <summary>The same error after a part of the request took effect: the client must not retry the whole.</summary>
-    public StatusError AfterAPart => this with { RetryAfterSeconds = 0 };
+    public StatusError WithoutRetry => this with { RetryAfterSeconds = 0 };
 
     /// <summary>A token that continues an expired list.</summary>
     public string Continue { get; init; } = "";

@@ -44,7 +44,7 @@ internal sealed class CustomForm(KindDescription kind, CustomVersions versions) 
     }
 
     /// <summary>The writer gets what the next reader will get, and a warning if the conversion lost a field.</summary>
-    public override async ValueTask<ApiResult<ReadOnlyMemory<byte>>> ShowAsync(
+    public override async ValueTask<ApiResult<ReadOnlyMemory<byte>>> ToResponseAsync(
         ReadOnlyMemory<byte> stored, KubernetesObject value, WriteRequest request)
     {
         if (!Converts || IsOwn(stored.Span))

@@ -67,7 +67,7 @@ internal class ObjectStrategy
     /// <param name="part">"scale", for example.</param>
     /// <param name="value">As sent by the client.</param>
     /// <param name="before">The stored object.</param>
-    public virtual KubernetesObject PreparePart(string part, KubernetesObject value, KubernetesObject before) =>
+    public virtual KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before) =>
         throw new InvalidOperationException($"{value.Kind} has no part {part}");
 
     /// <summary>Validates the whole object, or the part that a subresource may change.</summary>
@@ -83,7 +83,7 @@ internal class ObjectStrategy
 
         return subresource == "status" && KindRules.CheckStatus(value, before) is { Count: > 0 } faults
             ? faults
-            : CheckPart(subresource, value, before);
+            : CheckSubresource(subresource, value, before);
     }
 
     /// <summary>The same, for a kind whose rules also warn the client.</summary>
@@ -92,7 +92,7 @@ internal class ObjectStrategy
         Check(value, before, request.Subresource);
 
     /// <summary>Validates the result of an update through a subresource, "status" included.</summary>
-    public virtual IReadOnlyList<FieldFault> CheckPart(
+    public virtual IReadOnlyList<FieldFault> CheckSubresource(
         string part, KubernetesObject value, KubernetesObject before) => [];
 
     /// <summary>Whether a deleted object must wait for controllers to clean up.</summary>
@@ -126,12 +126,12 @@ internal class ObjectStrategy
     public virtual IEnumerable<string> Warn(KubernetesObject value) => [];
 
     /// <summary>Warnings for the user who created this object.</summary>
-    public virtual IEnumerable<string> WarnOfNew(KubernetesObject value) =>
+    public virtual IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
         NameUse is null || Names.FaultsOfDnsLabel(value.Metadata.Name) is not { Count: > 0 } faults
             ? []
             : [$"metadata.name: this is used in {NameUse}, which can result in surprising behavior; a DNS label is "
                 + $"recommended: [{string.Join(", ", faults)}]"];
 
     /// <summary>Warnings about a deletion's options.</summary>
-    public virtual IEnumerable<string> WarnOfDeletion(Objects.MetaV1.DeleteOptions options) => [];
+    public virtual IEnumerable<string> WarnOnDelete(Objects.MetaV1.DeleteOptions options) => [];
 }

@@ -16,7 +16,7 @@ internal abstract class ObjectView
         Shown = new ServedKind(shown, ObjectStrategy.Default, this);
         if (stored is not null)
         {
-            stored.Form.Other = this;
+            stored.Form.OlderView = this;
         }
     }
 
@@ -28,21 +28,21 @@ internal abstract class ObjectView
     public virtual bool HasRules => false;
 
     /// <summary>Converts a stored object, with its version, to this form.</summary>
-    public abstract KubernetesObject Show(KubernetesObject value);
+    public abstract KubernetesObject FromStored(KubernetesObject value);
 
     /// <summary>Converts an object from this form to the stored one.</summary>
     /// <param name="shown">As sent by the client.</param>
     /// <param name="before">The stored object; null for a creation.</param>
-    public abstract ApiResult<KubernetesObject> Take(KubernetesObject shown, KubernetesObject? before);
+    public abstract ApiResult<KubernetesObject> ToStored(KubernetesObject shown, KubernetesObject? before);
 
-    public ApiResult<WriteResult> Show(ApiResult<WriteResult> written)
+    public ApiResult<WriteResult> FromStored(ApiResult<WriteResult> written)
     {
         if (!written.IsOK)
         {
             return written;
         }
 
-        KubernetesObject value = Show(written.Value.Value);
+        KubernetesObject value = FromStored(written.Value.Value);
         var stored = new StoredObject(Shown, StoredForm.Encode(value), written.Value.Stored.Revision);
         return written.Value with { Stored = stored, Value = value };
     }

@@ -25,7 +25,7 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
                 + (fault ?? $"the spec replicas field \"{path}\" does not exist"))
             : null;
 
-    public override KubernetesObject Show(KubernetesObject value)
+    public override KubernetesObject FromStored(KubernetesObject value)
     {
         (int? wanted, int found, string selector) = value switch
         {
@@ -60,7 +60,7 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
         };
     }
 
-    public override ApiResult<KubernetesObject> Take(KubernetesObject shown, KubernetesObject? before)
+    public override ApiResult<KubernetesObject> ToStored(KubernetesObject shown, KubernetesObject? before)
     {
         Invariant.Require(before is not null);
         int replicas = ((Scale)shown).Spec.Replicas;

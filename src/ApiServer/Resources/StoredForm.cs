@@ -47,7 +47,7 @@ internal class StoredForm
     /// <summary>
     /// An older version of the kind: old clusters have objects that were stored in it and never written since.
     /// </summary>
-    public ObjectView? Other { get; set; }
+    public ObjectView? OlderView { get; set; }
 
     /// <summary>Encodes an object for the store, without its resourceVersion.</summary>
     public static ReadOnlyMemory<byte> Encode(KubernetesObject value)
@@ -79,7 +79,7 @@ internal class StoredForm
     /// <param name="stored">From <see cref="EncodeAsync"/>.</param>
     /// <param name="value">What they were made from.</param>
     /// <param name="request">The write.</param>
-    public virtual ValueTask<ApiResult<ReadOnlyMemory<byte>>> ShowAsync(
+    public virtual ValueTask<ApiResult<ReadOnlyMemory<byte>>> ToResponseAsync(
         ReadOnlyMemory<byte> stored, KubernetesObject value, WriteRequest request) => new(stored);
 
     /// <summary>The stored object that a write starts from; the reverse of <see cref="EncodeAsync"/>.</summary>
@@ -98,13 +98,15 @@ internal class StoredForm
     /// <summary>A version of this kind; null if it has none of that name.</summary>
     public virtual KindDescription? FindVersion(string apiVersion) =>
         _kind.ApiVersion == apiVersion ? _kind
-        : Other?.Shown.Description.ApiVersion == apiVersion ? Other.Shown.Description
+        : OlderView?.Shown.Description.ApiVersion == apiVersion ? OlderView.Shown.Description
         : null;
 
     /// <summary>An object in a version from <see cref="FindVersion"/>. The two may share parts.</summary>
     public virtual ValueTask<ApiResult<KubernetesObject>> ToVersionAsync(
         KubernetesObject value, KindDescription target, CancellationToken cancellation) =>
-        new(value.Kind == target ? value : target == _kind ? Other!.Take(value, before: null) : Other!.Show(value));
+        new(value.Kind == target ? value
+            : target == _kind ? OlderView!.ToStored(value, before: null)
+            : OlderView!.FromStored(value));
 
     /// <summary>Decodes a stored object.</summary>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
@@ -112,7 +114,7 @@ internal class StoredForm
     {
         if (_view?.Stored is { } source)
         {
-            return _view.Show(source.Form.Decode(stored, revision));
+            return _view.FromStored(source.Form.Decode(stored, revision));
         }
 
         KubernetesObject value = stored.StartsWith(_storedHead)
@@ -178,14 +180,14 @@ internal class StoredForm
         bool isProtobuf = ObjectProtobuf.IsProtobuf(stored);
         TypeMeta type = isProtobuf ? default : TypeMeta.Read(stored);
         ReadOnlySpan<byte> content = isProtobuf ? ObjectProtobuf.Open(stored, out type) : stored;
-        ObjectView? other = Other?.Shown.Description.ApiVersion == type.ApiVersion ? Other : null;
+        ObjectView? other = OlderView?.Shown.Description.ApiVersion == type.ApiVersion ? OlderView : null;
         KindDescription kind = other?.Shown.Description ?? _kind;
         var value = (KubernetesObject)(isProtobuf
             ? ObjectProtobuf.Read(kind, content)
             : ObjectJson.Read(kind, content));
         if (other is not null)
         {
-            ApiResult<KubernetesObject> meant = other.Take(value, before: null);
+            ApiResult<KubernetesObject> meant = other.ToStored(value, before: null);
             value = meant.IsOK ? meant.Value : throw new ObjectFormatException(meant.Error.Message);
         }
 

@@ -16,13 +16,13 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     public ObjectView? Rules { get; init; }
 
     /// <summary>The kind of the request's body.</summary>
-    public KindDescription Shown => (View?.Shown ?? Kind).Description;
+    public KindDescription BodyKind => (View?.Shown ?? Kind).Description;
 
     /// <summary>"status", for example; empty for the whole object.</summary>
     public string Subresource { get; init; } = "";
 
     /// <summary>The kind in the path. Permissions and errors use it: some kinds are served in two groups.</summary>
-    public KindDescription Asked { get; init; } = Kind.Description;
+    public KindDescription PathKind { get; init; } = Kind.Description;
 
     /// <summary>
     /// Null if the server writes by itself, or as a step of another request. Webhooks and policies do not see that.

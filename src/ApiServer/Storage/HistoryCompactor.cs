@@ -18,13 +18,13 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
     /// Younger history always stays. A client may list for a minute before it watches from the list's revision, and a
     /// quiet watch may resume from a bookmark that is a minute old.
     /// </summary>
-    public static readonly TimeSpan KeptMin = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan RetentionMin = TimeSpan.FromMinutes(2);
 
     /// <summary>With the default interval, one check every ten seconds.</summary>
-    private const int LooksPerInterval = 30;
+    private const int ChecksPerInterval = 30;
 
     /// <summary>No timer takes a shorter period.</summary>
-    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PeriodMin = TimeSpan.FromMilliseconds(1);
 
     private static readonly byte[] Key = "compact_rev_key"u8.ToArray();
 
@@ -49,13 +49,13 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
             return;
         }
 
-        TimeSpan pause = Interval / LooksPerInterval;
-        using var timer = new PeriodicTimer(pause > PauseMin ? pause : PauseMin, time);
+        TimeSpan period = Interval / ChecksPerInterval;
+        using var timer = new PeriodicTimer(period > PeriodMin ? period : PeriodMin, time);
         try
         {
             while (await timer.WaitForNextTickAsync(cancellation))
             {
-                await LookAsync(cancellation);
+                await CheckAsync(cancellation);
             }
         }
         catch (OperationCanceledException)
@@ -65,15 +65,15 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
     }
 
     /// <summary>Compacts if the last compaction is an interval ago, or if much was written since.</summary>
-    public async ValueTask LookAsync(CancellationToken cancellation)
+    public async ValueTask CheckAsync(CancellationToken cancellation)
     {
         long now = time.GetTimestamp();
         long written = Written();
         TimeSpan passed = time.GetElapsedTime(_steppedAt, now);
         // A compaction keeps what was written since the one before. With one after each half of the limit, no more than
         // the limit is kept.
-        bool isMuch = BytesMax > 0 && written - _writtenBefore >= BytesMax / 2;
-        if (passed >= Interval || (isMuch && passed >= KeptMin))
+        bool isOverLimit = BytesMax > 0 && written - _writtenBefore >= BytesMax / 2;
+        if (passed >= Interval || (isOverLimit && passed >= RetentionMin))
         {
             (_steppedAt, _writtenBefore) = (now, written);
             await StepAsync(cancellation);
@@ -106,7 +106,7 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
         }
 
         _turn++;
-        await ForgetAsync(before, cancellation);
+        await CompactAsync(before, cancellation);
     }
 
     /// <summary>
@@ -125,10 +125,10 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
 
         using RangeReply found = read.Value;
         (Revision before, _seen) = (_seen, found.Header.Revision);
-        await ForgetAsync(before, cancellation);
+        await CompactAsync(before, cancellation);
     }
 
-    private async ValueTask ForgetAsync(Revision before, CancellationToken cancellation)
+    private async ValueTask CompactAsync(Revision before, CancellationToken cancellation)
     {
         RpcStatus status = before.Value == 0 ? RpcStatus.OK : await store.CompactAsync(before, cancellation);
         if (!status.IsOK && status != EtcdErrors.Compacted)

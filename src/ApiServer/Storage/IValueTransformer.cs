@@ -10,7 +10,7 @@ internal interface IValueTransformer
     string? LastFault { get; }
 
     /// <summary>False if the value is read and written as it is.</summary>
-    bool Concerns(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
+    bool AppliesTo(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
     Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain);
 
@@ -19,5 +19,5 @@ internal interface IValueTransformer
     /// <summary>Whether the server has a health check for the KMS plugins.</summary>
     bool HasHealthCheck { get; }
 
-    Task<bool> IsWellAsync(CancellationToken cancellation);
+    Task<bool> IsHealthyAsync(CancellationToken cancellation);
 }

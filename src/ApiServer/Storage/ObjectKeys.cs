@@ -10,17 +10,17 @@ internal static class ObjectKeys
     private const string Root = "/registry/";
 
     /// <summary>The key of one object.</summary>
-    public static byte[] Of(KindDescription kind, string space, string name) =>
-        Encoding.UTF8.GetBytes(Prefix(kind, space) + name);
+    public static byte[] Of(KindDescription kind, string ns, string name) =>
+        Encoding.UTF8.GetBytes(Prefix(kind, ns) + name);
 
     /// <summary>The common prefix of a kind's objects; in one namespace, or in all if the namespace is empty.</summary>
-    public static byte[] All(KindDescription kind, string space) => Encoding.UTF8.GetBytes(Prefix(kind, space));
+    public static byte[] All(KindDescription kind, string ns) => Encoding.UTF8.GetBytes(Prefix(kind, ns));
 
     /// <summary>The same as text, for all namespaces.</summary>
     public static string PrefixOf(KindDescription kind) => Prefix(kind, "");
 
     /// <summary>The same as text; for all namespaces if the namespace is empty.</summary>
-    public static string PrefixOf(KindDescription kind, string space) => Prefix(kind, space);
+    public static string PrefixOf(KindDescription kind, string ns) => Prefix(kind, ns);
 
     /// <summary>The object's name, the last part of its key.</summary>
     public static string NameIn(ReadOnlySpan<byte> key) =>
@@ -34,8 +34,8 @@ internal static class ObjectKeys
         return string.Join('/', parts.Take(isDeep ? 2 : 1));
     }
 
-    private static string Prefix(KindDescription kind, string space) =>
-        space.Length == 0 || !kind.IsNamespaced ? $"{Root}{Folder(kind)}/" : $"{Root}{Folder(kind)}/{space}/";
+    private static string Prefix(KindDescription kind, string ns) =>
+        ns.Length == 0 || !kind.IsNamespaced ? $"{Root}{Folder(kind)}/" : $"{Root}{Folder(kind)}/{ns}/";
 
     /// <summary>
     /// Usually the plural. Some kinds keep the name that they had in early versions (kubernetes, pkg/kubeapiserver:

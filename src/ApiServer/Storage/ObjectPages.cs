@@ -15,7 +15,7 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     /// <summary>
     /// Pages are smaller when one flow runs many lists: their memory adds up, and other requests wait for them.
     /// </summary>
-    private const int CrowdedDivisor = 8;
+    private const int ContendedDivisor = 8;
 
     private const int FirstKeys = 32;
     private const int KeysMax = 1000;
@@ -31,10 +31,10 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     public Revision Revision { get; set; }
 
     /// <summary>The first page may be slightly stale.</summary>
-    public bool MayBeOld { get; init; }
+    public bool MayBeStale { get; init; }
 
     /// <summary>How many keys the caller needs at most.</summary>
-    public long Wanted { get; set; } = long.MaxValue;
+    public long KeysNeeded { get; set; } = long.MaxValue;
 
     /// <summary>Of the flow that reads.</summary>
     public FlowTurns Turns { get; init; } = FlowTurns.Unlimited;
@@ -43,7 +43,7 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     public bool HasMore { get; private set; } = true;
 
     /// <summary>Keys from the beginning of the last page to the end of the collection.</summary>
-    public long Left { get; private set; }
+    public long Remaining { get; private set; }
 
     /// <summary>Continues after a key.</summary>
     public void StartAfter(string key) => _next = [.. Encoding.UTF8.GetBytes(key), 0];
@@ -53,9 +53,9 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     {
         var query = new RangeCommand(new KeyBounds(_next, _end))
         {
-            Limit = Math.Min(Turns.IsCrowded ? (_keys / CrowdedDivisor) + 1 : _keys, Wanted),
+            Limit = Math.Min(Turns.IsContended ? (_keys / ContendedDivisor) + 1 : _keys, KeysNeeded),
             Revision = Revision,
-            Serializable = MayBeOld && Revision.Value == 0,
+            Serializable = MayBeStale && Revision.Value == 0,
         };
         ApiResult<RangeReply> read = await storage.ReadAsync(query, Cancellation);
         if (read.IsOK)
@@ -93,7 +93,7 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     {
         Revision = Revision.Value == 0 ? page.Header.Revision : Revision;
         HasMore = page.More;
-        Left = page.Count;
+        Remaining = page.Count;
         if (page.Values.Count == 0)
         {
             return;

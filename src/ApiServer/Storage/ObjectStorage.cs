@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Storage;
 internal sealed class ObjectStorage
 {
     /// <summary>etcd's default limit of operations in a transaction (--max-txn-ops).</summary>
-    public const int KeysAtOnceMax = 128;
+    public const int KeysPerTxnMax = 128;
 
     /// <summary>A key that never exists; kube-apiserver probes the same.</summary>
     private static readonly byte[] Probe = "/registry/health"u8.ToArray();
@@ -36,7 +36,7 @@ internal sealed class ObjectStorage
     {
         RpcResult<RangeReply> result = await _store.RangeAsync(query, cancellation);
         return !result.IsOK ? StorageErrors.Of(result.Status)
-            : query.KeysOnly || !Transformer.ConcernsAny(result.Value.Values) ? result.Value
+            : query.KeysOnly || !Transformer.AppliesToAny(result.Value.Values) ? result.Value
             : await DecryptAsync(result.Value, isList: !query.Keys.RangeEnd.IsEmpty, cancellation);
     }
 
@@ -48,7 +48,7 @@ internal sealed class ObjectStorage
     /// <param name="cancellation">Ends the wait.</param>
     public async ValueTask<bool> IsStaleAsync(StoredValue read, CancellationToken cancellation)
     {
-        if (!Transformer.Concerns(read))
+        if (!Transformer.AppliesTo(read))
         {
             return false;
         }
@@ -62,7 +62,7 @@ internal sealed class ObjectStorage
     }
 
     /// <summary>Reads the newest value of one key. The result owns its memory.</summary>
-    public async ValueTask<ApiResult<KeyReading>> ReadAsync(ReadOnlyMemory<byte> key, CancellationToken cancellation)
+    public async ValueTask<ApiResult<KeyResult>> ReadAsync(ReadOnlyMemory<byte> key, CancellationToken cancellation)
     {
         ApiResult<RangeReply> read =
             await ReadAsync(new RangeCommand(KeyBounds.Single(key)) { Limit = 1 }, cancellation);
@@ -73,7 +73,7 @@ internal sealed class ObjectStorage
 
         using RangeReply found = read.Value;
         StoredValue? stored = found.Values.Count == 0 ? null : found.Values[0];
-        return new KeyReading(stored is null ? null : stored with { Key = key, Value = stored.Value.ToArray() });
+        return new KeyResult(stored is null ? null : stored with { Key = key, Value = stored.Value.ToArray() });
     }
 
     /// <summary>The store's revision, not older than any write acknowledged before the call.</summary>
@@ -111,7 +111,7 @@ internal sealed class ObjectStorage
 
         List<StoredValue> found =
             [.. result.Value.Outcomes.OfType<TxnOutcome.Range>().SelectMany(outcome => outcome.Result.Values)];
-        return Transformer.ConcernsAny(found)
+        return Transformer.AppliesToAny(found)
             ? await Transformer!.DecryptAsync(found, isList: true, cancellation)
             : found;
     }
@@ -152,7 +152,7 @@ internal sealed class ObjectStorage
         StoredValue? current =
             result.Value.Outcomes is [TxnOutcome.Range { Result.Values: [var found] }] ? found : null;
         var outcome = new WriteOutcome(result.Value.Succeeded, result.Value.Header.Revision, current);
-        return Transformer.Concerns(current) ? await DecryptAsync(outcome, write, cancellation) : outcome;
+        return Transformer.AppliesTo(current) ? await DecryptAsync(outcome, write, cancellation) : outcome;
     }
 
     /// <summary>
@@ -184,10 +184,10 @@ internal sealed class ObjectStorage
         [
             TxnCompare.ModRevisionIs(write.Key, write.Expected),
             .. write.Guards.Select(static guard => TxnCompare.ModRevisionIs(guard.Key, guard.Expected)),
-            .. write.Further.Select(static further => TxnCompare.ModRevisionIs(further.Key, further.Expected)),
+            .. write.ExtraWrites.Select(static extra => TxnCompare.ModRevisionIs(extra.Key, extra.Expected)),
         ],
         Success =
-            [ToOperation(write, lease), .. write.Further.Select(static further => ToOperation(further, default))],
+            [ToOperation(write, lease), .. write.ExtraWrites.Select(static extra => ToOperation(extra, default))],
         Failure = [new TxnOperation.Range(new RangeCommand(KeyBounds.Single(write.Key)))],
     };
 
@@ -237,7 +237,7 @@ internal sealed class ObjectStorage
     /// <summary>A dry run: reads the key and says whether the write would have succeeded.</summary>
     private async ValueTask<ApiResult<WriteOutcome>> TryAsync(ObjectWrite write, CancellationToken cancellation)
     {
-        ApiResult<KeyReading> read = await ReadAsync(write.Key, cancellation);
+        ApiResult<KeyResult> read = await ReadAsync(write.Key, cancellation);
         if (!read.IsOK)
         {
             return read.Error;

@@ -12,7 +12,7 @@ internal sealed record ObjectWrite(ReadOnlyMemory<byte> Key, Revision Expected, 
     public IReadOnlyList<(ReadOnlyMemory<byte> Key, Revision Expected)> Guards { get; init; } = [];
 
     /// <summary>Writes to objects of other kinds in the same transaction: all succeed or none.</summary>
-    public IReadOnlyList<ObjectWrite> Further { get; init; } = [];
+    public IReadOnlyList<ObjectWrite> ExtraWrites { get; init; } = [];
 
     /// <summary>How long the object stays after this write, unless it is written again; zero for ever.</summary>
     public TimeSpan TimeToLive { get; init; }

@@ -16,23 +16,23 @@ internal sealed class SharedLeases(IKeyValueStore store, TimeProvider time)
     /// <summary>
     /// How much longer than its objects a lease may last: a twentieth of their time to live, but no more than this.
     /// </summary>
-    private static readonly TimeSpan SpareMax = TimeSpan.FromMinutes(1);
-    private const int LifePerSpare = 20;
+    private static readonly TimeSpan SlackMax = TimeSpan.FromMinutes(1);
+    private const int SlackDivisor = 20;
 
     private readonly Lock _lock = new();
     private Task<RpcResult<LeaseReply>>? _grant;
     private TimeSpan _granted;
-    private long _askedTimestamp;
+    private long _requestedAt;
     private int _objects;
 
     /// <summary>Returns a lease for one more object.</summary>
-    /// <param name="life">
+    /// <param name="ttl">
     /// The object's time to live, in whole seconds. The lease lasts that long or slightly longer.
     /// </param>
     /// <param name="cancellation">Stops waiting; other callers still get the lease.</param>
-    public async ValueTask<ApiResult<LeaseReply>> TakeAsync(TimeSpan life, CancellationToken cancellation)
+    public async ValueTask<ApiResult<LeaseReply>> TakeAsync(TimeSpan ttl, CancellationToken cancellation)
     {
-        Task<RpcResult<LeaseReply>> grant = Choose(life);
+        Task<RpcResult<LeaseReply>> grant = Choose(ttl);
         RpcResult<LeaseReply> lease = await grant.WaitAsync(cancellation);
         if (lease.IsOK)
         {
@@ -46,17 +46,17 @@ internal sealed class SharedLeases(IKeyValueStore store, TimeProvider time)
     /// <summary>The store has lost the lease; the next object gets a new one.</summary>
     public void Forget() => Forget(_grant);
 
-    private Task<RpcResult<LeaseReply>> Choose(TimeSpan life)
+    private Task<RpcResult<LeaseReply>> Choose(TimeSpan ttl)
     {
-        TimeSpan spare = life / LifePerSpare < SpareMax ? life / LifePerSpare : SpareMax;
+        TimeSpan slack = ttl / SlackDivisor < SlackMax ? ttl / SlackDivisor : SlackMax;
         lock (_lock)
         {
-            TimeSpan left = _granted - time.GetElapsedTime(_askedTimestamp);
-            if (_grant is null || _objects == ObjectsMax || left < life || left > life + spare)
+            TimeSpan left = _granted - time.GetElapsedTime(_requestedAt);
+            if (_grant is null || _objects == ObjectsMax || left < ttl || left > ttl + slack)
             {
                 // Leases have whole seconds. This clock starts before the store's, so no lease expires early.
-                _granted = TimeSpan.FromSeconds(Math.Floor((life + spare).TotalSeconds));
-                _askedTimestamp = time.GetTimestamp();
+                _granted = TimeSpan.FromSeconds(Math.Floor((ttl + slack).TotalSeconds));
+                _requestedAt = time.GetTimestamp();
                 _objects = 0;
                 // Not the first caller's token: other callers wait for the same grant.
                 _grant = store.LeaseGrantAsync(default, (long)_granted.TotalSeconds, CancellationToken.None).AsTask();

@@ -12,14 +12,14 @@ internal static class StoredValues
     /// <summary>A fetched key can be evicted from the cache before it is used, but hardly twice.</summary>
     private const int FetchesMax = 3;
 
-    public static bool Concerns(this IValueTransformer? transformer, StoredValue? stored) =>
-        stored is not null && transformer is not null && transformer.Concerns(stored.Key.Span, stored.Value.Span);
+    public static bool AppliesTo(this IValueTransformer? transformer, StoredValue? stored) =>
+        stored is not null && transformer is not null && transformer.AppliesTo(stored.Key.Span, stored.Value.Span);
 
-    public static bool ConcernsAny(this IValueTransformer? transformer, IReadOnlyList<StoredValue> values)
+    public static bool AppliesToAny(this IValueTransformer? transformer, IReadOnlyList<StoredValue> values)
     {
         for (int index = 0; index < values.Count; index++)
         {
-            if (transformer.Concerns(values[index]))
+            if (transformer.AppliesTo(values[index]))
             {
                 return true;
             }
@@ -30,7 +30,7 @@ internal static class StoredValues
 
     /// <summary>Null if the value cannot be decrypted, or not without waiting.</summary>
     public static StoredValue? DecryptNow(this IValueTransformer? transformer, StoredValue stored) =>
-        !transformer.Concerns(stored) ? stored
+        !transformer.AppliesTo(stored) ? stored
         : transformer!.Decrypt(stored.Key.Span, stored.Value) is { Fault: null } plain
             ? stored with { Value = plain.Value }
         : null;
@@ -78,7 +78,7 @@ internal static class StoredValues
     /// <summary>The same write, and those of its transaction, with the values that are stored.</summary>
     public static ApiResult<ObjectWrite> Encrypt(this IValueTransformer transformer, ObjectWrite write)
     {
-        if (write.Value is { } plain && transformer.Concerns(write.Key.Span, plain.Span))
+        if (write.Value is { } plain && transformer.AppliesTo(write.Key.Span, plain.Span))
         {
             Transformed stored = transformer.Encrypt(write.Key.Span, plain);
             if (stored.Fault is { } fault)
@@ -89,14 +89,14 @@ internal static class StoredValues
             write = write with { Value = stored.Value };
         }
 
-        if (write.Further.Count == 0)
+        if (write.ExtraWrites.Count == 0)
         {
             return write;
         }
 
-        ApiResult<ObjectWrite>[] further = [.. write.Further.Select(transformer.Encrypt)];
-        return Array.Find(further, static one => !one.IsOK).Error is { } error
+        ApiResult<ObjectWrite>[] extra = [.. write.ExtraWrites.Select(transformer.Encrypt)];
+        return Array.Find(extra, static one => !one.IsOK).Error is { } error
             ? error
-            : write with { Further = [.. further.Select(static one => one.Value!)] };
+            : write with { ExtraWrites = [.. extra.Select(static one => one.Value!)] };
     }
 }

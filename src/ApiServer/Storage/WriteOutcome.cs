@@ -3,7 +3,7 @@ using Keelson.Etcd;
 namespace Keelson.ApiServer.Storage;
 
 /// <summary>The result of a conditional write.</summary>
-/// <param name="Happened">Whether the conditions held.</param>
+/// <param name="Succeeded">Whether the conditions held.</param>
 /// <param name="Revision">The write's revision, if it happened.</param>
 /// <param name="Current">The key's present value if the write did not happen; null if the key does not exist.</param>
-internal sealed record WriteOutcome(bool Happened, Revision Revision, StoredValue? Current);
+internal sealed record WriteOutcome(bool Succeeded, Revision Revision, StoredValue? Current);

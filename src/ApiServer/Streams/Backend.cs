@@ -31,7 +31,7 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
         using HttpRequestMessage request = CreateRequest(HttpMethod.Get);
         if (user is not null)
         {
-            FrontProxy.Name(request, user);
+            FrontProxy.SetUser(request, user);
         }
 
         using HttpResponseMessage response = await Client.SendAsync(request, cancellation);
@@ -57,7 +57,7 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
 
     /// <summary>If the server agrees, the content of the response is the connection.</summary>
     /// <exception cref="HttpRequestException">The server cannot be reached.</exception>
-    public async Task<HttpResponseMessage> AskForSpdyAsync(
+    public async Task<HttpResponseMessage> UpgradeToSpdyAsync(
         IEnumerable<string> protocols, CancellationToken cancellation)
     {
         using HttpRequestMessage request = CreateRequest(HttpMethod.Post);
@@ -67,7 +67,7 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
         return await Client.SendAsync(request, cancellation);
     }
 
-    public static bool HasAgreed(HttpResponseMessage response) =>
+    public static bool IsUpgraded(HttpResponseMessage response) =>
         response.StatusCode == HttpStatusCode.SwitchingProtocols;
 
     public static async Task<string> ReadRefusalAsync(HttpResponseMessage response, CancellationToken cancellation)

@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Streams;
 /// protocol in which a client can close the program's input, so the node is asked in SPDY, which can (apiserver,
 /// pkg/util/proxy/streamtranslator.go). The first byte of each message names its channel.
 /// </summary>
-internal sealed class ChannelTranslator(WebSocket socket, ProgramStreams wanted)
+internal sealed class ChannelTranslator(WebSocket socket, ExecStreams wanted)
 {
     public const string Protocol = "v5.channel.k8s.io";
 
@@ -44,15 +44,15 @@ internal sealed class ChannelTranslator(WebSocket socket, ProgramStreams wanted)
         byte[] status;
         try
         {
-            using HttpResponseMessage response = await backend.AskForSpdyAsync([NodeProtocol], cancellation);
-            status = Backend.HasAgreed(response)
-                ? ProgramStatus.OfNode(await RelayAsync(response, cancellation))
-                : ProgramStatus.OfFailure(
+            using HttpResponseMessage response = await backend.UpgradeToSpdyAsync([NodeProtocol], cancellation);
+            status = Backend.IsUpgraded(response)
+                ? ExecStatus.OfNode(await RelayAsync(response, cancellation))
+                : ExecStatus.OfFailure(
                     $"unable to upgrade connection: {(await Backend.ReadRefusalAsync(response, cancellation)).Trim()}");
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException)
         {
-            status = ProgramStatus.OfFailure($"error sending request: {exception.Message}");
+            status = ExecStatus.OfFailure($"error sending request: {exception.Message}");
         }
 
         _node.TrySetResult(null);
@@ -79,7 +79,7 @@ internal sealed class ChannelTranslator(WebSocket socket, ProgramStreams wanted)
             {
                 await status.WriteAsync(frame.Data, cancellation);
                 // The status follows all output. A runtime may never close its streams while it has unread input.
-                if (ProgramStatus.IsComplete(status.ToArray()))
+                if (ExecStatus.IsComplete(status.ToArray()))
                 {
                     break;
                 }

@@ -7,17 +7,17 @@ namespace Keelson.ApiServer.Streams;
 /// <summary>Makes the clients that send requests to nodes and pods.</summary>
 internal static class Dialer
 {
-    private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>A connection keeps the certificate that it was made with, which must not expire under it.</summary>
-    private static readonly TimeSpan ReuseMax = TimeSpan.FromDays(1);
+    private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromDays(1);
 
     /// <param name="tls">The trusted CAs and the client certificate.</param>
-    /// <param name="connectMax">How long a server may take to accept a connection; null for the usual time.</param>
+    /// <param name="connectTimeout">How long a server may take to accept a connection; null for the usual time.</param>
     /// <param name="connect">Null for TCP to the request's address.</param>
     public static HttpMessageInvoker CreateClient(
         SslClientAuthenticationOptions tls,
-        TimeSpan? connectMax = null,
+        TimeSpan? connectTimeout = null,
         Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect = null) =>
         new(new DialingHandler(new SocketsHttpHandler
         {
@@ -27,8 +27,8 @@ internal static class Dialer
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
-            ConnectTimeout = connectMax ?? ConnectMax,
-            PooledConnectionLifetime = ReuseMax,
+            ConnectTimeout = connectTimeout ?? ConnectTimeout,
+            PooledConnectionLifetime = ConnectionLifetime,
             ConnectCallback = connect,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
             // Latin-1 keeps every byte, whatever encoding the server meant.

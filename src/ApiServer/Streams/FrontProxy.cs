@@ -14,12 +14,12 @@ internal static class FrontProxy
     public const string ExtraPrefix = "X-Remote-Extra-";
 
     /// <summary>A line break in a name would let the user inject headers, and so impersonate anyone.</summary>
-    public static bool CanName(UserInfo user) => user.Groups.Append(user.Name).Append(user.Uid)
+    public static bool CanForward(UserInfo user) => user.Groups.Append(user.Name).Append(user.Uid)
         .Concat(user.Extra.Values.SelectMany(static values => values)).All(static text => !text.Any(char.IsControl));
 
     /// <param name="request">In HTTP/1.1.</param>
-    /// <param name="user">One that has passed <see cref="CanName"/>.</param>
-    public static void Name(HttpRequestMessage request, UserInfo user)
+    /// <param name="user">One that has passed <see cref="CanForward"/>.</param>
+    public static void SetUser(HttpRequestMessage request, UserInfo user)
     {
         Add(request, UserHeader, [user.Name]);
         Add(request, UidHeader, user.Uid.Length > 0 ? [user.Uid] : []);

@@ -18,7 +18,7 @@ internal sealed class HtmlLinks(Func<string, string> rewrite)
     private const int NameLengthMax = 16;
 
     private readonly List<byte> _link = [];
-    private Place _place;
+    private ScanState _state;
     private string _tag = "";
     private string _attribute = "";
     private bool _isLink;
@@ -29,7 +29,7 @@ internal sealed class HtmlLinks(Func<string, string> rewrite)
     /// <summary>The terminator of the skipped section, and how much of it has been matched.</summary>
     private (string Text, int Matched) _end;
 
-    private enum Place
+    private enum ScanState
     {
         Text,
         TagName,
@@ -48,9 +48,9 @@ internal sealed class HtmlLinks(Func<string, string> rewrite)
         for (int index = 0; index < piece.Length; index++)
         {
             char next = piece[index] is >= (byte)'A' and <= (byte)'Z' ? (char)(piece[index] + 32) : (char)piece[index];
-            bool isOpeningQuote = _place == Place.BeforeValue && next is ('"' or '\'');
-            _place = After(next);
-            if (_place == Place.Value && _isLink && !isOpeningQuote)
+            bool isOpeningQuote = _state == ScanState.BeforeValue && next is ('"' or '\'');
+            _state = After(next);
+            if (_state == ScanState.Value && _isLink && !isOpeningQuote)
             {
                 output.Write(piece[written..index]);
                 written = index + 1;
@@ -108,81 +108,81 @@ internal sealed class HtmlLinks(Func<string, string> rewrite)
         Finish(output);
     }
 
-    private Place After(char next) => _place switch
+    private ScanState After(char next) => _state switch
     {
-        Place.Text => next == '<' ? BeginTag() : Place.Text,
-        Place.Skipped => AfterSkipped(next),
-        Place.Value when _quote != 0 => next == _quote ? Place.BetweenAttributes : Place.Value,
-        Place.TagName when _tag.Length == 0 && next is not ((>= 'a' and <= 'z') or '!') =>
-            next == '<' ? Place.TagName : Place.Text,
+        ScanState.Text => next == '<' ? BeginTag() : ScanState.Text,
+        ScanState.Skipped => AfterSkipped(next),
+        ScanState.Value when _quote != 0 => next == _quote ? ScanState.BetweenAttributes : ScanState.Value,
+        ScanState.TagName when _tag.Length == 0 && next is not ((>= 'a' and <= 'z') or '!') =>
+            next == '<' ? ScanState.TagName : ScanState.Text,
         _ when next == '>' => EndTag(),
-        Place.TagName => AfterTagName(next),
-        Place.Value => IsSpace(next) ? Place.BetweenAttributes : Place.Value,
-        Place.BeforeValue => IsSpace(next) ? Place.BeforeValue : BeginValue(next),
+        ScanState.TagName => AfterTagName(next),
+        ScanState.Value => IsSpace(next) ? ScanState.BetweenAttributes : ScanState.Value,
+        ScanState.BeforeValue => IsSpace(next) ? ScanState.BeforeValue : BeginValue(next),
         _ => AfterAttributeName(next),
     };
 
-    private Place BeginTag()
+    private ScanState BeginTag()
     {
         _tag = "";
-        return Place.TagName;
+        return ScanState.TagName;
     }
 
-    private Place AfterTagName(char next)
+    private ScanState AfterTagName(char next)
     {
         if (IsSpace(next) || next == '/')
         {
-            return Place.BetweenAttributes;
+            return ScanState.BetweenAttributes;
         }
 
         _tag = Extend(_tag, next);
-        return _tag == "!--" ? SkipTo("-->") : Place.TagName;
+        return _tag == "!--" ? SkipTo("-->") : ScanState.TagName;
     }
 
-    private Place AfterAttributeName(char next)
+    private ScanState AfterAttributeName(char next)
     {
         if (next == '/' || IsSpace(next))
         {
-            return next == '/' || _place == Place.BetweenAttributes
-                ? Place.BetweenAttributes
-                : Place.AfterAttributeName;
+            return next == '/' || _state == ScanState.BetweenAttributes
+                ? ScanState.BetweenAttributes
+                : ScanState.AfterAttributeName;
         }
 
-        if (next == '=' && _place != Place.BetweenAttributes)
+        if (next == '=' && _state != ScanState.BetweenAttributes)
         {
-            return Place.BeforeValue;
+            return ScanState.BeforeValue;
         }
 
-        _attribute = Extend(_place == Place.AttributeName ? _attribute : "", next);
-        return Place.AttributeName;
+        _attribute = Extend(_state == ScanState.AttributeName ? _attribute : "", next);
+        return ScanState.AttributeName;
     }
 
-    private Place BeginValue(char next)
+    private ScanState BeginValue(char next)
     {
         _quote = next is '"' or '\'' ? next : '\0';
         _isLink = IsLink(_tag, _attribute);
-        return Place.Value;
+        return ScanState.Value;
     }
 
     /// <summary>Within these elements, what looks like a tag is text.</summary>
-    private Place EndTag() =>
+    private ScanState EndTag() =>
         _tag is "iframe" or "noembed" or "noframes" or "script" or "style" or "textarea" or "title" or "xmp"
             ? SkipTo($"</{_tag}")
-            : Place.Text;
+            : ScanState.Text;
 
-    private Place SkipTo(string end)
+    private ScanState SkipTo(string end)
     {
         _end = (end, 0);
-        return Place.Skipped;
+        return ScanState.Skipped;
     }
 
-    private Place AfterSkipped(char next)
+    private ScanState AfterSkipped(char next)
     {
         _end.Matched = next == _end.Text[_end.Matched] ? _end.Matched + 1
             // A comment may end with more than two dashes.
             : next == '-' && _end is ("-->", 2) ? 2
             : next == _end.Text[0] ? 1
             : 0;
-        return _end.Matched == _end.Text.Length ? Place.Text : Place.Skipped;
+        return _end.Matched == _end.Text.Length ? ScanState.Text : ScanState.Skipped;
     }
 }

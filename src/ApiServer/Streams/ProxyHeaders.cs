@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Streams;
 internal static class ProxyHeaders
 {
     /// <summary>Hop-by-hop headers (RFC 9110, section 7.6.1), and those meant for this server alone.</summary>
-    private static readonly HashSet<string> Own = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly HashSet<string> NotForwarded = new(StringComparer.OrdinalIgnoreCase)
     {
         "Authorization", "Connection", "Expect", "Host", "Keep-Alive", "Proxy-Authenticate", "Proxy-Authorization",
         "Proxy-Connection", "TE", "Trailer", "Transfer-Encoding", "Upgrade", "X-Forwarded-Uri",
@@ -23,7 +23,7 @@ internal static class ProxyHeaders
     public static void Copy(HttpContext from, HttpRequestMessage to)
     {
         string[] named = NamesIn(from.Request.Headers.Connection);
-        foreach ((string name, StringValues values) in from.Request.Headers.Where(one => IsPassed(one.Key, named)))
+        foreach ((string name, StringValues values) in from.Request.Headers.Where(one => IsForwarded(one.Key, named)))
         {
             if (!to.Headers.TryAddWithoutValidation(name, values.AsEnumerable()))
             {
@@ -45,7 +45,7 @@ internal static class ProxyHeaders
         foreach ((string name, HeaderStringValues values) in
             from.Headers.NonValidated.Concat(from.Content.Headers.NonValidated))
         {
-            if (IsPassed(name, named) && !name.StartsWith(CrossOriginPrefix, StringComparison.OrdinalIgnoreCase))
+            if (IsForwarded(name, named) && !name.StartsWith(CrossOriginPrefix, StringComparison.OrdinalIgnoreCase))
             {
                 to[name] = values.Select(Printable).ToArray();
             }
@@ -55,7 +55,7 @@ internal static class ProxyHeaders
     private static string[] NamesIn(IEnumerable<string?> lists) =>
         string.Join(',', lists).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    private static bool IsPassed(string header, string[] ofConnection) => !Own.Contains(header)
+    private static bool IsForwarded(string header, string[] ofConnection) => !NotForwarded.Contains(header)
         && !ofConnection.Contains(header, StringComparer.OrdinalIgnoreCase)
         && !header.StartsWith("Impersonate-", StringComparison.OrdinalIgnoreCase)
         && !header.StartsWith("X-Remote-", StringComparison.OrdinalIgnoreCase);

@@ -23,7 +23,7 @@ internal sealed class SpdyClient(Stream connection)
     private const int LastFlag = 1 << 24;
 
     /// <summary>An async lock: the channel is full while a frame is written.</summary>
-    private readonly Channel<bool> _turn = Channel.CreateBounded<bool>(1);
+    private readonly Channel<bool> _writeLock = Channel.CreateBounded<bool>(1);
 
     private readonly byte[] _block = new byte[BlockBytes];
     private int _nextStream = 1;
@@ -123,7 +123,7 @@ internal sealed class SpdyClient(Stream connection)
     private async Task WriteAsync(uint kind, int flags, ReadOnlyMemory<byte> body, CancellationToken cancellation)
     {
         byte[] frame = [.. Number(unchecked((int)kind)), .. Number(flags | body.Length), .. body.Span];
-        await _turn.Writer.WriteAsync(true, cancellation);
+        await _writeLock.Writer.WriteAsync(true, cancellation);
         try
         {
             await connection.WriteAsync(frame, cancellation);
@@ -131,7 +131,7 @@ internal sealed class SpdyClient(Stream connection)
         }
         finally
         {
-            _turn.Reader.TryRead(out _);
+            _writeLock.Reader.TryRead(out _);
         }
     }
 }

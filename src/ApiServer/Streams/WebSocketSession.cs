@@ -9,7 +9,7 @@ internal static class WebSocketSession
     public const int BlockBytes = 32 * 1024;
 
     /// <summary>How long a client has to read the rest and to close its side.</summary>
-    private static readonly TimeSpan FarewellMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns when all is sent, or when the client has left.</summary>
     /// <param name="socket">The client's.</param>
@@ -28,7 +28,7 @@ internal static class WebSocketSession
         await Task.WhenAny(sending, receiving);
         await WebSocketHandshake.CloseAsync(socket);
         // A connection that is closed with unread input is reset, and the client would lose the end of the output.
-        ending.CancelAfter(receiving.IsCompleted ? TimeSpan.Zero : FarewellMax);
+        ending.CancelAfter(receiving.IsCompleted ? TimeSpan.Zero : CloseTimeout);
         await Task.WhenAll(sending, receiving);
     }
 

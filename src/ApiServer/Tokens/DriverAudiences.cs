@@ -31,9 +31,9 @@ internal sealed class DriverAudiences(ObjectReader objects)
         return audiences;
     }
 
-    private async ValueTask<T?> FindAsync<T>(string space, string? name, CancellationToken cancellation)
+    private async ValueTask<T?> FindAsync<T>(string ns, string? name, CancellationToken cancellation)
         where T : KubernetesObject, IDescribedKind =>
         name is { Length: > 0 }
-        && await objects.ReadAsync(T.Definition, space, name, cancellation) is { IsOK: true } read
+        && await objects.ReadAsync(T.Definition, ns, name, cancellation) is { IsOK: true } read
             ? (T)read.Value : null;
 }

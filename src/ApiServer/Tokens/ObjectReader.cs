@@ -9,9 +9,9 @@ internal sealed class ObjectReader(ObjectStorage storage)
 {
     /// <returns>The object, or the error NotFound.</returns>
     public async ValueTask<ApiResult<KubernetesObject>> ReadAsync(
-        KindDescription kind, string space, string name, CancellationToken cancellation)
+        KindDescription kind, string ns, string name, CancellationToken cancellation)
     {
-        ApiResult<KeyReading> read = await storage.ReadAsync(ObjectKeys.Of(kind, space, name), cancellation);
+        ApiResult<KeyResult> read = await storage.ReadAsync(ObjectKeys.Of(kind, ns, name), cancellation);
         return !read.IsOK ? read.Error
             : read.Value.Stored is { } stored
                 ? new StoredForm(kind).Decode(stored.Value.Span, stored.ModRevision)

@@ -20,8 +20,8 @@ public sealed record ServiceAccountOptions
     public Uri? KeysUrl { get; init; }
 
     /// <summary>Longer requested lifetimes are reduced to this. Zero for no limit.</summary>
-    public TimeSpan LifeMax { get; init; }
+    public TimeSpan LifetimeMax { get; init; }
 
     /// <summary>The tokens of pods last a year, for programs that never reload their token.</summary>
-    public bool ExtendsLife { get; init; } = true;
+    public bool ExtendsLifetime { get; init; } = true;
 }

@@ -8,7 +8,7 @@ internal sealed record TokenClaims
     /// <summary>The claim that has everything below.</summary>
     public const string Name = "kubernetes.io";
 
-    private const string SpaceKey = "namespace";
+    private const string NamespaceKey = "namespace";
     private const string AccountKey = "serviceaccount";
     private const string WarnKey = "warnafter";
 
@@ -31,7 +31,7 @@ internal sealed record TokenClaims
     {
         Dictionary<string, object> all = new()
         {
-            [SpaceKey] = Namespace,
+            [NamespaceKey] = Namespace,
             [AccountKey] = Account.Write(),
         };
         if (Bound is not null)
@@ -56,7 +56,7 @@ internal sealed record TokenClaims
     public static TokenClaims? Read(System.Text.Json.JsonElement claim)
     {
         NamedUid? account = NamedUid.Read(claim, AccountKey);
-        if (account is null || !claim.TryGetProperty(SpaceKey, out System.Text.Json.JsonElement space))
+        if (account is null || !claim.TryGetProperty(NamespaceKey, out System.Text.Json.JsonElement ns))
         {
             return null;
         }
@@ -65,7 +65,7 @@ internal sealed record TokenClaims
         NamedUid? node = NamedUid.Read(claim, "node");
         return new TokenClaims
         {
-            Namespace = space.GetString() ?? "",
+            Namespace = ns.GetString() ?? "",
             Account = account,
             Bound = Reference("Pod", pod)
                 ?? Reference("Secret", NamedUid.Read(claim, "secret"))

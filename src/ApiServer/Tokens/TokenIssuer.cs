@@ -12,14 +12,14 @@ namespace Keelson.ApiServer.Tokens;
 /// </summary>
 internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, TimeProvider time)
 {
-    private const long SecondsUsual = 3600;
+    private const long DefaultSeconds = 3600;
     private const long SecondsMin = 600;
 
     /// <summary>
     /// Clients that never reload their token get one that lasts a year. Pods request it with
     /// <see cref="PodTokens.Seconds"/>.
     /// </summary>
-    private static readonly TimeSpan LongLife = TimeSpan.FromDays(365);
+    private static readonly TimeSpan ExtendedLifetime = TimeSpan.FromDays(365);
 
     private readonly ObjectReader _objects = new(storage);
 
@@ -27,16 +27,16 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
 
     /// <summary>Completes the request with a token.</summary>
     public async ValueTask<ApiResult<KubernetesObject>> IssueAsync(
-        TokenRequest request, string space, string name, CancellationToken cancellation)
+        TokenRequest request, string ns, string name, CancellationToken cancellation)
     {
-        request.Spec.ExpirationSeconds ??= SecondsUsual;
+        request.Spec.ExpirationSeconds ??= DefaultSeconds;
         if (Check(request, name) is { } fault)
         {
             return fault;
         }
 
         ApiResult<KubernetesObject> account =
-            await _objects.ReadAsync(ServiceAccount.Definition, space, name, cancellation);
+            await _objects.ReadAsync(ServiceAccount.Definition, ns, name, cancellation);
         if (!account.IsOK)
         {
             return account.Error;
@@ -44,7 +44,7 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
 
         var claims = new TokenClaims
         {
-            Namespace = space,
+            Namespace = ns,
             Account = new NamedUid(name, account.Value.Metadata.Uid),
         };
         ApiResult<TokenClaims> bound = await BindAsync(claims, request.Spec.BoundObjectRef, cancellation);
@@ -145,9 +145,9 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         DateTimeOffset now = time.GetUtcNow();
         long seconds = Math.Min(
             request.Spec.ExpirationSeconds!.Value,
-            options.LifeMax > TimeSpan.Zero ? (long)options.LifeMax.TotalSeconds : long.MaxValue);
+            options.LifetimeMax > TimeSpan.Zero ? (long)options.LifetimeMax.TotalSeconds : long.MaxValue);
         request.Spec.ExpirationSeconds = seconds;
-        bool isLong = options.ExtendsLife && seconds == PodTokens.Seconds && claims.Bound is not null
+        bool isLong = options.ExtendsLifetime && seconds == PodTokens.Seconds && claims.Bound is not null
             && request.Spec.Audiences.TrueForAll(options.Audiences.Contains);
         claims = isLong ? claims with { WarnAfter = now.ToUnixTimeSeconds() + seconds } : claims;
         request.Metadata.Name = claims.Account.Name;
@@ -156,7 +156,8 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         request.Metadata.CreationTimestamp = now;
         request.Status = new TokenRequestStatus
         {
-            Token = signer.Sign(claims, request.Spec.Audiences, isLong ? LongLife : TimeSpan.FromSeconds(seconds)),
+            Token = signer.Sign(
+                claims, request.Spec.Audiences, isLong ? ExtendedLifetime : TimeSpan.FromSeconds(seconds)),
             ExpirationTimestamp = now.AddSeconds(seconds),
         };
         return request;

@@ -17,7 +17,7 @@ internal sealed class TokenSigner : IDisposable
 
     private const string Algorithm = SecurityAlgorithms.RsaSha256;
 
-    private static readonly byte[] OfSecrets = Encoding.UTF8.GetBytes($"\"{TokenSecrets.Issuer}\"");
+    private static readonly byte[] LegacyIssuer = Encoding.UTF8.GetBytes($"\"{TokenSecrets.Issuer}\"");
 
     private readonly RSA _key;
     private readonly TimeProvider _time;
@@ -49,8 +49,8 @@ internal sealed class TokenSigner : IDisposable
 
     /// <param name="claims">Whose token it is.</param>
     /// <param name="audiences">Who should accept it.</param>
-    /// <param name="life">How long it is valid.</param>
-    public string Sign(TokenClaims claims, IReadOnlyList<string> audiences, TimeSpan life)
+    /// <param name="lifetime">How long it is valid.</param>
+    public string Sign(TokenClaims claims, IReadOnlyList<string> audiences, TimeSpan lifetime)
     {
         DateTime now = _time.GetUtcNow().UtcDateTime;
         return _handler.CreateToken(new SecurityTokenDescriptor
@@ -58,7 +58,7 @@ internal sealed class TokenSigner : IDisposable
             Issuer = Options.Issuers[0],
             IssuedAt = now,
             NotBefore = now,
-            Expires = now + life,
+            Expires = now + lifetime,
             SigningCredentials = new SigningCredentials(_verifying, Algorithm),
             Claims = new Dictionary<string, object>
             {
@@ -99,11 +99,11 @@ internal sealed class TokenSigner : IDisposable
 
     /// <summary>The same for a legacy token from a secret, which has other claims, no audience and no expiry.</summary>
     /// <returns>Claims that are bound to the secret by its name; null if it is no such token of ours.</returns>
-    public async ValueTask<TokenClaims?> VerifyOfSecretAsync(string token)
+    public async ValueTask<TokenClaims?> VerifyLegacyAsync(string token)
     {
         // Most tokens are of other types; skip the signature check for them.
         if (token.Split('.') is not [_, var payload, _] || !Base64Url.IsValid(payload)
-            || Base64Url.DecodeFromChars(payload).AsSpan().IndexOf(OfSecrets) < 0)
+            || Base64Url.DecodeFromChars(payload).AsSpan().IndexOf(LegacyIssuer) < 0)
         {
             return null;
         }
@@ -118,12 +118,12 @@ internal sealed class TokenSigner : IDisposable
             LifetimeValidator = static (notBefore, expires, _, _) => notBefore is null && expires is null,
         });
         return result is { IsValid: true, SecurityToken: JsonWebToken read }
-            && read.TryGetPayloadValue(TokenSecrets.SpaceClaim, out string space)
+            && read.TryGetPayloadValue(TokenSecrets.NamespaceClaim, out string ns)
             && read.TryGetPayloadValue(TokenSecrets.SecretClaim, out string secret)
             && read.TryGetPayloadValue(TokenSecrets.AccountClaim, out string account)
             && read.TryGetPayloadValue(TokenSecrets.UidClaim, out string uid)
-            && read.Subject == ServiceAccountName.Of(space, account)
-            ? new TokenClaims { Namespace = space, Account = new(account, uid), Bound = new() { Name = secret } }
+            && read.Subject == ServiceAccountName.Of(ns, account)
+            ? new TokenClaims { Namespace = ns, Account = new(account, uid), Bound = new() { Name = secret } }
             : null;
     }
 

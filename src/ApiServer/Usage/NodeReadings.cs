@@ -15,10 +15,10 @@ namespace Keelson.ApiServer.Usage;
 internal sealed class NodeReadings(
     Func<Node, CancellationToken, Task<byte[]?>> read, TimeProvider time, ILogger logger) : IDisposable
 {
-    private const int NodesAtOnceMax = 128;
+    private const int ConcurrencyMax = 128;
 
-    private static readonly TimeSpan FreshMax = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CacheTtl = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// A node reports its rates since it was last asked. After a longer time than this it is asked twice, with
@@ -30,7 +30,7 @@ internal sealed class NodeReadings(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Entry> _byNode = new(StringComparer.Ordinal);
-    private readonly SemaphoreSlim _asking = new(NodesAtOnceMax);
+    private readonly SemaphoreSlim _slots = new(ConcurrencyMax);
     private long _swept;
 
     /// <summary>Null if the node does not answer.</summary>
@@ -40,21 +40,21 @@ internal sealed class NodeReadings(
         {
             Sweep();
             Entry? last = _byNode.GetValueOrDefault(node.Metadata.Name);
-            if (last is not null && (!last.Reading.IsCompleted || time.GetElapsedTime(last.Asked) < FreshMax))
+            if (last is not null && (!last.Reading.IsCompleted || time.GetElapsedTime(last.FetchedAt) < CacheTtl))
             {
                 return last.Reading;
             }
 
             TimeSpan? since = last is { Reading.IsCompletedSuccessfully: true, HasAnswered: true }
-                ? time.GetElapsedTime(last.Asked)
+                ? time.GetElapsedTime(last.FetchedAt)
                 : null;
-            var entry = new Entry { Asked = time.GetTimestamp() };
+            var entry = new Entry { FetchedAt = time.GetTimestamp() };
             _byNode[node.Metadata.Name] = entry;
             return entry.Reading = MeasureAsync(node, entry, since < WindowMax ? since : null);
         }
     }
 
-    public void Dispose() => _asking.Dispose();
+    public void Dispose() => _slots.Dispose();
 
     /// <summary>Forgets nodes that nobody asks about any more.</summary>
     private void Sweep()
@@ -67,7 +67,7 @@ internal sealed class NodeReadings(
         _swept = time.GetTimestamp();
         foreach ((string name, Entry entry) in _byNode)
         {
-            if (entry.Reading.IsCompleted && time.GetElapsedTime(entry.Asked) > WindowMax)
+            if (entry.Reading.IsCompleted && time.GetElapsedTime(entry.FetchedAt) > WindowMax)
             {
                 _byNode.Remove(name);
             }
@@ -80,13 +80,13 @@ internal sealed class NodeReadings(
         await Task.Yield();
         try
         {
-            if (window is null && await AskAsync(node) is not null)
+            if (window is null && await FetchAsync(node) is not null)
             {
                 await Task.Delay(FirstWindow, time);
-                (window, entry.Asked) = (FirstWindow, time.GetTimestamp());
+                (window, entry.FetchedAt) = (FirstWindow, time.GetTimestamp());
             }
 
-            byte[]? summary = window is null ? null : await AskAsync(node);
+            byte[]? summary = window is null ? null : await FetchAsync(node);
             entry.HasAnswered = summary is not null;
             return summary is null ? null : NodeReading.Parse(summary, time.GetUtcNow(), window!.Value);
         }
@@ -98,23 +98,23 @@ internal sealed class NodeReadings(
         }
     }
 
-    private async Task<byte[]?> AskAsync(Node node)
+    private async Task<byte[]?> FetchAsync(Node node)
     {
-        await _asking.WaitAsync();
+        await _slots.WaitAsync();
         try
         {
-            using var limit = new CancellationTokenSource(AnswerMax, time);
+            using var limit = new CancellationTokenSource(ResponseTimeout, time);
             return await read(node, limit.Token);
         }
         finally
         {
-            _asking.Release();
+            _slots.Release();
         }
     }
 
     private sealed class Entry
     {
-        public long Asked { get; set; }
+        public long FetchedAt { get; set; }
 
         public bool HasAnswered { get; set; }
 

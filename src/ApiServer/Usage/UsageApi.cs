@@ -16,14 +16,14 @@ namespace Keelson.ApiServer.Usage;
 /// </summary>
 internal sealed class UsageApi(VerbServices services, ServedKinds kinds, NodeReadings readings)
 {
-    private static readonly ServedKind OfPods = new(PodMetrics.Definition, ObjectStrategy.Default);
-    private static readonly ServedKind OfNodes = new(NodeMetrics.Definition, ObjectStrategy.Default);
+    private static readonly ServedKind PodMetricsKind = new(PodMetrics.Definition, ObjectStrategy.Default);
+    private static readonly ServedKind NodeMetricsKind = new(NodeMetrics.Definition, ObjectStrategy.Default);
 
     private readonly ListVerb _lists = new(services.Storage, services.Hub);
     private readonly ObjectReader _objects = new(services.Storage);
 
     public static IEnumerable<ServedResource> Resources =>
-        new[] { OfNodes, OfPods }.Select(
+        new[] { NodeMetricsKind, PodMetricsKind }.Select(
             static one => new ServedResource(one.Description, ["get", "list"], _ => false));
 
     /// <summary>Null if the request is for another resource.</summary>
@@ -36,7 +36,9 @@ internal sealed class UsageApi(VerbServices services, ServedKinds kinds, NodeRea
         }
 
         (ServedKind kind, KindDescription measured) =
-            info.Resource == Node.Definition.Plural ? (OfNodes, Node.Definition) : (OfPods, Pod.Definition);
+            info.Resource == Node.Definition.Plural
+                ? (NodeMetricsKind, Node.Definition)
+                : (PodMetricsKind, Pod.Definition);
         if ((info.Version, info.Resource, info.Subresource) != (kind.Description.Version, measured.Plural, "")
             || !info.IsPathOf(measured))
         {

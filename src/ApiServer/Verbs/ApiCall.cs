@@ -72,9 +72,9 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
         }
 
         ObjectView? view = kind.ViewOf(Info.Subresource);
-        return new WriteRequest(view?.Stored ?? kind, Info.Place, Info.Name)
+        return new WriteRequest(view?.Stored ?? kind, Info.ObjectNamespace, Info.Name)
         {
-            Asked = kind.Description,
+            PathKind = kind.Description,
             Path = new RequestedPath(kind, Info.Subresource),
             View = view,
             // Scale is a view of the whole object, not a part of it.
@@ -91,7 +91,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
             AuthorizeCreation = Info.Verb is "update" or "patch"
                 ? () => Authorize(User, Info with { Verb = "create" }, Cancellation)
                 : null,
-            LeaseTerm = Http.Request.Headers[LeaseTerms.Header].ToString(),
+            LeaseTerm = Http.Request.Headers[LeaseFencing.Header].ToString(),
             Cancellation = Cancellation,
         };
     }

@@ -22,7 +22,7 @@ internal static class ApplyBody
                 json = converted.Written;
             }
 
-            AuditNotes.Of(call.Http)?.NotePatch(json);
+            AuditNotes.Of(call.Http)?.RecordPatch(json);
             string validation = call.Query("fieldValidation");
             List<FieldProblem> problems = [];
             DocumentNode value = DocumentNode.Parse(json, validation == "Ignore" ? null : problems);

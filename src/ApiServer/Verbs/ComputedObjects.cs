@@ -18,7 +18,7 @@ internal sealed class ComputedObjects(IReadOnlyList<KubernetesObject> all) : IOb
 
     public bool HasMore => _next < all.Count;
 
-    public long? Left => null;
+    public long? Remaining => null;
 
     public ValueTask<ApiResult<RangeReply>> ReadNextAsync()
     {

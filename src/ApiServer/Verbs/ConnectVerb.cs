@@ -10,18 +10,18 @@ namespace Keelson.ApiServer.Verbs;
 /// Requests that a node answers: logs, exec, attach and port forwarding of its pods (kubernetes,
 /// pkg/registry/core/pod/strategy.go: LogLocation, and others).
 /// </summary>
-internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, NodeLink nodes) : IResourceVerb
+internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, NodeClient nodes) : IResourceVerb
 {
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
-        if (call.Info.Subresource == "log" && ContainerLogOptions.Check(call) is { } wrong)
+        if (call.Info.Subresource == "log" && ContainerLogOptions.Check(call) is { } invalid)
         {
-            return wrong;
+            return invalid;
         }
 
         string name = call.Info.Name;
         byte[] key = ObjectKeys.Of(kind.Description, call.Info.Namespace, name);
-        ApiResult<KeyReading> read = await storage.ReadAsync(key, call.Cancellation);
+        ApiResult<KeyResult> read = await storage.ReadAsync(key, call.Cancellation);
         if (!read.IsOK)
         {
             return read.Error;
@@ -45,13 +45,13 @@ internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, No
         // The pod was not scheduled, so its log is empty.
         return call.Info.Subresource == "log" && pod.Spec.NodeName.Length == 0
             ? new NoContentAnswer()
-            : await AskNodeAsync(pod, call);
+            : await ForwardToNodeAsync(pod, call);
     }
 
-    private async ValueTask<Answer> AskNodeAsync(Pod pod, ApiCall call)
+    private async ValueTask<Answer> ForwardToNodeAsync(Pod pod, ApiCall call)
     {
         byte[] key = ObjectKeys.Of(Node.Definition, "", pod.Spec.NodeName);
-        ApiResult<KeyReading> read = await storage.ReadAsync(key, call.Cancellation);
+        ApiResult<KeyResult> read = await storage.ReadAsync(key, call.Cancellation);
         if (!read.IsOK)
         {
             return read.Error;
@@ -64,7 +64,7 @@ internal sealed class ConnectVerb(ObjectStorage storage, StoredForm nodeForm, No
         }
 
         var node = (Node)nodeForm.Decode(stored.Value.Span, stored.ModRevision);
-        return await nodes.AskAsync(node, pod, call) ?? NodeLink.Unreachable(pod.Spec.NodeName);
+        return await nodes.ForwardAsync(node, pod, call) ?? NodeClient.Unreachable(pod.Spec.NodeName);
     }
 
     private static string? FaultOf(Pod pod, string subresource, string container) => subresource switch

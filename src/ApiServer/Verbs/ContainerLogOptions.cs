@@ -17,19 +17,19 @@ internal static class ContainerLogOptions
     public static StatusError? Check(ApiCall call)
     {
         List<StatusCause> causes = [];
-        foreach ((string name, int least) in Numbers)
+        foreach ((string name, int min) in Numbers)
         {
             if (call.ReadNumber(name, out long value) is { } fault)
             {
                 return fault;
             }
 
-            if (call.Query(name).Length > 0 && value < least)
+            if (call.Query(name).Length > 0 && value < min)
             {
                 causes.Add(new StatusCause
                 {
                     Reason = "FieldValueInvalid",
-                    Message = $"Invalid value: {value}: must be greater than {(least == 0 ? "or equal to " : "")}0",
+                    Message = $"Invalid value: {value}: must be greater than {(min == 0 ? "or equal to " : "")}0",
                     Field = name,
                 });
             }

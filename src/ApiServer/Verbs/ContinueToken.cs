@@ -17,7 +17,7 @@ internal sealed record ContinueToken(long Revision, string LastKey)
     private const string Version = "meta.k8s.io/v1";
 
     /// <summary>A key with this suffix is the next possible one.</summary>
-    private const char Behind = '\0';
+    private const char NextKeySuffix = '\0';
 
     public string Write()
     {
@@ -29,7 +29,7 @@ internal sealed record ContinueToken(long Revision, string LastKey)
         json.Property("\"rv\":"u8);
         json.Number(Revision);
         json.Property("\"start\":"u8);
-        json.Text(LastKey + Behind);
+        json.Text(LastKey + NextKeySuffix);
         json.EndObject();
         string token = Base64Url.EncodeToString(text.Written);
         text.Release();
@@ -46,12 +46,12 @@ internal sealed record ContinueToken(long Revision, string LastKey)
             string start = root.GetProperty("start").GetString() ?? "";
             long revision = root.GetProperty("rv").GetInt64();
             if (root.GetProperty("v").GetString() != Version || start.Length < 2 || revision == 0
-                || start.TrimEnd(Behind).Split('/').Contains(".."))
+                || start.TrimEnd(NextKeySuffix).Split('/').Contains(".."))
             {
                 throw new FormatException(Fault);
             }
 
-            return new ContinueToken(revision, start.TrimEnd(Behind));
+            return new ContinueToken(revision, start.TrimEnd(NextKeySuffix));
         }
         catch (Exception exception)
             when (exception is FormatException or JsonException or KeyNotFoundException or InvalidOperationException)

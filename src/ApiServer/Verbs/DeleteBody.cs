@@ -21,7 +21,7 @@ internal static class DeleteBody
             DeleteOptions options = body.Value.Length > 0 ? Decode(body.Value.Written) : Read(call);
             if (body.Value.Length > 0)
             {
-                AuditNotes.Of(call.Http)?.NoteRequest(options);
+                AuditNotes.Of(call.Http)?.RecordRequest(options);
             }
 
             return RequestOptions.Check(options) is { } error ? error : options;

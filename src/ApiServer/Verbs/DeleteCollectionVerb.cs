@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Verbs;
 /// </summary>
 internal sealed class DeleteCollectionVerb(ListVerb list, ObjectWriter writer) : IResourceVerb
 {
-    private const int AtOnceMax = 16;
+    private const int ConcurrencyMax = 16;
     private const int NotFoundCode = 404;
 
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
@@ -30,7 +30,7 @@ internal sealed class DeleteCollectionVerb(ListVerb list, ObjectWriter writer) :
             return options.Error;
         }
 
-        Warnings.Add(call.Http, kind.Strategy.WarnOfDeletion(options.Value));
+        Warnings.Add(call.Http, kind.Strategy.WarnOnDelete(options.Value));
         Answer answer = await list.AnswerAsync(call, kind);
         if (answer is not ListAnswer listed)
         {
@@ -46,13 +46,13 @@ internal sealed class DeleteCollectionVerb(ListVerb list, ObjectWriter writer) :
     private async Task<StatusError?> DeleteAsync(
         IReadOnlyList<string> names, DeleteOptions options, WriteRequest request)
     {
-        foreach (string[] some in names.Chunk(AtOnceMax))
+        foreach (string[] some in names.Chunk(ConcurrencyMax))
         {
             StatusError?[] errors =
                 await Task.WhenAll(some.Select(name => DeleteAsync(options, request with { Name = name })));
             if (Array.Find(errors, static error => error is not null) is { } error)
             {
-                return error.AfterAPart;
+                return error.WithoutRetry;
             }
         }
 

@@ -24,7 +24,7 @@ internal sealed class DeleteVerb(ObjectWriter writer) : IResourceVerb
             return options.Error;
         }
 
-        Warnings.Add(call.Http, kind.Strategy.WarnOfDeletion(options.Value));
+        Warnings.Add(call.Http, kind.Strategy.WarnOnDelete(options.Value));
         ApiResult<WriteResult> written = await writer.DeleteAsync(options.Value, request.Value.With(options.Value));
         if (!written.IsOK)
         {

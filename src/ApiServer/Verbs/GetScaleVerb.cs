@@ -11,7 +11,7 @@ internal sealed class GetScaleVerb(ObjectStorage storage) : IResourceVerb
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
         byte[] key = ObjectKeys.Of(kind.Description, call.Info.Namespace, call.Info.Name);
-        ApiResult<KeyReading> read = await storage.ReadAsync(key, call.Cancellation);
+        ApiResult<KeyResult> read = await storage.ReadAsync(key, call.Cancellation);
         if (!read.IsOK)
         {
             return read.Error;
@@ -29,7 +29,7 @@ internal sealed class GetScaleVerb(ObjectStorage storage) : IResourceVerb
             return error;
         }
 
-        ReadOnlyMemory<byte> shown = StoredForm.Encode(ScaleView.Instance.Show(value.Value!));
+        ReadOnlyMemory<byte> shown = StoredForm.Encode(ScaleView.Instance.FromStored(value.Value!));
         return ObjectAnswers.Of(call, new StoredObject(ScaleView.Instance.Shown, shown, stored.ModRevision));
     }
 }

@@ -19,9 +19,9 @@ internal sealed class GetVerb(ObjectStorage storage, EventHub hub) : IResourceVe
             return fault;
         }
 
-        if (await Freshness.WaitAsync(hub, wanted, call.Cancellation) is { } late)
+        if (await Freshness.WaitAsync(hub, wanted, call.Cancellation) is { } timedOut)
         {
-            return late;
+            return timedOut;
         }
 
         var key = KeyBounds.Single(ObjectKeys.Of(kind.Description, call.Info.Namespace, call.Info.Name));

@@ -15,7 +15,7 @@ internal interface IObjectSource
     bool HasMore { get; }
 
     /// <summary>Objects from the beginning of the last piece to the end of the list; null if unknown.</summary>
-    long? Left { get; }
+    long? Remaining { get; }
 
     /// <summary>Reads the next piece; its memory is valid until it is disposed of.</summary>
     ValueTask<ApiResult<RangeReply>> ReadNextAsync();

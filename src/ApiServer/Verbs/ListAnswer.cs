@@ -31,8 +31,8 @@ internal sealed class ListAnswer : Answer
     private readonly List<string>? _names;
     private long _items;
     private string? _lastKey;
-    private long _leftBehind;
-    private bool _hasRest;
+    private long _remaining;
+    private bool _hasMore;
 
     private ListAnswer(ApiCall call, ServedKind kind, ListParameters parameters, IObjectSource source)
     {
@@ -84,7 +84,7 @@ internal sealed class ListAnswer : Answer
                 _content.Clear();
             }
 
-            long unsent = _content.Length + _call.Representation.KeptBytes;
+            long unsent = _content.Length + _call.Representation.BufferedBytes;
             memory.Set(CopiesOfContent * unsent);
             if (memory.IsTooMuch && unsent > PieceBytes)
             {
@@ -101,7 +101,7 @@ internal sealed class ListAnswer : Answer
             }
         }
 
-        _call.Representation.EndList(_content, Facts());
+        _call.Representation.EndList(_content, BuildMetadata());
         if (!http.Response.HasStarted)
         {
             // A list that has become too long for protobuf is JSON.
@@ -158,29 +158,29 @@ internal sealed class ListAnswer : Answer
                 _items++;
             }
 
-            _leftBehind = (_source.Left ?? 0) - index - 1;
+            _remaining = (_source.Remaining ?? 0) - index - 1;
             _lastKey = IsFull ? Encoding.UTF8.GetString(stored.Key.Span) : _lastKey;
         }
 
-        _hasRest = index < piece.Values.Count || _source.HasMore;
+        _hasMore = index < piece.Values.Count || _source.HasMore;
     }
 
     private bool IsWanted(StoredValue stored, in StoredObject value) => _parameters.Selection.IsEmpty
         || _parameters.Selection.Matches(_headers.Read(Encoding.UTF8.GetString(stored.Key.Span), value));
 
-    private ListFacts Facts()
+    private ListMetadata BuildMetadata()
     {
-        if (!IsFull || !_hasRest)
+        if (!IsFull || !_hasMore)
         {
-            return new ListFacts(_source.Revision);
+            return new ListMetadata(_source.Revision);
         }
 
         string prefix = ObjectKeys.PrefixOf(_kind.Description, _call.Info.Namespace);
-        return new ListFacts(_source.Revision)
+        return new ListMetadata(_source.Revision)
         {
             Continue = new ContinueToken(_source.Revision.Value, _lastKey![prefix.Length..]).Write(),
             // With a selector the number of remaining matches is unknown.
-            Remaining = _parameters.Selection.IsEmpty ? _leftBehind : null,
+            Remaining = _parameters.Selection.IsEmpty ? _remaining : null,
         };
     }
 

@@ -17,7 +17,7 @@ internal sealed record ListParameters(Selection Selection)
     public Revision Version { get; private init; }
 
     /// <summary>The result may be stale.</summary>
-    public bool MayBeOld { get; private init; }
+    public bool MayBeStale { get; private init; }
 
     /// <summary>The list must be as of <see cref="Version"/>, not just as new.</summary>
     public bool IsExact { get; private init; }
@@ -70,7 +70,7 @@ internal sealed record ListParameters(Selection Selection)
             {
                 Version = revision,
                 TimeoutSeconds = Math.Max(0, seconds),
-                MayBeOld = version == "0",
+                MayBeStale = version == "0",
                 // A version together with a limit asks for pages of one list (apiserver, etcd3/store.go:
                 // resolveGetListRev).
                 IsExact = match == Exact || (match.Length == 0 && limit > 0 && revision.Value > 0),

@@ -29,9 +29,9 @@ internal sealed class ListVerb(ObjectStorage storage, EventHub hub) : IResourceV
         string prefix = ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace);
         bool isCurrent = parameters is { IsExact: false, Continue: null };
         if (parameters.Version.Value > 0
-            && await Freshness.WaitAsync(hub, parameters.Version, call.Cancellation) is { } late)
+            && await Freshness.WaitAsync(hub, parameters.Version, call.Cancellation) is { } timedOut)
         {
-            return late;
+            return timedOut;
         }
 
         if (isCurrent && parameters.Selection is { IsEmpty: false, HasCustomFields: false }
@@ -85,9 +85,9 @@ internal sealed class ListVerb(ObjectStorage storage, EventHub hub) : IResourceV
         {
             Cancellation = call.Cancellation,
             Turns = call.Turns,
-            MayBeOld = parameters.MayBeOld,
+            MayBeStale = parameters.MayBeStale,
             Revision = parameters.IsExact ? parameters.Version : default,
-            Wanted = parameters.Limit > 0 && parameters.Selection.IsEmpty ? parameters.Limit : long.MaxValue,
+            KeysNeeded = parameters.Limit > 0 && parameters.Selection.IsEmpty ? parameters.Limit : long.MaxValue,
         };
         if (parameters.Continue is { } token)
         {
@@ -105,7 +105,7 @@ internal sealed class ListVerb(ObjectStorage storage, EventHub hub) : IResourceV
         HeaderIndex index = hub.FeedOf(kind).Headers;
         if (index.Root is null)
         {
-            index.Want(hub.Stopping);
+            index.StartBuilding(hub.Stopping);
             return null;
         }
 
@@ -124,7 +124,7 @@ internal sealed class ListVerb(ObjectStorage storage, EventHub hub) : IResourceV
 
         List<ObjectHeader> headers = [];
         root.Collect(prefix, selection, headers);
-        return headers.Count <= Math.Max(ObjectStorage.KeysAtOnceMax, root.Count / FewDivisor)
+        return headers.Count <= Math.Max(ObjectStorage.KeysPerTxnMax, root.Count / FewDivisor)
             ? new HeaderSelection(headers, root.Revision > reached ? root.Revision : reached)
             : null;
     }

@@ -27,7 +27,7 @@ internal static class ObjectAnswers
         if (!written.Value.Deleted)
         {
             ObjectStrategy strategy = written.Value.Stored.Kind.Strategy;
-            Warnings.Add(call.Http, written.Value.Created ? strategy.WarnOfNew(written.Value.Value) : []);
+            Warnings.Add(call.Http, written.Value.Created ? strategy.WarnOnCreate(written.Value.Value) : []);
             Warnings.Add(call.Http, written.Value.SpecChanged ? KindWarnings.Of(written.Value.Value) : []);
             Warnings.Add(call.Http, strategy.Warn(written.Value.Value));
         }

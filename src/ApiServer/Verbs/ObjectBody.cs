@@ -27,8 +27,8 @@ internal static class ObjectBody
                 return value;
             }
 
-            AuditNotes.Of(call.Http)?.NoteRequest(value.Value);
-            return FaultOfPlace(value.Value, call.Info) is { } fault ? fault : value;
+            AuditNotes.Of(call.Http)?.RecordRequest(value.Value);
+            return FaultOfIdentity(value.Value, call.Info) is { } fault ? fault : value;
         }
         finally
         {
@@ -36,9 +36,9 @@ internal static class ObjectBody
         }
     }
 
-    private static StatusError? FaultOfPlace(KubernetesObject value, RequestInfo info) => info.Verb == "update"
-        ? ObjectIdentity.Apply(value.Metadata, info.Place, info.Name)
-        : ObjectIdentity.Apply(value.Metadata, info.Place);
+    private static StatusError? FaultOfIdentity(KubernetesObject value, RequestInfo info) => info.Verb == "update"
+        ? ObjectIdentity.Apply(value.Metadata, info.ObjectNamespace, info.Name)
+        : ObjectIdentity.Apply(value.Metadata, info.ObjectNamespace);
 
     private static ApiResult<KubernetesObject> Decode(ApiCall call, KindDescription kind, ReadOnlySpan<byte> body)
     {

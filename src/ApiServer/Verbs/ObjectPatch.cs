@@ -28,7 +28,7 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
     /// Whether the patch may touch managedFields. A JSON patch can test and copy fields that it does not name, and an
     /// escape can hide a name.
     /// </summary>
-    private bool MayConcernOwners => format == PatchFormat.Json
+    private bool MayTouchOwners => format == PatchFormat.Json
         || patch.Span.IndexOf("managedFields"u8) >= 0 || patch.Span.IndexOf("\\u"u8) >= 0;
 
     /// <summary>Returns the patched object; an <see cref="ObjectChange"/>.</summary>
@@ -36,7 +36,7 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
     {
         // managedFields are often half of an object, and a result without them keeps the stored ones, so try without
         // them first. An error may quote the whole object, so a failed patch is repeated with them.
-        return before.Metadata.ManagedFields is not null && !MayConcernOwners
+        return before.Metadata.ManagedFields is not null && !MayTouchOwners
             && Apply(before, JsonValues.WriteFields) is { IsOK: true } patched
             ? patched
             : Apply(before, ObjectJson.Write);

@@ -37,13 +37,14 @@ internal sealed class PatchVerb(ObjectWriter writer) : IResourceVerb
         {
             if (format == PatchFormat.Apply)
             {
-                ApiResult<AppliedConfiguration> applied = ApplyBody.Read(call, request.Value.Shown, body.Value.Written);
+                ApiResult<AppliedConfiguration> applied =
+                    ApplyBody.Read(call, request.Value.BodyKind, body.Value.Written);
                 return applied.IsOK
                     ? ObjectAnswers.Of(call, await writer.ApplyAsync(applied.Value, request.Value))
                     : applied.Error;
             }
 
-            AuditNotes.Of(call.Http)?.NotePatch(body.Value.Written);
+            AuditNotes.Of(call.Http)?.RecordPatch(body.Value.Written);
             var patch =
                 new ObjectPatch(format, body.Value.WrittenMemory) { Validation = call.Query("fieldValidation") };
             ApiResult<WriteResult> written = await writer.UpdateAsync(patch.Apply, request.Value);

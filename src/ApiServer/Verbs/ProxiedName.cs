@@ -19,7 +19,7 @@ internal sealed record ProxiedName(string Scheme, string Name, string Port)
     };
 
     /// <summary>Null if the port is no valid number.</summary>
-    public int? PortOr(int usual) => Port.Length == 0 ? usual
+    public int? PortOr(int defaultPort) => Port.Length == 0 ? defaultPort
         : ushort.TryParse(Port, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) && port > 0 ? port
         : null;
 

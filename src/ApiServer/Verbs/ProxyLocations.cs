@@ -29,8 +29,9 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         }
 
         ContainerPort[] declared = [.. (pod.Spec.Containers ?? []).SelectMany(static one => one.Ports ?? [])];
-        int usual = declared.Length > 0 ? declared[0].ContainerPortValue : target.Scheme == "https" ? 443 : 80;
-        int? port = target.PortOr(usual) ?? Array.Find(declared, one => one.Name == target.Port)?.ContainerPortValue;
+        int defaultPort = declared.Length > 0 ? declared[0].ContainerPortValue : target.Scheme == "https" ? 443 : 80;
+        int? port = target.PortOr(defaultPort)
+            ?? Array.Find(declared, one => one.Name == target.Port)?.ContainerPortValue;
         return port is null ? Invalid(call) : new IPEndPoint(address, port.Value);
     }
 
@@ -79,7 +80,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         for (int step = 0; step < candidates.Length; step++)
         {
             (EndpointAddress endpoint, int port) = candidates[(first + step) % candidates.Length];
-            if (Allowed(endpoint.Ip) is { } address && await IsOfItsPodAsync(endpoint, call))
+            if (Allowed(endpoint.Ip) is { } address && await IsPodAddressAsync(endpoint, call))
             {
                 return new IPEndPoint(address, port);
             }
@@ -89,7 +90,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
     }
 
     /// <summary>Write access to endpoints must not give access to anything but the pods of their namespace.</summary>
-    private async ValueTask<bool> IsOfItsPodAsync(EndpointAddress endpoint, ApiCall call) =>
+    private async ValueTask<bool> IsPodAddressAsync(EndpointAddress endpoint, ApiCall call) =>
         endpoint.TargetRef is { Name.Length: > 0 } named && named.Namespace == call.Info.Namespace
         && await ReadAsync(Pod.Definition, named.Name, call) is { IsOK: true, Value: Pod pod }
         && (pod.Status.PodIPs ?? []).Exists(one => one.Ip == endpoint.Ip);

@@ -18,7 +18,7 @@ namespace Keelson.ApiServer.Verbs;
 internal sealed class ProxyVerb(
     ObjectReader objects,
     RandomNames random,
-    NodeLink nodes,
+    NodeClient nodes,
     Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect) : IResourceVerb, IDisposable
 {
     private readonly ProxyLocations _locations = new(objects, random);
@@ -35,8 +35,8 @@ internal sealed class ProxyVerb(
     {
         RequestInfo info = call.Info;
         HttpRequest request = call.Http.Request;
-        string space = info.Namespace.Length > 0 ? $"/namespaces/{info.Namespace}" : "";
-        string prefix = $"/api/v1{space}/{info.Resource}/{info.Name}/proxy";
+        string ns = info.Namespace.Length > 0 ? $"/namespaces/{info.Namespace}" : "";
+        string prefix = $"/api/v1{ns}/{info.Resource}/{info.Name}/proxy";
         if (!request.Path.StartsWithSegments(prefix, StringComparison.Ordinal, out PathString rest))
         {
             return StatusErrors.NoSuchPath;
@@ -87,17 +87,17 @@ internal sealed class ProxyVerb(
         // An agent is authenticated by its certificate, so any address is allowed, such as a single-machine cluster's.
         if (port == agentPort)
         {
-            return nodes.AgentOf(node, path) is { } agent ? agent : NodeLink.Unreachable(target.Name);
+            return nodes.AgentOf(node, path) is { } agent ? agent : NodeClient.Unreachable(target.Name);
         }
 
-        return NodeLink.AddressOf(node) is { } address && ProxiedName.IsAllowed(address)
+        return NodeClient.AddressOf(node) is { } address && ProxiedName.IsAllowed(address)
             ? BackendAt(new IPEndPoint(address, port), target, path, call)
             : ProxyLocations.NotAllowed;
     }
 
     /// <summary>As behind upstream's proxy, the server sees the host that the client has named.</summary>
-    private Backend BackendAt(IPEndPoint place, ProxiedName target, string path, ApiCall call) => new(
+    private Backend BackendAt(IPEndPoint endPoint, ProxiedName target, string path, ApiCall call) => new(
         _client,
-        new Uri($"{(target.Scheme.Length > 0 ? target.Scheme : "http")}://{place}{path}"),
+        new Uri($"{(target.Scheme.Length > 0 ? target.Scheme : "http")}://{endPoint}{path}"),
         call.Http.Request.Host.Value);
 }

@@ -71,7 +71,7 @@ internal static class RequestOptions
 
         if (options.IgnoreStoreReadErrorWithClusterBreakingPotential == true)
         {
-            causes.AddRange(ContradictionsOf(options).Select(
+            causes.AddRange(ConflictsOf(options).Select(
                 static other => Invalid(IgnoreReadError, "true", $"cannot be set together with .{other}")));
         }
 
@@ -103,7 +103,7 @@ internal static class RequestOptions
     }
 
     /// <summary>Options that cannot be combined with the deletion of an unreadable object.</summary>
-    private static IEnumerable<string> ContradictionsOf(DeleteOptions options)
+    private static IEnumerable<string> ConflictsOf(DeleteOptions options)
     {
         (string Name, bool IsSet)[] others =
         [
@@ -155,11 +155,11 @@ internal static class RequestOptions
             };
         }
 
-        int place = name.AsSpan().IndexOfAnyInRange('\0', '\x1f');
-        return place < 0 ? null : Invalid(
+        int index = name.AsSpan().IndexOfAnyInRange('\0', '\x1f');
+        return index < 0 ? null : Invalid(
             "fieldManager",
             $"\"{string.Concat(name.Select(static one => one < ' ' ? $"\\x{(int)one:x2}" : $"{one}"))}\"",
-            $"invalid character U+{(int)name[place]:X4} (at position {place})");
+            $"invalid character U+{(int)name[index]:X4} (at position {index})");
     }
 
     private static StatusCause? CheckValidation(ApiCall call)

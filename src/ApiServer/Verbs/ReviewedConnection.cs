@@ -16,7 +16,7 @@ internal sealed class ReviewedConnection(IResourceVerb verb, ISubmissionReview r
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
         HttpRequest request = call.Http.Request;
-        var write = new WriteRequest(kind, call.Info.Place, call.Info.Name)
+        var write = new WriteRequest(kind, call.Info.ObjectNamespace, call.Info.Name)
         {
             User = call.User,
             Warnings = new AnswerWarnings(call.Http),

@@ -13,7 +13,7 @@ internal sealed class ScannedObjects(ObjectPages pages) : IObjectSource
 
     public bool HasMore => pages.HasMore;
 
-    public long? Left => pages.Left;
+    public long? Remaining => pages.Remaining;
 
     public ValueTask<ApiResult<RangeReply>> ReadNextAsync() => pages.ReadNextAsync();
 }

@@ -16,13 +16,13 @@ internal sealed class SelectedObjects(ObjectStorage storage, HeaderSelection cho
 
     public bool HasMore => _next < choice.Headers.Count;
 
-    public long? Left => null;
+    public long? Remaining => null;
 
     public async ValueTask<ApiResult<RangeReply>> ReadNextAsync()
     {
         IEnumerable<string> keys =
-            choice.Headers.Skip(_next).Take(ObjectStorage.KeysAtOnceMax).Select(header => header.Key);
-        _next += ObjectStorage.KeysAtOnceMax;
+            choice.Headers.Skip(_next).Take(ObjectStorage.KeysPerTxnMax).Select(header => header.Key);
+        _next += ObjectStorage.KeysPerTxnMax;
         ApiResult<IReadOnlyList<StoredValue>> read = await storage.ReadAsync(keys, choice.Revision, cancellation);
         return read.IsOK ? new RangeReply(default, read.Value, HasMore, read.Value.Count) : read.Error;
     }

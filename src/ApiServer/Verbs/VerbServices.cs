@@ -13,7 +13,7 @@ internal sealed record VerbServices(ObjectStorage Storage, EventHub Hub, ObjectW
 
     public required ISubmissionReview Review { get; init; }
 
-    public required NodeLink Nodes { get; init; }
+    public required NodeClient Nodes { get; init; }
 
     public required ProxyVerb Proxy { get; init; }
 }

@@ -39,10 +39,10 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
 
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
-        bool isOnePlace = call.Info.Namespace.Length > 0 || !source.Kind.Description.IsNamespaced;
-        string? exact = Selection.Name is { } name && isOnePlace ? source.Prefix + name : null;
+        bool isSingleScope = call.Info.Namespace.Length > 0 || !source.Kind.Description.IsNamespaced;
+        string? exact = Selection.Name is { } name && isSingleScope ? source.Prefix + name : null;
         var watcher = new WatchSignal(source.Prefix, exact);
-        source.Feed.Log.Enter(watcher);
+        source.Feed.Log.Register(watcher);
         try
         {
             await using CancellationTokenRegistration ending = cancellation.Register(watcher.Wake);
@@ -64,7 +64,7 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         }
         finally
         {
-            source.Feed.Log.Leave(watcher);
+            source.Feed.Log.Unregister(watcher);
             _frames.Release();
         }
     }
@@ -194,24 +194,24 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         return next;
     }
 
-    private void Write(StoreEvent happened)
+    private void Write(StoreEvent storeEvent)
     {
-        bool wasWanted = happened.HadObject;
-        bool isWanted = !happened.IsDelete;
+        bool wasWanted = storeEvent.HadObject;
+        bool isWanted = !storeEvent.IsDelete;
         if (!Selection.IsEmpty)
         {
-            source.ReadHeaders(happened);
-            wasWanted = happened.PreviousHeader is { } previous && Selection.Matches(previous);
-            isWanted = happened.Header is { } header && Selection.Matches(header);
+            source.ReadHeaders(storeEvent);
+            wasWanted = storeEvent.PreviousHeader is { } previous && Selection.Matches(previous);
+            isWanted = storeEvent.Header is { } header && Selection.Matches(header);
         }
 
         if (isWanted)
         {
-            Representation.WriteEvent(_frames, wasWanted ? "MODIFIED" : "ADDED", happened.ObjectOf(source.Kind));
+            Representation.WriteEvent(_frames, wasWanted ? "MODIFIED" : "ADDED", storeEvent.ObjectOf(source.Kind));
         }
         else if (wasWanted)
         {
-            Representation.WriteEvent(_frames, "DELETED", happened.PreviousOf(source.Kind));
+            Representation.WriteEvent(_frames, "DELETED", storeEvent.PreviousOf(source.Kind));
         }
     }
 

@@ -14,14 +14,14 @@ internal sealed class WatchSource(
     ObjectStorage storage, EventHub hub, ServedKind kind, ApiCall call, Selection selection)
 {
     /// <summary>Limit of concurrent reads of the store's history, which are expensive.</summary>
-    private const int BehindMax = 32;
+    private const int HistoryReadsMax = 32;
 
     /// <summary>
     /// Progress notifications are needed because no event may come to show that the watch has caught up.
     /// </summary>
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
 
-    private static readonly SemaphoreSlim Behind = new(BehindMax);
+    private static readonly SemaphoreSlim HistoryReads = new(HistoryReadsMax);
 
     private readonly List<StoreEvent> _events = [];
 
@@ -61,7 +61,7 @@ internal sealed class WatchSource(
         {
             Position = position;
         }
-        else if (await ReadBehindAsync() is { } error)
+        else if (await ReadHistoryAsync() is { } error)
         {
             return error;
         }
@@ -71,15 +71,15 @@ internal sealed class WatchSource(
     }
 
     /// <summary>Makes sure that an event has the headers that the selectors need.</summary>
-    public void ReadHeaders(StoreEvent happened)
+    public void ReadHeaders(StoreEvent storeEvent)
     {
         if (_ownHeaders is null)
         {
-            Feed.Headers.ReadHeaders(happened);
+            Feed.Headers.ReadHeaders(storeEvent);
             return;
         }
 
-        happened.ReadHeaders(kind, _ownHeaders);
+        storeEvent.ReadHeaders(kind, _ownHeaders);
     }
 
     /// <summary>The hub never waits for a decryption key, so the watches that need one wait here.</summary>
@@ -87,12 +87,12 @@ internal sealed class WatchSource(
     {
         for (int index = 0; index < _events.Count; index++)
         {
-            StoreEvent happened = _events[index];
-            if ((happened.IsEncrypted || happened.WasEncrypted)
-                && happened.KeyText.StartsWith(Prefix, StringComparison.Ordinal))
+            StoreEvent storeEvent = _events[index];
+            if ((storeEvent.IsEncrypted || storeEvent.WasEncrypted)
+                && storeEvent.KeyText.StartsWith(Prefix, StringComparison.Ordinal))
             {
                 ApiResult<StoreEvent> plain =
-                    await happened.DecryptAsync(storage.Transformer!, !selection.IsEmpty, call.Cancellation);
+                    await storeEvent.DecryptAsync(storage.Transformer!, !selection.IsEmpty, call.Cancellation);
                 if (!plain.IsOK)
                 {
                     return plain.Error;
@@ -110,9 +110,9 @@ internal sealed class WatchSource(
     {
         WatchEvent[] changes =
         [
-            .. from happened in _events
-               where happened.KeyText.StartsWith(Prefix, StringComparison.Ordinal)
-               select happened.IsDelete || !selection.IsEmpty ? happened.Change : happened.Change with
+            .. from storeEvent in _events
+               where storeEvent.KeyText.StartsWith(Prefix, StringComparison.Ordinal)
+               select storeEvent.IsDelete || !selection.IsEmpty ? storeEvent.Change : storeEvent.Change with
                {
                    Previous = null,
                },
@@ -139,9 +139,9 @@ internal sealed class WatchSource(
     }
 
     /// <summary>Reads a piece of the store's history, or finds that nothing happened until the log begins.</summary>
-    private async ValueTask<StatusError?> ReadBehindAsync()
+    private async ValueTask<StatusError?> ReadHistoryAsync()
     {
-        await Behind.WaitAsync(call.Cancellation);
+        await HistoryReads.WaitAsync(call.Cancellation);
         try
         {
             byte[] prefix = System.Text.Encoding.UTF8.GetBytes(Feed.Log.Prefix);
@@ -162,7 +162,7 @@ internal sealed class WatchSource(
                     _events.AddRange(
                         batch.Events.Select(change => new StoreEvent(change).DecryptNow(storage.Transformer)));
                     Position = _events[^1].Revision;
-                    return _events.Exists(happened => happened.IsBlind)
+                    return _events.Exists(storeEvent => storeEvent.LacksPrevious)
                         ? StatusErrors.Expired($"too old resource version: {Position.Value}")
                         : null;
                 }
@@ -181,7 +181,7 @@ internal sealed class WatchSource(
         }
         finally
         {
-            Behind.Release();
+            HistoryReads.Release();
         }
     }
 }

@@ -23,9 +23,9 @@ internal sealed class WatchVerb(ObjectStorage storage, EventHub hub) : IResource
         // A watch may begin at a future version. But initial events must be as new as the version that the client has
         // seen elsewhere.
         if (parameters.Value is { SendsInitialEvents: true, Version.Value: > 0 }
-            && await Freshness.WaitAsync(hub, parameters.Value.Version, call.Cancellation) is { } late)
+            && await Freshness.WaitAsync(hub, parameters.Value.Version, call.Cancellation) is { } timedOut)
         {
-            return late;
+            return timedOut;
         }
 
         long seconds = parameters.Value.TimeoutSeconds > 0

@@ -17,7 +17,7 @@ internal sealed class WriteVerb(Func<KubernetesObject, WriteRequest, ValueTask<A
             return request.Error;
         }
 
-        ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, request.Value.Shown);
+        ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, request.Value.BodyKind);
         return body.IsOK
             ? ObjectAnswers.Of(call, await write(body.Value, request.Value))
             : body.Error;

@@ -8,42 +8,42 @@ namespace Keelson.ApiServer.Webhooks;
 internal sealed class CircuitBreaker
 {
     /// <summary>This many timeouts in a row open it.</summary>
-    public const int LateMax = 3;
+    public const int TimeoutsMax = 3;
 
-    private static readonly TimeSpan TrialPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TrialInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private int _late;
+    private int _timeouts;
     private int _waiting;
-    private long _lastBegun;
+    private long _lastStarted;
 
-    public bool IsOpen => Volatile.Read(ref _late) >= LateMax;
+    public bool IsOpen => Volatile.Read(ref _timeouts) >= TimeoutsMax;
 
     /// <summary>If it is true, <see cref="End"/> must follow.</summary>
     public bool TryBegin(TimeProvider time)
     {
         lock (_lock)
         {
-            if (IsOpen && _waiting > 0 && time.GetElapsedTime(_lastBegun) < TrialPause)
+            if (IsOpen && _waiting > 0 && time.GetElapsedTime(_lastStarted) < TrialInterval)
             {
                 return false;
             }
 
             _waiting++;
-            _lastBegun = time.GetTimestamp();
+            _lastStarted = time.GetTimestamp();
             return true;
         }
     }
 
-    /// <param name="isLate">Null if the call says nothing about the webhook: the client went away early.</param>
+    /// <param name="isTimeout">Null if the call says nothing about the webhook: the client went away early.</param>
     /// <returns>Whether this call has opened or closed it.</returns>
-    public bool End(bool? isLate)
+    public bool End(bool? isTimeout)
     {
         lock (_lock)
         {
             bool wasOpen = IsOpen;
             _waiting--;
-            _late = isLate is null ? _late : isLate.Value ? Math.Min(_late + 1, LateMax) : 0;
+            _timeouts = isTimeout is null ? _timeouts : isTimeout.Value ? Math.Min(_timeouts + 1, TimeoutsMax) : 0;
             return IsOpen != wasOpen;
         }
     }

@@ -13,8 +13,8 @@ namespace Keelson.ApiServer.Webhooks;
 /// </summary>
 internal sealed class RepairExemption(ObjectReader objects)
 {
-    private const string SystemSpace = "kube-system";
-    private const string Accounts = $"system:serviceaccount:{SystemSpace}:";
+    private const string SystemNamespace = "kube-system";
+    private const string Accounts = $"system:serviceaccount:{SystemNamespace}:";
 
     private static readonly HashSet<string> Components =
     [
@@ -34,19 +34,20 @@ internal sealed class RepairExemption(ObjectReader objects)
         }
 
         KindDescription kind = submission.Path.Kind.Description;
-        string space = submission.Write.Namespace;
-        bool isHome = space == SystemSpace || space == service?.Namespace;
+        string ns = submission.Write.Namespace;
+        bool isExemptNamespace = ns == SystemNamespace || ns == service?.Namespace;
         return (kind.Group, kind.Plural, submission.Path.Subresource, submission.Operation) switch
         {
-            ("coordination.k8s.io", "leases", "", _) => space is "kube-node-lease" or SystemSpace,
+            ("coordination.k8s.io", "leases", "", _) => ns is "kube-node-lease" or SystemNamespace,
             ("", "nodes", "status", _) => true,
             // Taints of nodes that have gone or come back.
             ("", "nodes", "", "UPDATE") => !isNode,
-            ("", "pods", "", "CREATE") => space == SystemSpace || (isHome && await ServesAsync(submission, service!)),
-            ("", "pods", "", "DELETE") or ("", "pods", "binding" or "status", _) => isHome,
-            ("", "serviceaccounts", "token", _) or ("", "endpoints", "", _) => isHome,
-            ("discovery.k8s.io", "endpointslices", "", _) => isHome,
-            ("apps", "replicasets" or "controllerrevisions", "", _) or ("apps", _, "status", _) => isHome,
+            ("", "pods", "", "CREATE") =>
+                ns == SystemNamespace || (isExemptNamespace && await ServesAsync(submission, service!)),
+            ("", "pods", "", "DELETE") or ("", "pods", "binding" or "status", _) => isExemptNamespace,
+            ("", "serviceaccounts", "token", _) or ("", "endpoints", "", _) => isExemptNamespace,
+            ("discovery.k8s.io", "endpointslices", "", _) => isExemptNamespace,
+            ("apps", "replicasets" or "controllerrevisions", "", _) or ("apps", _, "status", _) => isExemptNamespace,
             _ => false,
         };
     }

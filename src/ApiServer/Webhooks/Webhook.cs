@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Webhooks;
 /// <param name="spec">The fields that both kinds of webhooks have.</param>
 internal sealed class Webhook(KubernetesObject configuration, ValidatingWebhook spec)
 {
-    private const int UsualSeconds = 10;
+    private const int DefaultSeconds = 10;
 
     private readonly Lazy<AdmissionExpression[]> _conditions = new(() =>
     [
@@ -32,11 +32,11 @@ internal sealed class Webhook(KubernetesObject configuration, ValidatingWebhook 
     public bool FailsOpen => spec.FailurePolicy == "Ignore";
 
     /// <summary>False only for configurations that were written as v1beta1, by another server.</summary>
-    public bool KnowsDryRun => spec.SideEffects is "None" or "NoneOnDryRun";
+    public bool SupportsDryRun => spec.SideEffects is "None" or "NoneOnDryRun";
 
-    public TimeSpan Timeout => TimeSpan.FromSeconds(spec.TimeoutSeconds ?? UsualSeconds);
+    public TimeSpan Timeout => TimeSpan.FromSeconds(spec.TimeoutSeconds ?? DefaultSeconds);
 
-    public bool SpeaksBeta { get; } =
+    public bool UsesBeta { get; } =
         spec.AdmissionReviewVersions?.Find(static version => version is "v1" or "v1beta1") == "v1beta1";
 
     public RequestFilter Filter { get; } = RequestFilter.Of(spec);

@@ -34,7 +34,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
             KubernetesObject left = attempt.Value.Clone();
             refusal = await own.MutateAsync(attempt);
             submission.Value = attempt.Value;
-            rounds.Note(hook: null, hasChanged: !left.DeepEquals(attempt.Value));
+            rounds.Record(hook: null, hasChanged: !left.DeepEquals(attempt.Value));
         }
 
         rounds.Number = 1;
@@ -44,10 +44,10 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
     /// <summary>Calls all webhooks concurrently. If several refuse, the first in their order is reported.</summary>
     public async ValueTask<StatusError?> ValidateAsync(Inspection inspection)
     {
-        List<(Webhook Hook, ShownRequest Shown)>? wanted = null;
+        List<(Webhook Hook, VersionedRequest Shown)>? wanted = null;
         foreach (Webhook hook in Validating.All)
         {
-            (ShownRequest? shown, StatusError? error) = await SelectAsync(hook, inspection);
+            (VersionedRequest? shown, StatusError? error) = await SelectAsync(hook, inspection);
             if (error is not null)
             {
                 return error;
@@ -60,17 +60,17 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
         }
 
         return wanted is null ? null
-            : (await Task.WhenAll(wanted.ConvertAll(one => calls.AskAsync(one.Hook, one.Shown, round: 0))))
+            : (await Task.WhenAll(wanted.ConvertAll(one => calls.InvokeAsync(one.Hook, one.Shown, round: 0))))
                 .Select(static verdict => verdict.Denial).FirstOrDefault(static denial => denial is not null);
     }
 
     private static async ValueTask<StatusError?> ApplyAsync(
-        byte[] patch, Webhook hook, ShownRequest shown, Inspection inspection, Rounds rounds)
+        byte[] patch, Webhook hook, VersionedRequest shown, Inspection inspection, Rounds rounds)
     {
         ApiResult<ApiDocument> changed = WebhookPatch.Apply(patch, shown, hook);
         bool hasChanged = changed.IsOK && !changed.Value.DeepEquals(shown.Value);
-        rounds.Note(hook, hasChanged);
-        return hasChanged ? await inspection.TakeAsync(changed.Value!, shown.Form) : changed.Error;
+        rounds.Record(hook, hasChanged);
+        return hasChanged ? await inspection.SetValueAsync(changed.Value!, shown.Form) : changed.Error;
     }
 
     private async ValueTask<StatusError?> MutateAsync(Submission submission, Rounds rounds)
@@ -78,15 +78,15 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
         var inspection = new Inspection(submission, services);
         foreach (Webhook hook in rounds.Hooks)
         {
-            (ShownRequest? shown, StatusError? error) =
+            (VersionedRequest? shown, StatusError? error) =
                 rounds.IsDue(hook) ? await SelectAsync(hook, inspection) : default;
             if (shown is not null)
             {
-                WebhookVerdict verdict = await calls.AskAsync(hook, shown, rounds.Number);
+                WebhookVerdict verdict = await calls.InvokeAsync(hook, shown, rounds.Number);
                 error = verdict.Patch is { } patch
                     ? await ApplyAsync(patch, hook, shown, inspection, rounds)
                     : verdict.Denial;
-                rounds.Note(hook, hasChanged: false);
+                rounds.Record(hook, hasChanged: false);
             }
 
             if (error is not null)
@@ -99,7 +99,8 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
     }
 
     /// <summary>Both results are null if the webhook is not to be called.</summary>
-    private async ValueTask<(ShownRequest? Shown, StatusError? Error)> SelectAsync(Webhook hook, Inspection inspection)
+    private async ValueTask<(VersionedRequest? Shown, StatusError? Error)> SelectAsync(
+        Webhook hook, Inspection inspection)
     {
         (ServedKind? form, StatusError? error) = await inspection.MatchAsync(hook.Filter);
         if (form is null)
@@ -107,7 +108,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
             return (null, error);
         }
 
-        ApiResult<ShownRequest> shown = await inspection.ShowAsync(form);
+        ApiResult<VersionedRequest> shown = await inspection.ToVersionAsync(form);
         if (!shown.IsOK || hook.Conditions.Length == 0)
         {
             return (shown.Value, shown.Error);
@@ -123,7 +124,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
     private sealed class Rounds(Webhook[] hooks)
     {
         /// <summary>Of those that may be called again: whether the object has changed since their last call.</summary>
-        private Dictionary<Webhook, bool>? _isBehind;
+        private Dictionary<Webhook, bool>? _needsReinvocation;
 
         public Webhook[] Hooks => hooks;
 
@@ -131,21 +132,21 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
 
         public bool HasChanged { get; private set; }
 
-        public bool IsDue(Webhook hook) => Number == 0 || _isBehind?.GetValueOrDefault(hook) == true;
+        public bool IsDue(Webhook hook) => Number == 0 || _needsReinvocation?.GetValueOrDefault(hook) == true;
 
         /// <param name="hook">Null for the server's own plugins.</param>
         /// <param name="hasChanged">It has changed the object.</param>
-        public void Note(Webhook? hook, bool hasChanged)
+        public void Record(Webhook? hook, bool hasChanged)
         {
             HasChanged |= hasChanged;
             if (hasChanged)
             {
-                _isBehind = _isBehind?.ToDictionary(static one => one.Key, static _ => true);
+                _needsReinvocation = _needsReinvocation?.ToDictionary(static one => one.Key, static _ => true);
             }
 
             if (hook is { IsReinvoked: true })
             {
-                (_isBehind ??= [])[hook] = false;
+                (_needsReinvocation ??= [])[hook] = false;
             }
         }
     }

@@ -13,10 +13,10 @@ internal sealed class WebhookCalls(
     /// <summary>
     /// A call that ends unanswered after this time counts as timed out, even if the client gave up first.
     /// </summary>
-    private static readonly TimeSpan Long = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SlowThreshold = TimeSpan.FromSeconds(5);
 
     /// <summary>How long an exempt write waits for a webhook that has stopped answering.</summary>
-    private static readonly TimeSpan Short = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ExemptTimeout = TimeSpan.FromSeconds(1);
 
     private readonly RepairExemption _exemption = new(new ObjectReader(services.Storage));
 
@@ -27,16 +27,16 @@ internal sealed class WebhookCalls(
     /// <param name="hook">It wants the request.</param>
     /// <param name="shown">In the webhook's form.</param>
     /// <param name="round">1 for a reinvocation.</param>
-    public Task<WebhookVerdict> AskAsync(Webhook hook, ShownRequest shown, int round)
+    public Task<WebhookVerdict> InvokeAsync(Webhook hook, VersionedRequest shown, int round)
     {
         Submission submission = shown.Submission;
-        if (submission.Write.IsDryRun && !hook.KnowsDryRun)
+        if (submission.Write.IsDryRun && !hook.SupportsDryRun)
         {
             StatusError denial = StatusErrors.BadRequest($"admission webhook \"{hook.Name}\" does not support dry run");
             return Task.FromResult(new WebhookVerdict { Denial = denial });
         }
 
-        string version = hook.SpeaksBeta ? WebhookVerdict.Beta : WebhookVerdict.Stable;
+        string version = hook.UsesBeta ? WebhookVerdict.Beta : WebhookVerdict.Stable;
         if (submission.Notes.Calls.GetValueOrDefault((hook, round)) is Call earlier
             && earlier.Review.AsSpan().SequenceEqual(shown.WriteReview(version, earlier.Uid)))
         {
@@ -80,22 +80,23 @@ internal sealed class WebhookCalls(
 
     private async Task<WebhookVerdict> CallAsync(Webhook hook, Submission submission, string uid, byte[] review)
     {
-        bool isHurried = hook.Breaker.IsOpen && await _exemption.CoversAsync(submission, hook.Address.Service);
+        bool failsFast = hook.Breaker.IsOpen && await _exemption.CoversAsync(submission, hook.Address.Service);
         if (!hook.Breaker.TryBegin(services.Time))
         {
             services.Series.Count(AdmissionMetric.NotCalled, hook.Name, hook.Type);
             return WebhookVerdict.Failed(
-                $"failed to call webhook: its last {CircuitBreaker.LateMax} calls had no answer in time, and another "
-                + "is waiting for one");
+                $"failed to call webhook: its last {CircuitBreaker.TimeoutsMax} calls had no answer in time, and "
+                + "another is waiting for one");
         }
 
         (long start, CancellationToken cancellation) = (services.Time.GetTimestamp(), submission.Write.Cancellation);
         WebhookReply reply = await caller.PostAsync(
-            hook.Address, review, isHurried ? Short : hook.Timeout, WebhookCaller.AnswerBytesMax, cancellation);
-        bool isLate = reply.IsLate || (reply is { Body: null, Code: 0 } && services.Time.GetElapsedTime(start) >= Long);
-        if (hook.Breaker.End(!isLate && cancellation.IsCancellationRequested ? null : isLate))
+            hook.Address, review, failsFast ? ExemptTimeout : hook.Timeout, WebhookCaller.AnswerBytesMax, cancellation);
+        bool isTimeout = reply.IsTimeout
+            || (reply is { Body: null, Code: 0 } && services.Time.GetElapsedTime(start) >= SlowThreshold);
+        if (hook.Breaker.End(!isTimeout && cancellation.IsCancellationRequested ? null : isTimeout))
         {
-            events.TellOfCircuit(hook, isOpen: isLate);
+            events.ReportCircuit(hook, isOpen: isTimeout);
         }
 
         return WebhookVerdict.Of(reply, hook, uid);
@@ -104,7 +105,7 @@ internal sealed class WebhookCalls(
     /// <summary>Null if the request goes on.</summary>
     private async ValueTask<StatusError?> FailAsync(Webhook hook, Submission submission, string failure)
     {
-        events.TellOfFailure(hook, failure);
+        events.ReportFailure(hook, failure);
         if (hook.FailsOpen)
         {
             services.Series.Count(AdmissionMetric.FailedOpen, hook.Name, hook.Type);
@@ -114,7 +115,7 @@ internal sealed class WebhookCalls(
         if (await _exemption.CoversAsync(submission, hook.Address.Service))
         {
             services.Series.Count(AdmissionMetric.Exempted, hook.Name, hook.Type);
-            events.TellOfExemption(hook, submission);
+            events.ReportExemption(hook, submission);
             return null;
         }
 

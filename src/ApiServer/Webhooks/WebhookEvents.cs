@@ -18,26 +18,26 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
     private const int WaitingMax = 100;
     private const int RememberedMax = 1000;
     private const int MessageLengthMax = 1000;
-    private const string Space = "default";
+    private const string EventNamespace = "default";
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
 
     private readonly Channel<Event> _waiting = Channel.CreateBounded<Event>(WaitingMax);
-    private readonly Dictionary<(string Configuration, string Name, string Reason), long> _told = [];
+    private readonly Dictionary<(string Configuration, string Name, string Reason), long> _reportedAt = [];
     private readonly Lock _lock = new();
 
-    public void TellOfFailure(Webhook hook, string failure) => Tell(hook, "WebhookFailed", failure);
+    public void ReportFailure(Webhook hook, string failure) => Report(hook, "WebhookFailed", failure);
 
-    public void TellOfCircuit(Webhook hook, bool isOpen) => Tell(
+    public void ReportCircuit(Webhook hook, bool isOpen) => Report(
         hook,
         isOpen ? "WebhookCircuitOpened" : "WebhookCircuitClosed",
         isOpen ? "no answers in time; one request a second is sent, the others fail at once" : "no longer late");
 
-    public void TellOfExemption(Webhook hook, Submission submission)
+    public void ReportExemption(Webhook hook, Submission submission)
     {
         string resource = $"{submission.Path.Kind.Description.Plural}/{submission.Path.Subresource}".TrimEnd('/');
         string name = $"{submission.Write.Namespace}/{submission.Name}".TrimStart('/');
-        Tell(
+        Report(
             hook,
             "WebhookBypassed",
             $"{submission.Operation} of {resource} \"{name}\" by {submission.Write.User.Name} went on without it, "
@@ -46,7 +46,7 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
 
     public async Task RunAsync(ObjectWriter writer, CancellationToken stop)
     {
-        var request = new WriteRequest(services.Kinds.Current.Find(Event.Definition), Space, "")
+        var request = new WriteRequest(services.Kinds.Current.Find(Event.Definition), EventNamespace, "")
         {
             User = UserInfo.Server,
             Cancellation = stop,
@@ -65,29 +65,29 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
         }
     }
 
-    private bool IsNews(Webhook hook, string reason)
+    private bool ShouldReport(Webhook hook, string reason)
     {
         (string, string, string) key = (hook.Configuration.Metadata.Uid, hook.Name, reason);
         lock (_lock)
         {
-            if (_told.TryGetValue(key, out long last) && services.Time.GetElapsedTime(last) < Pause)
+            if (_reportedAt.TryGetValue(key, out long last) && services.Time.GetElapsedTime(last) < ReportInterval)
             {
                 return false;
             }
 
-            if (_told.Count >= RememberedMax)
+            if (_reportedAt.Count >= RememberedMax)
             {
-                _told.Clear();
+                _reportedAt.Clear();
             }
 
-            _told[key] = services.Time.GetTimestamp();
+            _reportedAt[key] = services.Time.GetTimestamp();
             return true;
         }
     }
 
-    private void Tell(Webhook hook, string reason, string what)
+    private void Report(Webhook hook, string reason, string what)
     {
-        if (!IsNews(hook, reason))
+        if (!ShouldReport(hook, reason))
         {
             return;
         }
@@ -98,7 +98,7 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
         KubernetesObject about = hook.Configuration;
         _waiting.Writer.TryWrite(new Event
         {
-            Metadata = new() { Name = names.Begin($"{about.Metadata.Name}.") },
+            Metadata = new() { Name = names.Generate($"{about.Metadata.Name}.") },
             InvolvedObject = new ObjectReference
             {
                 ApiVersion = about.Kind.ApiVersion,

@@ -11,7 +11,7 @@ internal static class WebhookPatch
     /// <summary>As for the patches of clients.</summary>
     private const int OperationsMax = 10_000;
 
-    public static ApiResult<ApiDocument> Apply(byte[] patch, ShownRequest shown, Webhook hook)
+    public static ApiResult<ApiDocument> Apply(byte[] patch, VersionedRequest shown, Webhook hook)
     {
         StatusError Refuse(string what) => InternalErrors.Of($"admission webhook \"{hook.Name}\" {what}");
         if (shown.Value is not { Kind: var kind })
@@ -52,7 +52,7 @@ internal static class WebhookPatch
     }
 
     /// <summary>A webhook must not rename the object: the client was authorized for the original name.</summary>
-    private static bool IsRenamed(ShownRequest shown, ApiDocument changed) =>
+    private static bool IsRenamed(VersionedRequest shown, ApiDocument changed) =>
         shown.Submission.Write.Name.Length > 0
         && (shown.Value, changed) is (KubernetesObject old, KubernetesObject next)
         && old.Metadata.Name != next.Metadata.Name;

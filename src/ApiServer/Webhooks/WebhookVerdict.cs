@@ -81,7 +81,7 @@ internal sealed record WebhookVerdict
         {
             DocumentNode operations = DocumentNode.Parse(patch);
             return operations.IsNull || JsonPatch.Read(operations).Count == 0 ? new()
-                : hook.SpeaksBeta || response.PatchType == "JSONPatch" ? new() { Patch = patch }
+                : hook.UsesBeta || response.PatchType == "JSONPatch" ? new() { Patch = patch }
                 : Failed($"unsupported patch type {GoStrings.Quote(response.PatchType!)}");
         }
         catch (Exception exception) when (exception is ObjectFormatException or PatchException)
@@ -92,7 +92,7 @@ internal sealed record WebhookVerdict
 
     private static string? FaultOf(AdmissionResponse? response, TypeMeta type, Webhook hook, string uid) =>
         response is null ? "webhook response was absent"
-        : hook.SpeaksBeta ? null
+        : hook.UsesBeta ? null
         : response.Uid != uid ? $"expected response.uid=\"{uid}\", got {GoStrings.Quote(response.Uid)}"
         : type is not { ApiVersion: Stable, Kind: "AdmissionReview" }
             ? $"expected webhook response of {Stable}, Kind=AdmissionReview, got "

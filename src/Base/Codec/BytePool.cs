@@ -36,7 +36,7 @@ public static class BytePool
         if (IsChecking && array.Length > 0)
         {
             Invariant.Require(MemoryMarshal.Read<ulong>(array) != ReturnedMark);
-            Spoil(array);
+            PoisonMemory(array);
             MemoryMarshal.Write(array, ReturnedMark);
         }
 
@@ -44,7 +44,7 @@ public static class BytePool
     }
 
     /// <summary>For other pools: overwrites memory that was returned to them, if buffers are checked.</summary>
-    public static void Spoil(Span<byte> returned)
+    public static void PoisonMemory(Span<byte> returned)
     {
         if (IsChecking)
         {

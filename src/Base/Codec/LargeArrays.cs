@@ -31,7 +31,7 @@ internal static class LargeArrays
 
     public static void Return(byte[] array)
     {
-        BytePool.Spoil(array);
+        BytePool.PoisonMemory(array);
         int size = BitOperations.Log2((uint)array.Length);
         if (BitOperations.IsPow2(array.Length) && Kept[size].Count < KeptMax)
         {

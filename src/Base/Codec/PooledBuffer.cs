@@ -20,7 +20,7 @@ public class PooledBuffer : IBufferWriter<byte>
     private const int PooledBytesMax = 1 << 20;
 
     private byte[] _bytes = [];
-    private int _room;
+    private int _capacity;
     private int _bytesMax;
 
     /// <summary>Bytes written so far.</summary>
@@ -43,7 +43,7 @@ public class PooledBuffer : IBufferWriter<byte>
     {
         Invariant.Require(bytesMax > 0 && Length <= bytesMax);
         _bytesMax = bytesMax;
-        _room = Math.Min(_bytes.Length, bytesMax);
+        _capacity = Math.Min(_bytes.Length, bytesMax);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -51,7 +51,7 @@ public class PooledBuffer : IBufferWriter<byte>
     {
         Length = 0;
         _bytesMax = 0;
-        _room = _bytes.Length;
+        _capacity = _bytes.Length;
         IsOverflown = false;
     }
 
@@ -92,7 +92,7 @@ public class PooledBuffer : IBufferWriter<byte>
     private void Grow(int sizeHint)
     {
         long wanted = (long)Length + Math.Max(sizeHint, 1);
-        if (wanted > _room)
+        if (wanted > _capacity)
         {
             GrowTo(wanted, sizeHint);
         }
@@ -127,14 +127,14 @@ public class PooledBuffer : IBufferWriter<byte>
             Replace(scratch);
         }
 
-        _room = _bytes.Length;
+        _capacity = _bytes.Length;
     }
 
     private void Enlarge(long wanted, long bytesMax)
     {
         long doubled = Math.Min(2L * _bytes.Length, bytesMax);
         Replace((int)Math.Max(Math.Max(wanted, doubled), FirstBytes));
-        _room = (int)Math.Min(_bytes.Length, bytesMax);
+        _capacity = (int)Math.Min(_bytes.Length, bytesMax);
     }
 
     /// <summary>Moves what is written into other memory.</summary>

@@ -51,7 +51,7 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
             Expr.Literal literal => literal.Value.Type,
             Expr.Identifier identifier => Undeclared(node, identifier.Name),
             Expr.Message message => Undeclared(node, message.Name),
-            Expr.Selection { IsTest: true } test => CheckTest(test),
+            Expr.Selection { IsTest: true } test => CheckPresenceTest(test),
             Expr.Selection selection => CheckField(node, selection.Field.Value),
             Expr.Call call => CheckCall(call),
             Expr.ListLiteral list => CelType.ListOf(CheckItems(list, list.Optional, 1)[0]),
@@ -96,7 +96,7 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
         return CelType.Error;
     }
 
-    private CelType CheckTest(Expr.Selection test)
+    private CelType CheckPresenceTest(Expr.Selection test)
     {
         CheckField(test, test.Field.Value);
         return CelType.Bool;
@@ -156,7 +156,7 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
         Overload[] overloads = library.Find(call.Function);
         return overloads.Length == 0 ? Undeclared(call, call.Function)
             : call.Function is "_&&_" or "_||_" ? CheckLogical(call, overloads)
-            : Choose(call, overloads);
+            : ResolveOverload(call, overloads);
     }
 
     private CelType CheckLogical(Expr.Call call, Overload[] overloads)
@@ -171,7 +171,7 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
         return result;
     }
 
-    private CelType Choose(Expr.Call call, Overload[] overloads)
+    private CelType ResolveOverload(Expr.Call call, Overload[] overloads)
     {
         CelType[] operands = [.. call.Parts.Select(static part => part.Type)];
         List<Overload> fitting = [];

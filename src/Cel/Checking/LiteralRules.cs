@@ -73,21 +73,21 @@ internal static class LiteralRules
     private static void CheckFormat(Expr call, string format, Expr[] arguments, SourceFaults faults)
     {
         int used = 0;
-        Expr place = call;
+        Expr culprit = call;
         CelValue result = StringFormat.Expand(format, arguments.Length, (clause, index) =>
         {
             used++;
-            if (Unfit(clause.Letter, arguments[index]) is not { } unfit)
+            if (FindMismatch(clause.Letter, arguments[index]) is not { } mismatch)
             {
                 return CelString.Empty;
             }
 
-            place = unfit;
-            return StringFormat.Refusal(clause.Letter, unfit.Type);
+            culprit = mismatch;
+            return StringFormat.TypeError(clause.Letter, mismatch.Type);
         });
         if (result is CelError error)
         {
-            faults.Add(place.Offset, error.Message);
+            faults.Add(culprit.Offset, error.Message);
         }
         else if (used < arguments.Length)
         {
@@ -96,9 +96,9 @@ internal static class LiteralRules
         }
     }
 
-    private static Expr? Unfit(char clause, Expr argument) =>
+    private static Expr? FindMismatch(char clause, Expr argument) =>
         argument.Type.Kind != CelKind.Dyn && !StringFormat.Takes(clause, argument.Type.Kind) ? argument
         : argument is Expr.ListLiteral or Expr.MapLiteral
-            ? argument.Parts.Select(part => Unfit(clause, part)).FirstOrDefault(static part => part is not null)
+            ? argument.Parts.Select(part => FindMismatch(clause, part)).FirstOrDefault(static part => part is not null)
             : null;
 }

@@ -11,7 +11,7 @@ internal sealed class Unifier
     private const int TypeSizeMax = 1000;
     private const int StepsMax = 2_000_000;
 
-    private readonly Dictionary<CelType, CelType> _meanings = [];
+    private readonly Dictionary<CelType, CelType> _substitutions = [];
 
     /// <summary>Earlier bindings of type parameters, to undo an attempt that fails.</summary>
     private readonly Stack<(CelType Parameter, CelType? Meaning)> _changes = [];
@@ -45,10 +45,10 @@ internal sealed class Unifier
         bool fits = AllFit(first, second);
         while (!fits && _changes.TryPop(out (CelType Parameter, CelType? Meaning) change))
         {
-            _meanings.Remove(change.Parameter);
+            _substitutions.Remove(change.Parameter);
             if (change.Meaning is not null)
             {
-                _meanings[change.Parameter] = change.Meaning;
+                _substitutions[change.Parameter] = change.Meaning;
             }
         }
 
@@ -63,13 +63,13 @@ internal sealed class Unifier
     {
         Step();
         return !type.IsGeneric ? type
-            : _meanings.TryGetValue(type, out CelType? meaning) ? Resolve(meaning, isFinal)
+            : _substitutions.TryGetValue(type, out CelType? substitute) ? Resolve(substitute, isFinal)
             : type.Kind == CelKind.Parameter ? (isFinal ? CelType.Dyn : type)
             : Bounded(type.With([.. type.Parameters.Select(parameter => Resolve(parameter, isFinal))]));
     }
 
     private static CompilationStoppedException TooComplex() =>
-        new(SourceFaults.Nowhere, "the types in the expression are too complex to check");
+        new(SourceFaults.NoOffset, "the types in the expression are too complex to check");
 
     private static bool IsAsGeneral(CelType first, CelType second) =>
         first.Kind is CelKind.Dyn or CelKind.Parameter
@@ -104,9 +104,9 @@ internal sealed class Unifier
         Step();
         if (second.Kind == CelKind.Parameter)
         {
-            bool hadMeaning = _meanings.ContainsKey(second);
+            bool wasBound = _substitutions.ContainsKey(second);
             bool isAssigned = Assign(second, first);
-            if (isAssigned || hadMeaning)
+            if (isAssigned || wasBound)
             {
                 return isAssigned;
             }
@@ -122,33 +122,33 @@ internal sealed class Unifier
 
     private bool Assign(CelType parameter, CelType type)
     {
-        CelType? meaning = _meanings.GetValueOrDefault(parameter);
-        if (parameter == type || meaning?.IsSameAs(type) == true)
+        CelType? substitute = _substitutions.GetValueOrDefault(parameter);
+        if (parameter == type || substitute?.IsSameAs(type) == true)
         {
             return true;
         }
 
-        if (meaning is not null && !Fits(type, meaning))
+        if (substitute is not null && !Fits(type, substitute))
         {
             return false;
         }
 
-        CelType wider = meaning is null ? type : MostGeneral(type, meaning);
+        CelType wider = substitute is null ? type : MostGeneral(type, substitute);
         if (Occurs(parameter, wider))
         {
-            return meaning is not null;
+            return substitute is not null;
         }
 
-        _changes.Push((parameter, _meanings.GetValueOrDefault(parameter)));
-        _meanings[parameter] = wider;
+        _changes.Push((parameter, _substitutions.GetValueOrDefault(parameter)));
+        _substitutions[parameter] = wider;
         return true;
     }
 
     private bool Occurs(CelType parameter, CelType within)
     {
         Step();
-        return within.IsGeneric && (parameter == within || (_meanings.TryGetValue(within, out CelType? meaning)
-            ? Occurs(parameter, meaning)
+        return within.IsGeneric && (parameter == within || (_substitutions.TryGetValue(within, out CelType? substitute)
+            ? Occurs(parameter, substitute)
             : within.Parameters.Any(part => Occurs(parameter, part))));
     }
 }

@@ -30,7 +30,7 @@ internal static class KubernetesPrices
 
     public static readonly Price Split = Of(
         static x => (x[0].Size * (2 * PerCharacter),
-            new Estimate(0, x is [_, _, { Literal: { } most }] ? unchecked((ulong)most) : x[0].Size.Max)),
+            new Estimate(0, x is [_, _, { Literal: { } limit }] ? unchecked((ulong)limit) : x[0].Size.Max)),
         TwoPasses);
 
     public static readonly Price Join = Of(EstimateJoin, static (x, meter) => Pass(2 * SizeJoined(x, meter)));

@@ -81,8 +81,8 @@ internal static class Prices
 
     public static Estimate Shorter(OperandSizes[] operands)
     {
-        ulong most = Math.Min(operands[0].Size.Max, operands[1].Size.Max);
-        return new Estimate(Math.Min(most, 1), most) * PerCharacter;
+        ulong max = Math.Min(operands[0].Size.Max, operands[1].Size.Max);
+        return new Estimate(Math.Min(max, 1), max) * PerCharacter;
     }
 
     private static Estimate Exactly(ulong size) => new(size, size);

@@ -4,7 +4,7 @@ namespace Keelson.Cel.Evaluation;
 internal sealed class CelBindings
 {
     private readonly Dictionary<string, CelValue> _values = new(StringComparer.Ordinal);
-    private Dictionary<string, Func<CelValue>>? _later;
+    private Dictionary<string, Func<CelValue>>? _lazy;
 
     public CelBindings Set(string name, CelValue value)
     {
@@ -16,12 +16,12 @@ internal sealed class CelBindings
     public CelBindings Set(string name, Func<CelValue> make)
     {
         _values.Remove(name);
-        (_later ??= new Dictionary<string, Func<CelValue>>(StringComparer.Ordinal))[name] = make;
+        (_lazy ??= new Dictionary<string, Func<CelValue>>(StringComparer.Ordinal))[name] = make;
         return this;
     }
 
     public CelValue Find(string name) =>
         _values.TryGetValue(name, out CelValue? value) ? value
-        : _later?.GetValueOrDefault(name) is { } make ? _values[name] = make()
+        : _lazy?.GetValueOrDefault(name) is { } make ? _values[name] = make()
         : new CelError($"no such attribute(s): {name}");
 }

@@ -22,7 +22,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
     {
         CelValue value = Resolve(node);
         if (node.Constant is null && IsPath(node) && node is not Expr.Selection { IsTest: true }
-            && !BeginsWithChoice(node))
+            && !StartsWithConditional(node))
         {
             meter.Charge(1);
         }
@@ -35,7 +35,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
 
     private static bool IsPath(Expr node) => node is Expr.Identifier || IsStep(node);
 
-    private static bool BeginsWithChoice(Expr path)
+    private static bool StartsWithConditional(Expr path)
     {
         while (IsStep(path))
         {
@@ -276,7 +276,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
         {
             foreach (CelValue key in map.Keys)
             {
-                if (!Turn(loop, key, hasTwo ? map.Find(key) ?? CelNull.Instance : null))
+                if (!RunIteration(loop, key, hasTwo ? map.Find(key) ?? CelNull.Instance : null))
                 {
                     return;
                 }
@@ -285,14 +285,14 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
 
         for (int index = 0; range is CelList list && index < list.Count; index++)
         {
-            if (!(hasTwo ? Turn(loop, new CelInt(index), list[index]) : Turn(loop, list[index], null)))
+            if (!(hasTwo ? RunIteration(loop, new CelInt(index), list[index]) : RunIteration(loop, list[index], null)))
             {
                 return;
             }
         }
     }
 
-    private bool Turn(Expr.Comprehension loop, CelValue first, CelValue? second)
+    private bool RunIteration(Expr.Comprehension loop, CelValue first, CelValue? second)
     {
         if (Evaluate(loop.Condition) == CelBool.False)
         {

@@ -19,7 +19,7 @@ internal sealed class Library
     [
         .. Operators.All(), .. Conversions.All(), .. TimeFunctions.All(), .. OptionalFunctions.All(),
         .. ListFunctions.All(), .. StringFunctions.All(), .. RegexFunctions.All(), .. CelUrl.Functions(),
-        .. CelQuantity.Functions(), .. CelAddress.Functions(), .. CelRange.Functions(), .. CelFormat.Functions(),
+        .. CelQuantity.Functions(), .. CelAddress.Functions(), .. CelCidr.Functions(), .. CelFormat.Functions(),
         .. CelSemver.Functions(), .. AuthorizerFunctions.All(),
     ]);
 
@@ -28,7 +28,7 @@ internal sealed class Library
 
     private static readonly Dictionary<string, CelType> Types = OrderedTypes
         .Concat([CelType.AnyList, CelType.AnyMap, CelType.AnyOptional, CelType.Null, CelType.Type])
-        .Concat([CelAddress.AddressType, CelRange.RangeType])
+        .Concat([CelAddress.AddressType, CelCidr.CidrType])
         .ToDictionary(static type => type.Name);
 
     private readonly Dictionary<string, Overload[]> _overloads;

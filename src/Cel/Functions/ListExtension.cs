@@ -96,7 +96,7 @@ internal static class ListExtension
     {
         if (x[0] is not CelList list || x[^1] is not CelList keys)
         {
-            return Lacks(x.Count == 1 ? "sort" : "@sortByAssociatedKeys", x[0]);
+            return Unsupported(x.Count == 1 ? "sort" : "@sortByAssociatedKeys", x[0]);
         }
 
         x.Meter.Work(keys.Items.Sum(static key => 4 + key.Size / 32) * (1 + BitOperations.Log2((uint)keys.Count)));

@@ -64,7 +64,7 @@ internal static class Operators
             (CelDuration a, CelTimestamp b) => b.Add(a.Nanoseconds),
             (CelTimestamp a, CelDuration b) => a.Add(b.Nanoseconds),
             (CelList or CelBytes, _) => CelError.NoOverload,
-            _ => Unfit("_+_", left),
+            _ => Mismatch("_+_", left),
         };
     }
 
@@ -89,17 +89,17 @@ internal static class Operators
             return ValueOrder.Compare(x[0], x[1]) is { } order ? CelBool.Of(holds(order))
                 : x[0] is CelDouble { Value: double.NaN } || (IsNumber(x[0]) && IsNumber(x[1]))
                     ? new CelError("NaN values cannot be ordered")
-                : ValueOrder.IsOrdered(x[0]) ? CelError.NoOverload : Lacks(function, x[0]);
+                : ValueOrder.IsOrdered(x[0]) ? CelError.NoOverload : Unsupported(function, x[0]);
         }
     }
 
     private static bool IsNumber(CelValue value) => value is CelInt or CelUint or CelDouble;
 
-    private static CelError Unfit(string function, CelValue left) =>
-        IsNumber(left) ? CelError.NoOverload : Lacks(function, left);
+    private static CelError Mismatch(string function, CelValue left) =>
+        IsNumber(left) ? CelError.NoOverload : Unsupported(function, left);
 
     private static CelValue Size(Operands x) =>
-        x[0] is CelString or CelBytes or CelList or CelMap ? new CelInt(x[0].Size) : Lacks("size", x[0]);
+        x[0] is CelString or CelBytes or CelList or CelMap ? new CelInt(x[0].Size) : Unsupported("size", x[0]);
 
     private static CelValue In(Operands x)
     {
@@ -118,7 +118,7 @@ internal static class Operators
         CelDouble number => new CelDouble(-number.Value),
         CelDuration duration => CelDuration.Checked(-(Int128)duration.Nanoseconds),
         CelBool => CelError.NoOverload,
-        var other => Lacks("-_", other),
+        var other => Unsupported("-_", other),
     };
 
     private static CelValue Add(Operands x) => Add(x[0], x[1], x.Meter);
@@ -131,7 +131,7 @@ internal static class Operators
         (CelDuration a, CelDuration b) => CelDuration.Checked((Int128)a.Nanoseconds - b.Nanoseconds),
         (CelTimestamp a, CelDuration b) => a.Add(-(Int128)b.Nanoseconds),
         (CelTimestamp a, CelTimestamp b) => CelDuration.Checked(a.Nanoseconds - b.Nanoseconds),
-        _ => Unfit("_-_", x[0]),
+        _ => Mismatch("_-_", x[0]),
     };
 
     private static CelValue Multiply(Operands x) => (x[0], x[1]) switch
@@ -139,7 +139,7 @@ internal static class Operators
         (CelInt a, CelInt b) => CelInt.Checked((Int128)a.Value * b.Value),
         (CelUint a, CelUint b) => CelUint.Checked(Int128.CreateSaturating((UInt128)a.Value * b.Value)),
         (CelDouble a, CelDouble b) => new CelDouble(a.Value * b.Value),
-        _ => Unfit("_*_", x[0]),
+        _ => Mismatch("_*_", x[0]),
     };
 
     private static CelValue Divide(Operands x) => (x[0], x[1]) switch
@@ -148,7 +148,7 @@ internal static class Operators
         (CelInt a, CelInt b) => CelInt.Checked((Int128)a.Value / b.Value),
         (CelUint a, CelUint b) => new CelUint(a.Value / b.Value),
         (CelDouble a, CelDouble b) => new CelDouble(a.Value / b.Value),
-        _ => Unfit("_/_", x[0]),
+        _ => Mismatch("_/_", x[0]),
     };
 
     private static CelValue Remainder(Operands x) => (x[0], x[1]) switch
@@ -158,7 +158,7 @@ internal static class Operators
         (CelInt a, CelInt b) => new CelInt(a.Value % b.Value),
         (CelUint a, CelUint b) => new CelUint(a.Value % b.Value),
         (CelInt or CelUint, _) => CelError.NoOverload,
-        _ => Lacks("_%_", x[0]),
+        _ => Unsupported("_%_", x[0]),
     };
 
     /// <summary>Only macros can call it, and they do so with their accumulator.</summary>

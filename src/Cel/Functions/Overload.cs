@@ -51,7 +51,7 @@ internal sealed record Overload(string Function, bool IsMember, CelType[] Signat
     }
 
     /// <summary>The error for an operator that the type of its first operand does not support at all.</summary>
-    public static CelError Lacks(string function, CelValue operand) =>
+    public static CelError Unsupported(string function, CelValue operand) =>
         operand is CelString or CelDuration or CelTimestamp
         ? CelError.NoOverload
         : new CelError($"no such overload: {function}");

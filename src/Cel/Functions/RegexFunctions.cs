@@ -34,7 +34,7 @@ internal static class RegexFunctions
     {
         if (x.Values is not [CelString text, CelString])
         {
-            return x.Prepared is null ? Lacks("matches", x[0]) : CelError.NoOverload;
+            return x.Prepared is null ? Unsupported("matches", x[0]) : CelError.NoOverload;
         }
 
         if (PatternOf(x, out string fault) is not { } pattern)
@@ -44,7 +44,7 @@ internal static class RegexFunctions
 
         long steps = StepsLeft(x.Meter);
         bool isMatch = pattern.IsMatch(text.Value, ref steps);
-        Settle(x.Meter, steps);
+        ChargeSteps(x.Meter, steps);
         return CelBool.Of(isMatch);
     }
 
@@ -57,7 +57,7 @@ internal static class RegexFunctions
     private static CelValue FindAll(Operands x) => FindAll(x, x.Count == 3 ? x.Int(2) : -1);
 
     /// <summary>An empty match right behind another match does not count.</summary>
-    private static CelValue FindAll(Operands x, long most)
+    private static CelValue FindAll(Operands x, long limit)
     {
         if (PatternOf(x, out string fault) is not { } pattern)
         {
@@ -66,11 +66,11 @@ internal static class RegexFunctions
 
         string text = x.Text(0);
         List<CelValue> matches = [];
-        for (int offset = 0, lastEnd = -1; offset <= text.Length && matches.Count != most;)
+        for (int offset = 0, lastEnd = -1; offset <= text.Length && matches.Count != limit;)
         {
             long steps = StepsLeft(x.Meter);
             Range? found = pattern.Find(text, offset, ref steps);
-            Settle(x.Meter, steps);
+            ChargeSteps(x.Meter, steps);
             if (found is not { End.Value: var end } match)
             {
                 break;
@@ -91,6 +91,6 @@ internal static class RegexFunctions
 
     private static long StepsLeft(Meter meter) => meter.WorkLeft * StepsPerUnit;
 
-    private static void Settle(Meter meter, long stepsLeft) =>
+    private static void ChargeSteps(Meter meter, long stepsLeft) =>
         meter.Work(meter.WorkLeft - (stepsLeft < 0 ? -1 : stepsLeft / StepsPerUnit));
 }

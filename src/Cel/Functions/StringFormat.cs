@@ -69,7 +69,7 @@ internal static class StringFormat
         _ => kind is CelKind.Int or CelKind.Uint,
     };
 
-    public static CelError Refusal(char clause, CelType type) => new(clause switch
+    public static CelError TypeError(char clause, CelType type) => new(clause switch
     {
         's' => "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, "
             + "and timestamps",
@@ -111,12 +111,12 @@ internal static class StringFormat
 
     private static CelValue Write(Clause clause, CelValue value, Meter meter) => (clause.Letter, value) switch
     {
-        _ when !Takes(clause.Letter, value.Type.Kind) => Refusal(clause.Letter, value.Type),
+        _ when !Takes(clause.Letter, value.Type.Kind) => TypeError(clause.Letter, value.Type),
         ('s', CelList or CelMap) => WritePart(value, meter),
         ('s' or 'd', _) => Conversions.ToText(value),
         ('f' or 'e', CelDouble or CelString { Value: "NaN" or "Infinity" or "-Infinity" }) =>
             new CelString(WriteNumber(clause, (value as CelDouble ?? (CelDouble)Conversions.ToDouble(value)).Value)),
-        ('f' or 'e', _) => Refusal(clause.Letter, value.Type),
+        ('f' or 'e', _) => TypeError(clause.Letter, value.Type),
         (_, CelBool flag) => new CelString(flag.Value ? "1" : "0"),
         (_, CelInt number) => WriteDigits(clause.Letter, number.Value),
         (_, CelUint number) => WriteDigits(clause.Letter, number.Value),

@@ -112,10 +112,10 @@ internal static class StringFunctions
     /// <summary>
     /// The positions of a separator, up to the limit; an empty one matches before and after each code point.
     /// </summary>
-    private static IEnumerable<int> Places(string text, string separator, long most, Meter meter)
+    private static IEnumerable<int> OffsetsOf(string text, string separator, long limit, Meter meter)
     {
         int offset = 0;
-        for (long count = 0; count != most && (offset = Search(text, separator, offset, meter)) >= 0; count++)
+        for (long count = 0; count != limit && (offset = Search(text, separator, offset, meter)) >= 0; count++)
         {
             yield return offset;
             offset += separator.Length > 0
@@ -129,11 +129,11 @@ internal static class StringFunctions
         (string text, string old, string next) = (x.Text(0), x.Text(1), x.Text(2));
         var result = new StringBuilder();
         int done = 0;
-        foreach (int place in Places(text, old, x.Count == 4 ? x.Int(3) : -1, x.Meter))
+        foreach (int match in OffsetsOf(text, old, x.Count == 4 ? x.Int(3) : -1, x.Meter))
         {
             x.Meter.AllocateText(2L * next.Length);
-            result.Append(text, done, place - done).Append(next);
-            done = place + old.Length;
+            result.Append(text, done, match - done).Append(next);
+            done = match + old.Length;
         }
 
         return new CelString(result.Append(text, done, text.Length - done).ToString());
@@ -141,26 +141,26 @@ internal static class StringFunctions
 
     private static CelList.Built Split(Operands x)
     {
-        (string text, string separator, long most) = (x.Text(0), x.Text(1), x.Count == 3 ? x.Int(2) : -1);
+        (string text, string separator, long limit) = (x.Text(0), x.Text(1), x.Count == 3 ? x.Int(2) : -1);
         List<CelValue> parts = [];
-        if (most == 0 || text.Length + separator.Length == 0)
+        if (limit == 0 || text.Length + separator.Length == 0)
         {
             return new CelList.Built(parts);
         }
 
         int done = 0;
-        foreach (int place in Places(text, separator, -1, x.Meter))
+        foreach (int match in OffsetsOf(text, separator, -1, x.Meter))
         {
-            if (parts.Count + 1 == most || place == text.Length)
+            if (parts.Count + 1 == limit || match == text.Length)
             {
                 break;
             }
 
-            if (place + separator.Length > 0)
+            if (match + separator.Length > 0)
             {
                 x.Meter.AllocateValues(1);
-                parts.Add(new CelString(text[done..place]));
-                done = place + separator.Length;
+                parts.Add(new CelString(text[done..match]));
+                done = match + separator.Length;
             }
         }
 

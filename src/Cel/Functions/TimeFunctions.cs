@@ -23,13 +23,13 @@ internal static class TimeFunctions
         .. Part("getMinutes", static (_, clock) => clock.Minute),
         .. Part("getSeconds", static (_, clock) => clock.Second),
         .. Part("getMilliseconds", static (_, clock) => clock.Millisecond),
-        Whole("getHours", 3600 * CelDuration.Second),
-        Whole("getMinutes", 60 * CelDuration.Second),
-        Whole("getSeconds", CelDuration.Second),
-        Whole("getMilliseconds", CelDuration.Second / 1000),
+        DurationIn("getHours", 3600 * CelDuration.Second),
+        DurationIn("getMinutes", 60 * CelDuration.Second),
+        DurationIn("getSeconds", CelDuration.Second),
+        DurationIn("getMilliseconds", CelDuration.Second / 1000),
     ];
 
-    private static Overload Whole(string function, long unit) =>
+    private static Overload DurationIn(string function, long unit) =>
         Member(function, [T.Duration, T.Int], x => new CelInt(x.As<CelDuration>(0).Nanoseconds / unit));
 
     private static Overload[] Part(string function, Func<long, DateTime, long> part)
@@ -62,7 +62,7 @@ internal static class TimeFunctions
         {
             return Number(hours) is { } whole && Number(minutes) is { } rest
                 ? new CelInt((whole * 60L + (zone[0] == '-' ? -(long)rest : rest)) * 60)
-                : NoNumber(Number(hours) is null ? hours : minutes);
+                : NotANumber(Number(hours) is null ? hours : minutes);
         }
 
         meter.Work(ZoneWork);
@@ -72,7 +72,7 @@ internal static class TimeFunctions
             : new CelError($"unknown time zone {zone}");
     }
 
-    private static CelError NoNumber(string text) =>
+    private static CelError NotANumber(string text) =>
         new($"strconv.Atoi: parsing {GoStrings.Quote(text)}: invalid syntax");
 
     private static int? Number(string text) =>

@@ -93,8 +93,8 @@ internal sealed partial class Parser
         List<bool> optional = [];
         int height = 0;
         ExpectExpression(closer, orMark: true);
-        bool goesOn = !Take(",");
-        while (goesOn && (Next.BeginsExpression || Next.Is("?")))
+        bool hasMore = !Take(",");
+        while (hasMore && (Next.BeginsExpression || Next.Is("?")))
         {
             bool isOptional = Take("?");
             if (isMap)
@@ -109,8 +109,8 @@ internal sealed partial class Parser
             parts.Add(ReadExpression());
             optional.Add(isOptional);
             height = Math.Max(height, _height);
-            goesOn = Take(",");
-            if (!goesOn && !Next.Is(closer))
+            hasMore = Take(",");
+            if (!hasMore && !Next.Is(closer))
             {
                 throw Unexpected($"{{'{closer}', ','}}", Ahead(1).Is(closer) || Ahead(1).Is(","));
             }

@@ -55,7 +55,7 @@ internal sealed partial class Parser
             : throw parser.Unexpected("<EOF>", parser.Ahead(1).Kind == TokenKind.End);
     }
 
-    private static CompilationStoppedException Limit(string message) => new(SourceFaults.Nowhere, message);
+    private static CompilationStoppedException Limit(string message) => new(SourceFaults.NoOffset, message);
 
     /// <summary>A tree of the least height, so that a long chain of || or &amp;&amp; needs little stack.</summary>
     private static Expr Balance(string function, ReadOnlySpan<Expr> terms, ReadOnlySpan<int> offsets)

@@ -6,7 +6,7 @@ namespace Keelson.Cel.Syntax;
 internal sealed class SourceFaults(string source)
 {
     /// <summary>The offset of a mistake that has no place.</summary>
-    public const int Nowhere = -1;
+    public const int NoOffset = -1;
 
     private const int ShownMax = 100;
     private const int LineBytesMax = 16384;
@@ -24,16 +24,16 @@ internal sealed class SourceFaults(string source)
     }
 
     public IEnumerable<string> Each() =>
-        _faults.OrderBy(static fault => fault.Offset).Select(fault => Show(fault.Offset, fault.Message))
+        _faults.OrderBy(static fault => fault.Offset).Select(fault => Format(fault.Offset, fault.Message))
             .Concat(Count > ShownMax ? [$"{Count - ShownMax} more errors were truncated"] : []);
 
     private static char Mark(Rune above, char narrow, char wide) => above.IsAscii ? narrow : wide;
 
-    private string Show(int offset, string message)
+    private string Format(int offset, string message)
     {
-        if (offset == Nowhere || source.Length == 0)
+        if (offset == NoOffset || source.Length == 0)
         {
-            return $"ERROR: <input>:{(offset == Nowhere ? -1 : 1)}:0: {message}";
+            return $"ERROR: <input>:{(offset == NoOffset ? -1 : 1)}:0: {message}";
         }
 
         ReadOnlySpan<char> before = source.AsSpan(0, offset);

@@ -21,7 +21,7 @@ internal sealed class CelDouble(double value) : CelValue
     }
 
     /// <summary>With as many digits as needed and no exponent.</summary>
-    public static string WriteOut(double number)
+    public static string FormatFixed(double number)
     {
         (string digits, int exponent) = DigitsOf(number);
         return (double.IsNegative(number) ? "-" : "") + (exponent < 0 ? $"0.{new string('0', -exponent - 1)}{digits}"
@@ -40,7 +40,7 @@ internal sealed class CelDouble(double value) : CelValue
         }
 
         (string digits, int exponent) = DigitsOf(value);
-        return exponent is >= -4 and < 6 ? WriteOut(value) : string.Create(
+        return exponent is >= -4 and < 6 ? FormatFixed(value) : string.Create(
             CultureInfo.InvariantCulture,
             $"{(value < 0 ? "-" : "")}{(digits.Length > 1 ? digits.Insert(1, ".") : digits)}e{exponent:+00;-00}");
     }

@@ -31,7 +31,7 @@ internal sealed class CelDuration(long nanoseconds) : CelValue
         other is CelDuration duration && duration.Nanoseconds == nanoseconds;
 
     public override string ToString() =>
-        CelDouble.WriteOut(nanoseconds / Second + (double)(nanoseconds % Second) / Second) + "s";
+        CelDouble.FormatFixed(nanoseconds / Second + (double)(nanoseconds % Second) / Second) + "s";
 
     private static Int128? TakePart(ref ReadOnlySpan<char> text)
     {

@@ -13,7 +13,7 @@ internal sealed class KeyEquality : IEqualityComparer<CelValue>
     public int GetHashCode(CelValue obj) => obj switch
     {
         CelString or CelInt or CelUint or CelBytes or CelDuration => Hash(obj.ToString()),
-        CelDouble number => Hash(double.IsFinite(number.Value) ? CelDouble.WriteOut(number.Value + 0.0) : ""),
+        CelDouble number => Hash(double.IsFinite(number.Value) ? CelDouble.FormatFixed(number.Value + 0.0) : ""),
         CelTimestamp time => Hash(time.Nanoseconds.ToString(CultureInfo.InvariantCulture)),
         _ => obj.GetHashCode(),
     };

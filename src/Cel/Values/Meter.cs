@@ -15,7 +15,7 @@ internal sealed class Meter(long costMax, long workMax)
     private const long HeavyUnits = 2 << 20;
 
     /// <summary>Evaluations that allocate much run one at a time, or their memory would add up without bound.</summary>
-    private static readonly Lock Heavy = new();
+    private static readonly Lock HeavyLock = new();
 
     /// <summary>The part of the work that was memory allocation.</summary>
     public long Allocated { get; private set; }
@@ -65,7 +65,7 @@ internal sealed class Meter(long costMax, long workMax)
     {
         if (Allocated > HeavyUnits)
         {
-            Heavy.Exit();
+            HeavyLock.Exit();
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class Meter(long costMax, long workMax)
         Work(units);
         if (Allocated <= HeavyUnits && Allocated + units > HeavyUnits)
         {
-            Heavy.Enter();
+            HeavyLock.Enter();
         }
 
         Allocated += units;

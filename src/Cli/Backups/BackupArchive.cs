@@ -23,7 +23,8 @@ internal static class BackupArchive
         [.. CertificateFiles.SharedFiles.Select(static name => $"pki/{name}"), StoreName];
 
     /// <summary>The first bytes of a tar archive are the name of its first file.</summary>
-    public static bool IsOne(string file) => ReadHead(file).StartsWith(Encoding.ASCII.GetBytes($"{ManifestName}\0"));
+    public static bool IsArchive(string file) =>
+        ReadHead(file).StartsWith(Encoding.ASCII.GetBytes($"{ManifestName}\0"));
 
     /// <param name="file">A new one; it is durable afterwards.</param>
     /// <param name="manifest">Comes first.</param>
@@ -64,7 +65,7 @@ internal static class BackupArchive
     }
 
     /// <exception cref="IOException">The file is missing, or something else.</exception>
-    public static void RequireOne(string file)
+    public static void RequireArchive(string file)
     {
         if (!File.Exists(file))
         {
@@ -81,7 +82,7 @@ internal static class BackupArchive
                 + "`keelson store snapshot restore` reads it");
         }
 
-        if (!IsOne(file))
+        if (!IsArchive(file))
         {
             throw new IOException($"{file} is no backup of a cluster: expected a tar archive that begins with "
                 + $"{ManifestName}, as `keelson backup` writes it{(head.IsEmpty ? ", found an empty file" : "")}");
@@ -95,7 +96,7 @@ internal static class BackupArchive
     /// <exception cref="IOException">The file is damaged, cut off, of a newer format, or something else.</exception>
     public static BackupManifest Read(string file, string? folder, CancellationToken stop)
     {
-        RequireOne(file);
+        RequireArchive(file);
         using FileStream input = File.OpenRead(file);
         try
         {

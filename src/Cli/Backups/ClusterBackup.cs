@@ -15,7 +15,7 @@ internal static class ClusterBackup
 {
     private const string SimulatedNodes = "/registry/minions/simulated-";
 
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
     /// <exception cref="IOException">The store does not answer, or the file cannot be written.</exception>
     public static async Task RunAsync(string directory, string file, CancellationToken stop)
@@ -27,9 +27,9 @@ internal static class ClusterBackup
                 $"{directory} is that of the node {machine.Name}: type this on a master, such as {machine.Servers[0]}");
         }
 
-        RequireRoom(file);
+        RequireReplaceable(file);
         IReadOnlyList<string> flags = ClusterFlagsFile.Read(directory);
-        StoreContact[] contacts = StoreContact.Open(directory, flags, AnswerMax);
+        StoreContact[] contacts = StoreContact.Open(directory, flags, RequestTimeout);
         try
         {
             (StoreContact source, long simulated) = await ChooseAsync(contacts);
@@ -51,11 +51,11 @@ internal static class ClusterBackup
     }
 
     /// <summary>Only an earlier backup may be overwritten, no other file.</summary>
-    private static void RequireRoom(string file)
+    private static void RequireReplaceable(string file)
     {
         string? fault = Directory.Exists(file) ? "is a directory: name a file in it"
             : !Directory.Exists(Path.GetDirectoryName(file)) ? "is in a directory that does not exist: create that"
-            : File.Exists(file) && new FileInfo(file).Length > 0 && !BackupArchive.IsOne(file)
+            : File.Exists(file) && new FileInfo(file).Length > 0 && !BackupArchive.IsArchive(file)
                 ? "exists, and is no earlier backup: name another file, or delete it"
             : null;
         if (fault is not null)

@@ -28,7 +28,7 @@ internal static class ClusterRestore
     public static async Task<(BackupManifest Manifest, RestoreResult Store)> RunAsync(
         string file, string directory, CancellationToken stop)
     {
-        BackupArchive.RequireOne(file);
+        BackupArchive.RequireArchive(file);
         RequireEmpty(directory);
         string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static one => !Directory.Exists(one))];
         bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));

@@ -58,7 +58,7 @@ internal static class CertificateSurvey
             using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(path));
             return facts with
             {
-                Begin = certificate.NotBefore.ToUniversalTime(),
+                NotBefore = certificate.NotBefore.ToUniversalTime(),
                 End = certificate.NotAfter.ToUniversalTime(),
             };
         }

@@ -1,21 +1,21 @@
 namespace Keelson.Cli.Checkup;
 
 /// <summary>A line of <c>keelson status</c>.</summary>
-/// <param name="Grade">How bad it is.</param>
+/// <param name="Severity">How bad it is.</param>
 /// <param name="Topic">What it is about.</param>
 /// <param name="Text">What was found.</param>
 /// <param name="Advice">The next thing to do; empty if it is well.</param>
-internal sealed record Finding(FindingGrade Grade, string Topic, string Text, string Advice)
+internal sealed record Finding(FindingSeverity Severity, string Topic, string Text, string Advice)
 {
     private const int NamedMax = 5;
 
-    public static Finding Well(string topic, string text) => new(FindingGrade.Well, topic, text, "");
+    public static Finding Ok(string topic, string text) => new(FindingSeverity.Ok, topic, text, "");
 
     public static Finding Warn(string topic, string text, string advice) =>
-        new(FindingGrade.Warning, topic, text, advice);
+        new(FindingSeverity.Warning, topic, text, advice);
 
     public static Finding Fault(string topic, string text, string advice) =>
-        new(FindingGrade.Fault, topic, text, advice);
+        new(FindingSeverity.Fault, topic, text, advice);
 
     /// <summary>The first few, and how many more there are.</summary>
     public static string List(IEnumerable<string> names)
@@ -29,15 +29,15 @@ internal sealed record Finding(FindingGrade Grade, string Topic, string Text, st
 
     public override string ToString()
     {
-        string mark = Grade == FindingGrade.Well ? "ok" : Grade == FindingGrade.Warning ? "WARN" : "FAULT";
+        string mark = Severity == FindingSeverity.Ok ? "ok" : Severity == FindingSeverity.Warning ? "WARN" : "FAULT";
         return $"{mark,-7}{Topic,-14}{Text.ReplaceLineEndings(" ")}"
             + (Advice.Length > 0 ? $"\n{"",-21}-> {Advice}" : "");
     }
 }
 
-internal enum FindingGrade
+internal enum FindingSeverity
 {
-    Well,
+    Ok,
 
     /// <summary>Everything works, but somebody should act.</summary>
     Warning,

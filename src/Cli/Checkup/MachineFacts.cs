@@ -39,7 +39,7 @@ internal sealed record MachineFacts
     public bool IsNode => Machine is { IsMaster: false };
 
     /// <summary>From inside a container the process may not be visible.</summary>
-    public bool Runs => Process is not null || Servers.Any(static one => one is { IsOwn: true, Silence: null });
+    public bool Runs => Process is not null || Servers.Any(static one => one is { IsOwn: true, Error: null });
 }
 
 /// <param name="Id">The kernel's.</param>
@@ -54,7 +54,7 @@ internal sealed record ServerFacts(string Address)
     public bool IsOwn { get; init; }
 
     /// <summary>Why there was no answer; null if there was one.</summary>
-    public string? Silence { get; init; }
+    public string? Error { get; init; }
 
     public bool IsReady { get; init; }
 
@@ -67,7 +67,7 @@ internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
     /// <summary>
     /// The store is external: its endpoints need not be members, so nothing can be said about a quorum.
     /// </summary>
-    public bool IsElsewhere { get; init; }
+    public bool IsExternal { get; init; }
 
     /// <summary>A name; empty if there is none, and null if no member that would know was reached.</summary>
     public string? Leader { get; init; }
@@ -82,9 +82,9 @@ internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
 }
 
 /// <param name="Name">Its address, if no name is known.</param>
-/// <param name="Silence">Why there was no answer; null if there was one.</param>
+/// <param name="Error">Why there was no answer; null if there was one.</param>
 /// <param name="IsLearner">It does not vote yet.</param>
-internal sealed record MemberFacts(string Name, string? Silence = null, bool IsLearner = false);
+internal sealed record MemberFacts(string Name, string? Error = null, bool IsLearner = false);
 
 /// <param name="Work">"controllers" or "scheduler".</param>
 /// <param name="Holder">A machine's name; empty for none.</param>
@@ -108,7 +108,7 @@ internal sealed record NodeFacts(string Name, string Version)
 /// <param name="Renewal">What to do for a new one.</param>
 internal sealed record CertificateFacts(string Name, string Renewal)
 {
-    public DateTimeOffset Begin { get; init; }
+    public DateTimeOffset NotBefore { get; init; }
 
     public DateTimeOffset End { get; init; }
 

@@ -10,12 +10,12 @@ namespace Keelson.Cli.Checkup;
 
 /// <summary>Collects the facts about a machine and its cluster. It changes nothing, and no fault stops it.</summary>
 /// <param name="directory">The machine's.</param>
-/// <param name="patience">For each question; those that do not depend on each other are asked at once.</param>
-internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
+/// <param name="timeout">For each question; those that do not depend on each other are asked at once.</param>
+internal sealed partial class MachineSurvey(string directory, TimeSpan timeout)
 {
     private const int PageItems = 500;
 
-    private readonly ServerSurvey _servers = new(directory, patience);
+    private readonly ServerSurvey _servers = new(directory, timeout);
 
     /// <exception cref="IOException">The directory is not that of a machine.</exception>
     public async Task<MachineFacts> RunAsync()
@@ -32,29 +32,30 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
             Certificates = CertificateSurvey.Read(directory, machine, flags),
         };
         facts = facts.IsNode
-            ? facts with { Servers = await AskAllAsync(MastersOf(machine!), facts) }
-            : await AskAsMasterAsync(facts, flags);
+            ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
+            : await QueryAsMasterAsync(facts, flags);
         if (facts.Servers.FirstOrDefault(static one => one.IsReady) is not { } ready)
         {
             return facts with { Unknown = "no API server is ready" };
         }
 
-        (MachineFacts? whole, string? silence) = await _servers.ReadAsync(
+        (MachineFacts? whole, string? error) = await _servers.ReadAsync(
             ready.Address,
             UserOf(facts),
-            async (client, late) => facts with
+            async (client, deadline) => facts with
             {
-                Nodes = await ReadNodesAsync(client, facts.IsNode ? $"metadata.name={machine!.Name}" : "", late),
-                Leases = await Task.WhenAll(ElectionsOf(facts, flags).Select(one => ReadLeaseAsync(client, one, late))),
+                Nodes = await ReadNodesAsync(client, facts.IsNode ? $"metadata.name={machine!.Name}" : "", deadline),
+                Leases =
+                    await Task.WhenAll(ElectionsOf(facts, flags).Select(one => ReadLeaseAsync(client, one, deadline))),
             });
-        return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({silence})" };
+        return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({error})" };
     }
 
     private static (string Certificate, string Key) UserOf(MachineFacts facts) =>
         facts.IsNode ? (CertificateSurvey.OfNode, CertificateSurvey.OfNode) : ("pki/admin.crt", "pki/admin.key");
 
-    private Task<ServerFacts[]> AskAllAsync(IEnumerable<string> servers, MachineFacts facts) =>
-        Task.WhenAll(servers.Select(server => _servers.AskAsync(server, UserOf(facts))));
+    private Task<ServerFacts[]> QueryAllAsync(IEnumerable<string> servers, MachineFacts facts) =>
+        Task.WhenAll(servers.Select(server => _servers.QueryAsync(server, UserOf(facts))));
 
     private static IEnumerable<(string Work, string Lease)> ElectionsOf(
         MachineFacts facts, IReadOnlyList<string> flags) =>
@@ -68,23 +69,24 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
         select election;
 
     private static async Task<LeaseFacts> ReadLeaseAsync(
-        ApiClient client, (string Work, string Lease) election, CancellationToken late)
+        ApiClient client, (string Work, string Lease) election, CancellationToken deadline)
     {
-        LeaseSpec? spec = (await client.FindAsync<Lease>("kube-system", election.Lease, late))?.Spec;
+        LeaseSpec? spec = (await client.FindAsync<Lease>("kube-system", election.Lease, deadline))?.Spec;
         return new LeaseFacts(
             election.Work,
             (spec?.HolderIdentity ?? "").Split('_')[0],
             (spec?.RenewTime ?? DateTimeOffset.UnixEpoch).AddSeconds(spec?.LeaseDurationSeconds ?? 0));
     }
 
-    private static async Task<List<NodeFacts>> ReadNodesAsync(ApiClient client, string selector, CancellationToken late)
+    private static async Task<List<NodeFacts>> ReadNodesAsync(
+        ApiClient client, string selector, CancellationToken deadline)
     {
         List<NodeFacts> nodes = [];
         string next = "";
         do
         {
             var page = new ListOptions { FieldSelector = selector, Limit = PageItems, Continue = next };
-            ObjectList<Node> list = await client.ListAsync<Node>("", page, late);
+            ObjectList<Node> list = await client.ListAsync<Node>("", page, deadline);
             nodes.AddRange(list.Items.Select(FactsOf));
             next = list.Metadata.Continue;
         }
@@ -125,7 +127,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
         return File.Exists(learned) && File.ReadAllLines(learned) is { Length: > 0 } masters ? masters : node.Servers;
     }
 
-    private async Task<MachineFacts> AskAsMasterAsync(MachineFacts facts, IReadOnlyList<string> flags)
+    private async Task<MachineFacts> QueryAsMasterAsync(MachineFacts facts, IReadOnlyList<string> flags)
     {
         string kubeconfig = Path.Combine(directory, "admin.kubeconfig");
         // A master that has joined writes that file only once it has run.
@@ -133,20 +135,20 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan patience)
             && Server().Match(await File.ReadAllTextAsync(kubeconfig)) is { Success: true } match
             ? match.Groups[1].Value
             : $"{facts.Machine?.Address ?? "127.0.0.1"}:{SharedFlags.Find(flags, "--api-port") ?? "6443"}";
-        Task<ServerFacts> asking = _servers.AskAsync(own, UserOf(facts));
-        var survey = new StoreSurvey(directory, facts.Machine, flags, patience);
+        Task<ServerFacts> query = _servers.QueryAsync(own, UserOf(facts));
+        var survey = new StoreSurvey(directory, facts.Machine, flags, timeout);
         StoreFacts store = await survey.RunAsync();
         // A dead server's key expires within seconds, but its store member remains.
         string HostOf(string server) => server[..server.LastIndexOf(':')];
-        string[] living = facts.Machine is null ? [] : [.. survey.Servers];
-        IEnumerable<string> others = living
-            .Concat(survey.Hosts.Except(living.Select(HostOf)).Select(host => host + own[own.LastIndexOf(':')..]))
+        string[] live = facts.Machine is null ? [] : [.. survey.Servers];
+        IEnumerable<string> others = live
+            .Concat(survey.Hosts.Except(live.Select(HostOf)).Select(host => host + own[own.LastIndexOf(':')..]))
             .Except([own]).Order(StringComparer.Ordinal);
-        ServerFacts[] rest = await AskAllAsync(others, facts);
+        ServerFacts[] rest = await QueryAllAsync(others, facts);
         return facts with
         {
             Store = store,
-            Servers = [await asking with { IsOwn = true }, .. rest],
+            Servers = [await query with { IsOwn = true }, .. rest],
             Differences = survey.Differences,
         };
     }

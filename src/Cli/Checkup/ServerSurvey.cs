@@ -10,17 +10,17 @@ namespace Keelson.Cli.Checkup;
 
 /// <summary>Checks an API server's health. It tries without credentials, which may be what is broken.</summary>
 /// <param name="directory">Has the CA that verifies servers.</param>
-/// <param name="patience">For each server.</param>
-internal sealed class ServerSurvey(string directory, TimeSpan patience)
+/// <param name="timeout">For each server.</param>
+internal sealed class ServerSurvey(string directory, TimeSpan timeout)
 {
     /// <param name="address">Of the server.</param>
     /// <param name="user">Its files in the directory, for a server that refuses clients without credentials.</param>
-    public async Task<ServerFacts> AskAsync(string address, (string Certificate, string Key) user)
+    public async Task<ServerFacts> QueryAsync(string address, (string Certificate, string Key) user)
     {
         var server = new ServerFacts(address);
-        async Task<HttpResponseMessage> GetAsync(HttpClient anonymous, string path, CancellationToken late)
+        async Task<HttpResponseMessage> GetAsync(HttpClient anonymous, string path, CancellationToken deadline)
         {
-            HttpResponseMessage response = await anonymous.GetAsync(UrlOf(address, path), late);
+            HttpResponseMessage response = await anonymous.GetAsync(UrlOf(address, path), deadline);
             if (response.StatusCode != HttpStatusCode.Unauthorized)
             {
                 return response;
@@ -28,36 +28,36 @@ internal sealed class ServerSurvey(string directory, TimeSpan patience)
 
             response.Dispose();
             using var known = new HttpClient(Connect(user));
-            return await known.GetAsync(UrlOf(address, path), late);
+            return await known.GetAsync(UrlOf(address, path), deadline);
         }
 
         // Without a majority /readyz may wait for longer than this does: the version shows that the server is there.
-        (_, string? silence) = await TimedQuestion.AskAsync(patience, async late =>
+        (_, string? error) = await TimedQuery.RunAsync(timeout, async deadline =>
         {
             using var http = new HttpClient(Connect(certificate: null, key: null));
-            using HttpResponseMessage named = (await GetAsync(http, "version", late)).EnsureSuccessStatusCode();
-            using var version = JsonDocument.Parse(await named.Content.ReadAsStringAsync(late));
+            using HttpResponseMessage named = (await GetAsync(http, "version", deadline)).EnsureSuccessStatusCode();
+            using var version = JsonDocument.Parse(await named.Content.ReadAsStringAsync(deadline));
             server = server with
             {
                 Version =
                     version.RootElement.TryGetProperty("gitVersion", out JsonElement text) ? $"{text}" : "unknown",
             };
-            using HttpResponseMessage ready = await GetAsync(http, "readyz", late);
+            using HttpResponseMessage ready = await GetAsync(http, "readyz", deadline);
             return server = server with { IsReady = ready.IsSuccessStatusCode };
         });
-        return server with { Silence = server.Version.Length > 0 ? null : silence };
+        return server with { Error = server.Version.Length > 0 ? null : error };
     }
 
     /// <summary>Reads objects as the holder of a certificate.</summary>
     /// <param name="address">Of a server that is ready.</param>
     /// <param name="user">The files in the directory with the certificate and its key.</param>
     /// <param name="read">Asks.</param>
-    public Task<(T? Answer, string? Silence)> ReadAsync<T>(
+    public Task<(T? Answer, string? Error)> ReadAsync<T>(
         string address, (string Certificate, string Key) user, Func<ApiClient, CancellationToken, Task<T>> read) =>
-        TimedQuestion.AskAsync(patience, async late =>
+        TimedQuery.RunAsync(timeout, async deadline =>
         {
             using var http = new HttpMessageInvoker(Connect(user));
-            return await read(new ApiClient(new HttpConnection(http, UrlOf(address, ""), "keelson/status")), late);
+            return await read(new ApiClient(new HttpConnection(http, UrlOf(address, ""), "keelson/status")), deadline);
         });
 
     private static Uri UrlOf(string address, string path) => new($"https://{address}/{path}");

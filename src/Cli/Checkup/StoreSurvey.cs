@@ -10,11 +10,11 @@ namespace Keelson.Cli.Checkup;
 /// <param name="directory">A master's.</param>
 /// <param name="machine">Null for a single-machine cluster.</param>
 /// <param name="flags">The cluster's.</param>
-/// <param name="patience">For each question.</param>
+/// <param name="timeout">For each question.</param>
 internal sealed class StoreSurvey(
-    string directory, MachineFile? machine, IReadOnlyList<string> flags, TimeSpan patience)
+    string directory, MachineFile? machine, IReadOnlyList<string> flags, TimeSpan timeout)
 {
-    private readonly Dictionary<string, Task<(MemberListResponse? Answer, string? Silence)>> _asked = [];
+    private readonly Dictionary<string, Task<(MemberListResponse? Answer, string? Error)>> _queries = [];
 
     /// <summary>The API servers that the store knows of, as ADDRESS:PORT.</summary>
     public IReadOnlyList<string> Servers { get; private set; } = [];
@@ -27,14 +27,14 @@ internal sealed class StoreSurvey(
 
     public async Task<StoreFacts> RunAsync()
     {
-        (StoreContact[]? contacts, string? fault) = await TimedQuestion.AskAsync(
-            patience, _ => Task.FromResult(StoreContact.Open(directory, flags, patience)));
+        (StoreContact[]? contacts, string? fault) = await TimedQuery.RunAsync(
+            timeout, _ => Task.FromResult(StoreContact.Open(directory, flags, timeout)));
         string? endpoints = StoreContact.FindEndpoints(flags);
         try
         {
-            return contacts is null ? new StoreFacts([new(endpoints ?? directory, fault)]) { IsElsewhere = true }
-                : endpoints is null ? await AskOwnAsync(contacts[0])
-                : await AskElsewhereAsync(contacts);
+            return contacts is null ? new StoreFacts([new(endpoints ?? directory, fault)]) { IsExternal = true }
+                : endpoints is null ? await QueryOwnAsync(contacts[0])
+                : await QueryExternalAsync(contacts);
         }
         finally
         {
@@ -56,7 +56,7 @@ internal sealed class StoreSurvey(
 
     private static string NameOf(Member member) => member.Name.Length > 0 ? member.Name : HostOf(member).Trim('[', ']');
 
-    private async Task<StoreFacts> AskElsewhereAsync(StoreContact[] contacts)
+    private async Task<StoreFacts> QueryExternalAsync(StoreContact[] contacts)
     {
         RpcResult<StatusResponse>[] answers =
             await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));
@@ -76,17 +76,17 @@ internal sealed class StoreSurvey(
             status,
             up.FirstOrDefault(one => one.Status.Header.MemberId == status!.Leader).Contact?.Address) with
         {
-            IsElsewhere = true,
+            IsExternal = true,
         };
     }
 
-    private async Task<StoreFacts> AskOwnAsync(StoreContact own)
+    private async Task<StoreFacts> QueryOwnAsync(StoreContact own)
     {
         Task<RpcResult<StatusResponse>> asking = own.ReadStatusAsync();
         Task<RpcResult<MemberListResponse>> listing = own.ListMembersAsync();
         await Task.WhenAll(asking, listing, ReadServersAsync(own));
         StatusResponse? status = (await asking).Value;
-        MemberListResponse? list = (await listing).Value ?? await AskAroundAsync();
+        MemberListResponse? list = (await listing).Value ?? await QueryPeersAsync();
         if (list is null)
         {
             return new StoreFacts([]);
@@ -95,7 +95,7 @@ internal sealed class StoreSurvey(
         Hosts = machine is null ? [] : [.. list.Members.Where(one => one.ID != status?.Header.MemberId).Select(HostOf)];
         MemberFacts[] members = await Task.WhenAll(list.Members.Select(async member => new MemberFacts(
             NameOf(member),
-            member.ID == status?.Header.MemberId ? null : await FindSilenceAsync(member, list.Header.ClusterId),
+            member.ID == status?.Header.MemberId ? null : await FindErrorAsync(member, list.Header.ClusterId),
             member.IsLearner)));
         return FactsOf(
             [.. members.OrderBy(static one => one.Name, StringComparer.Ordinal)],
@@ -121,7 +121,7 @@ internal sealed class StoreSurvey(
     /// A member that is down or waits for a quorum has no socket. Its directory lists the other members, which may know
     /// more: a member without a quorum since a crash may lack names, or some members.
     /// </summary>
-    private async Task<MemberListResponse?> AskAroundAsync()
+    private async Task<MemberListResponse?> QueryPeersAsync()
     {
         if (machine is null)
         {
@@ -129,14 +129,14 @@ internal sealed class StoreSurvey(
         }
 
         string host = machine.Address.Contains(':') ? $"[{machine.Address}]" : machine.Address;
-        string port = SharedFlags.Find(flags, "--peer-port") ?? $"{MasterFlags.UsualPeerPort}";
+        string port = SharedFlags.Find(flags, "--peer-port") ?? $"{MasterFlags.DefaultPeerPort}";
         Member[] known =
         [
             new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{port}" } },
             .. MemberProbe.ReadKnown(Path.Combine(directory, "store")),
         ];
-        (MemberListResponse? Answer, string? Silence)[] answers =
-            await Task.WhenAll(known.Select(one => AskAsync(one.PeerURLs[0])));
+        (MemberListResponse? Answer, string? Error)[] answers =
+            await Task.WhenAll(known.Select(one => QueryAsync(one.PeerURLs[0])));
         return answers.Select(static one => one.Answer).FirstOrDefault(
                 list => list?.Members.Count >= known.Length && list.Members.Any(one => one.Name == machine.Name))
             ?? new MemberListResponse
@@ -148,16 +148,16 @@ internal sealed class StoreSurvey(
 
     /// <param name="member">Is asked.</param>
     /// <param name="cluster">Its id; 0 if that is not known.</param>
-    private async Task<string?> FindSilenceAsync(Member member, ulong cluster)
+    private async Task<string?> FindErrorAsync(Member member, ulong cluster)
     {
-        (MemberListResponse? answer, string? silence) = await AskAsync(member.PeerURLs.FirstOrDefault(""));
-        return answer is null ? silence
+        (MemberListResponse? answer, string? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
+        return answer is null ? error
             : cluster != 0 && answer.Header.ClusterId != cluster ? "a member of another cluster has its address"
             : null;
     }
 
     /// <summary>Caches the answer, so that no member is waited for twice.</summary>
-    private Task<(MemberListResponse? Answer, string? Silence)> AskAsync(string url)
+    private Task<(MemberListResponse? Answer, string? Error)> QueryAsync(string url)
     {
         string PathOf(string file) => Path.Combine(directory, "pki", file);
 
@@ -167,8 +167,8 @@ internal sealed class StoreSurvey(
             KeyFile = PathOf("store-peer.key"),
             TrustedAuthorityFile = PathOf("store-ca.crt"),
         };
-        return _asked.TryGetValue(url, out Task<(MemberListResponse?, string?)>? asked)
+        return _queries.TryGetValue(url, out Task<(MemberListResponse?, string?)>? asked)
             ? asked
-            : _asked[url] = TimedQuestion.AskAsync(patience, late => new MemberProbe(files).AskAsync(url, late));
+            : _queries[url] = TimedQuery.RunAsync(timeout, deadline => new MemberProbe(files).AskAsync(url, deadline));
     }
 }

@@ -17,7 +17,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     /// <summary>For this long, a node that did not answer is tried last.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _lock = new(1);
     private readonly Dictionary<int, (Service Owner, TcpGateway Gateway)> _ports = [];
 
     public async Task<IReadOnlyList<LoadBalancerIngress>> EnsureAsync(
@@ -34,7 +34,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_ports.Values.Select(static one => one.Gateway.DisposeAsync().AsTask()));
-        _turn.Dispose();
+        _lock.Dispose();
     }
 
     private static string? FaultOf(Service service) =>
@@ -56,7 +56,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     private async Task SetAsync(
         Service service, List<ServicePort> ports, IReadOnlyList<Node> nodes, CancellationToken cancellation)
     {
-        await _turn.WaitAsync(cancellation);
+        await _lock.WaitAsync(cancellation);
         try
         {
             foreach ((int port, (Service owner, TcpGateway gateway)) in _ports.ToArray())
@@ -75,7 +75,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 

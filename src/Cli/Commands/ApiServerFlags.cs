@@ -19,7 +19,7 @@ internal static class ApiServerFlags
 
     private static readonly Option<string?> Tokens = RoleOptions.TokenFile();
 
-    private static readonly Option<string> EventLife = RoleOptions.Duration(
+    private static readonly Option<string> EventTtl = RoleOptions.Duration(
         "--event-ttl", "1h0m0s", "How long events are kept after their last change; 0 for ever.");
 
     private static readonly Option<string> CompactionInterval = RoleOptions.Duration(
@@ -42,7 +42,7 @@ internal static class ApiServerFlags
         Port.DefaultValueFactory = static _ => ApiPort;
         Option[] all =
         [
-            ApiAddressFlags.Bound, Port, ApiAddressFlags.Advertised, Directory, Tokens, EventLife, CompactionInterval,
+            ApiAddressFlags.Bound, Port, ApiAddressFlags.Advertised, Directory, Tokens, EventTtl, CompactionInterval,
             ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Level, ApiAddressFlags.Names,
             ApiAddressFlags.InsecureNodes, AdmissionFlags.Disabled,
         ];
@@ -63,7 +63,7 @@ internal static class ApiServerFlags
         Access = AccessFlags.Read(flags),
         Audit = AuditFlags.Read(flags),
         Encryption = EncryptionFlags.Read(flags),
-        EventLife = flags.ReadDuration(EventLife),
+        EventLife = flags.ReadDuration(EventTtl),
         CompactionInterval = flags.ReadDuration(CompactionInterval),
         // The store is remote and has its own quota.
         HistoryBytesMax = 0,

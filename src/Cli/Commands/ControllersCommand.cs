@@ -58,7 +58,7 @@ internal static class ControllersCommand
                     CloudConfig = flags.GetValue(CloudFlags.Config),
                 };
             using RSA? tokenKey = signing.ReadTokenKey(flags);
-            var keys = new Keys(signing.ReadSigners(flags), tokenKey, signing.ReadUnusedTokenLife(flags));
+            var keys = new Keys(signing.ReadSigners(flags), tokenKey, signing.ReadUnusedTokenTtl(flags));
             await session.LeadAsync(
                 Elections.OfControllers, client => term => WorkAsync(session, client, settings, keys, term), stop);
         }));
@@ -80,7 +80,7 @@ internal static class ControllersCommand
             Autoscalers = settings.Autoscalers,
             Signers = keys.Signers,
             TokenKey = keys.OfTokens,
-            UnusedTokenLife = keys.UnusedTokenLife,
+            UnusedTokenTtl = keys.UnusedTokenTtl,
             Evictions = settings.Evictions,
             ClusterCidr = settings.Ranges.Primary(),
             SecondaryClusterCidr = settings.Ranges.Secondary(),
@@ -91,7 +91,7 @@ internal static class ControllersCommand
         await controllers.RunAsync(term);
     }
 
-    private sealed record Keys(SigningAuthorities Signers, RSA? OfTokens, TimeSpan UnusedTokenLife);
+    private sealed record Keys(SigningAuthorities Signers, RSA? OfTokens, TimeSpan UnusedTokenTtl);
 
     private sealed record Settings(
         string Certificates, EvictionLimits Evictions, IReadOnlyList<IPNetwork>? Ranges, BalancerAddresses? Pool)

@@ -81,7 +81,7 @@ internal sealed class GrpcProxyCommand
             Advertised = flags.GetRequiredValue<string>("--advertise-client-url"),
             ResolverPrefix = flags.GetRequiredValue<string>("--resolver-prefix"),
             ResolverSeconds = flags.GetValue<long>("--resolver-ttl"),
-            AnswerBytesMax = flags.GetValue<int?>("--max-recv-bytes") ?? int.MaxValue,
+            ResponseBytesMax = flags.GetValue<int?>("--max-recv-bytes") ?? int.MaxValue,
             OrdersReads = flags.GetValue<bool>("--experimental-serializable-ordering"),
             LogsCalls = flags.GetValue<bool>("--experimental-enable-grpc-logging"),
         };

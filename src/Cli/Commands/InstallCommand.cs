@@ -15,7 +15,7 @@ internal static class InstallCommand
         new Argument<string>("command") { Description = "What the service runs." }
             .AcceptOnlyFromAmong([.. RoleLine.Roles]);
 
-    private static readonly Argument<string[]> Words = new("flags")
+    private static readonly Argument<string[]> Args = new("flags")
     {
         Description = "The rest of its command line.",
         Arity = ArgumentArity.ZeroOrMore,
@@ -34,14 +34,14 @@ internal static class InstallCommand
     };
 
     private static readonly Option<string> Folder =
-        RoleOptions.Text("--unit-dir", UnitFolder.Usual, "Where the unit is written.");
+        RoleOptions.Text("--unit-dir", UnitFolder.Default, "Where the unit is written.");
 
     /// <param name="run">Runs another command line of this program, and returns its exit code.</param>
     public static Command Create(Func<string[], Task<int>> run)
     {
         var command = new Command("install", "Writes a systemd unit that runs a command: keelson install up ...")
         {
-            Role, Words, OnlyPrints, Removes, Folder,
+            Role, Args, OnlyPrints, Removes, Folder,
         };
         command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
         {
@@ -81,7 +81,7 @@ internal static class InstallCommand
     private static async Task<int> InstallAsync(ParseResult flags, Func<string[], Task<int>> run)
     {
         string role = flags.GetRequiredValue(Role);
-        string[] words = flags.GetValue(Words) ?? [];
+        string[] words = flags.GetValue(Args) ?? [];
         var line = new RoleLine(flags.RootCommandResult.Command);
         UnitPlan plan = line.Read(role, words);
         string text = UnitFile.Of(plan);
@@ -94,7 +94,7 @@ internal static class InstallCommand
 
         UnitFolder folder = FolderOf(flags);
         folder.RequireWritable(role);
-        RequireFit(plan, line.Unusable);
+        RequireUsable(plan, line.Unusable);
         if (role == "join" && NeedsJoining(plan, words)
             && await run(["join", .. words, "--prepare-only"]) is not ExitCode.Success and var code)
         {
@@ -126,7 +126,7 @@ internal static class InstallCommand
         || words.Select(SharedFlags.NameOf).Contains("--token")
         || (words is [var first, ..] && !first.StartsWith('-'));
 
-    private static void RequireFit(UnitPlan plan, string? unusable)
+    private static void RequireUsable(UnitPlan plan, string? unusable)
     {
         if (unusable is not null)
         {

@@ -14,9 +14,9 @@ namespace Keelson.Cli.Commands;
 internal static class JoinCommand
 {
     private const string NameFlag = "--hostname-override";
-    private const string NewLine = "`keelson token create` on a master prints the whole line";
+    private const string TokenAdvice = "`keelson token create` on a master prints the whole line";
 
-    private static readonly Argument<string[]> Words = new("server-and-flags")
+    private static readonly Argument<string[]> Args = new("server-and-flags")
     {
         Description = "A master as HOST:PORT, or several with commas between. "
             + "Then any flags of `keelson node`, or for a master those of `keelson up`.",
@@ -61,7 +61,7 @@ internal static class JoinCommand
     {
         var command = new Command("join", "This machine as a node or a master of a cluster that runs elsewhere.")
         {
-            Words, Token, Hash, AsMaster, Key, DataDirectory, OnlyPrepares, Without,
+            Args, Token, Hash, AsMaster, Key, DataDirectory, OnlyPrepares, Without,
         };
         command.SetAction(async (flags, _) =>
         {
@@ -87,13 +87,13 @@ internal static class JoinCommand
     private static async Task<string[]> PrepareAsync(ParseResult flags)
     {
         string directory = Path.GetFullPath(flags.GetRequiredValue(DataDirectory));
-        string[] words = flags.GetValue(Words) ?? [];
+        string[] words = flags.GetValue(Args) ?? [];
         bool hasServer = words is [var first, ..] && !first.StartsWith('-');
         string[] servers = hasServer ? ServerList.Parse(words[0]) : [];
         string[] given = hasServer ? words[1..] : words;
         using FileStream held = MachineDirectory.Hold(directory);
         MachineFile? machine = MachineFile.Find(directory);
-        RequireFit(flags, directory, machine);
+        RequireSameCluster(flags, directory, machine);
         if (machine is null)
         {
             bool isMaster = flags.GetValue(AsMaster);
@@ -128,7 +128,7 @@ internal static class JoinCommand
     }
 
     /// <summary>A directory belongs to one cluster, in one role, until it leaves.</summary>
-    private static void RequireFit(ParseResult flags, string directory, MachineFile? machine)
+    private static void RequireSameCluster(ParseResult flags, string directory, MachineFile? machine)
     {
         if (machine is { HasJoined: false } || (machine is null && Directory.Exists(Path.Combine(directory, "store"))))
         {
@@ -154,9 +154,9 @@ internal static class JoinCommand
     private static Joining ReadJoining(ParseResult flags, string[] servers)
     {
         string Require(Option<string> option) =>
-            flags.GetValue(option) ?? throw new IOException($"{option.Name} is missing: {NewLine}");
+            flags.GetValue(option) ?? throw new IOException($"{option.Name} is missing: {TokenAdvice}");
 
-        return servers.Length == 0 ? throw new IOException($"the address of a master is missing: {NewLine}")
+        return servers.Length == 0 ? throw new IOException($"the address of a master is missing: {TokenAdvice}")
             : flags.GetValue(Key) is not null && !flags.GetValue(AsMaster)
                 ? throw new IOException("--key is for masters: add --master, or leave it out to join as a node")
             : new Joining(
@@ -199,6 +199,6 @@ internal static class JoinCommand
     }
 
     private static IEnumerable<string> FindRuntime() =>
-        ContainerRuntimes.UsualSockets.Where(Path.Exists).Take(1)
+        ContainerRuntimes.DefaultSockets.Where(Path.Exists).Take(1)
             .Select(static path => $"--container-runtime-endpoint={path}");
 }

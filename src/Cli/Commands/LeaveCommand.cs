@@ -9,8 +9,8 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson leave</c>: takes a machine out of its cluster, whether it runs or is lost.</summary>
 internal static class LeaveCommand
 {
-    private static readonly TimeSpan EndMax = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     public static Command Create()
     {
@@ -41,7 +41,7 @@ internal static class LeaveCommand
         return command;
     }
 
-    private static async Task LeaveAsync(LocalMaster master, string? name, TimeSpan patience)
+    private static async Task LeaveAsync(LocalMaster master, string? name, TimeSpan timeout)
     {
         name ??= master.Machine.Name;
         bool isOwn = name == master.Machine.Name;
@@ -64,7 +64,7 @@ internal static class LeaveCommand
 
         if (node is not null)
         {
-            await new Departure(master.Admin, name, Console.Out).RunAsync(node, patience);
+            await new Departure(master.Admin, name, Console.Out).RunAsync(node, timeout);
         }
 
         if (member is not null)
@@ -88,7 +88,7 @@ internal static class LeaveCommand
 
     private static async Task WaitForEndAsync(string directory)
     {
-        for (TimeSpan waited = default; waited < EndMax; waited += Pause)
+        for (TimeSpan waited = default; waited < StopTimeout; waited += PollInterval)
         {
             await using FileStream? held = MachineDirectory.TryHold(directory);
             if (held is not null)
@@ -96,7 +96,7 @@ internal static class LeaveCommand
                 return;
             }
 
-            await Task.Delay(Pause);
+            await Task.Delay(PollInterval);
         }
     }
 

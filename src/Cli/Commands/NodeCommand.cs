@@ -20,7 +20,7 @@ internal static class NodeCommand
         var server = new NodeServerFlags();
         var pods = new NodePodFlags();
         var network = new NetworkFlags(hasAll: true, hasPages: true);
-        Option<string> runtime = RuntimeEndpoint(ContainerRuntimes.UsualSockets[0]);
+        Option<string> runtime = RuntimeEndpoint(ContainerRuntimes.DefaultSockets[0]);
         Option<string> name = NodeName();
         var address = new Option<string?>("--node-ip") { Description = "The address by which other nodes reach it." };
         Option<string> data = RoleOptions.Text(
@@ -89,10 +89,10 @@ internal static class NodeCommand
         string directory,
         CancellationToken stop)
     {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task[] both = [keep(ending.Token), depart(ending.Token)];
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task[] both = [keep(linked.Token), depart(linked.Token)];
         Task first = await Task.WhenAny(both);
-        await ending.CancelAsync();
+        await linked.CancelAsync();
         await Task.WhenAll(both).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await first;

@@ -36,7 +36,7 @@ internal static class RestoreCommand
     private static async Task<int> RunAsync(string file, string directory, CancellationToken stop)
     {
         (BackupManifest manifest, RestoreResult store) = await ClusterRestore.RunAsync(file, directory, stop);
-        string? runtime = ContainerRuntimes.UsualSockets.FirstOrDefault(Path.Exists);
+        string? runtime = ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists);
         await Console.Out.WriteLineAsync($"""
             restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
 

@@ -9,20 +9,20 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson scheduler</c>: the scheduler alone, at any API server.</summary>
 internal static class SchedulerCommand
 {
-    private const string UsualName = "default-scheduler";
+    private const string DefaultName = "default-scheduler";
 
     public static Command Create()
     {
         var options = new ClusterOptions(OwnPrograms.Scheduler);
         Option<string> name = RoleOptions.Text(
-            "--scheduler-name", UsualName, "Places the pods that name it; another name makes it a second scheduler.");
+            "--scheduler-name", DefaultName, "Places the pods that name it; another name makes it a second scheduler.");
         var command = new Command("scheduler", "The scheduler alone; several may run, and one of them works.") { name };
         options.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Scheduler", options, flags, (session, stop) =>
         {
             string chosen = flags.GetRequiredValue(name);
             return session.LeadAsync(
-                chosen == UsualName ? Elections.OfScheduler : chosen,
+                chosen == DefaultName ? Elections.OfScheduler : chosen,
                 client => new PodScheduler(new SchedulerOptions
                 {
                     Client = client,

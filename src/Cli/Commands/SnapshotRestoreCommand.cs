@@ -91,7 +91,7 @@ internal static class SnapshotRestoreCommand
         string file = result.GetRequiredValue(FileArgument);
         string wal = LogDirectory.Wanted(directory, result.GetValue(WalDirectory) ?? "");
         SnapshotRestore.RequireEmpty(directory);
-        bool isLogApart = LogDirectory.WillBeApart(directory, wal);
+        bool isLogApart = LogDirectory.WillBeSeparate(directory, wal);
         RestoreResult restored;
         switch (ReadMember(result, directory))
         {

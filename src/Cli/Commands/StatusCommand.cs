@@ -24,9 +24,10 @@ internal static class StatusCommand
         {
             var survey = new MachineSurvey(
                 Path.GetFullPath(flags.GetRequiredValue(directory)), flags.ReadDuration(timeout));
-            IReadOnlyList<Finding> findings = MachineVerdict.Of(await survey.RunAsync());
-            await Console.Out.WriteLineAsync($"{string.Join('\n', findings)}\n\n{MachineVerdict.Summarize(findings)}");
-            return findings.All(static one => one.Grade == FindingGrade.Well) ? ExitCode.Success : ExitCode.Failure;
+            IReadOnlyList<Finding> findings = MachineDiagnosis.Of(await survey.RunAsync());
+            await Console.Out.WriteLineAsync(
+                $"{string.Join('\n', findings)}\n\n{MachineDiagnosis.Summarize(findings)}");
+            return findings.All(static one => one.Severity == FindingSeverity.Ok) ? ExitCode.Success : ExitCode.Failure;
         }));
         return command;
     }

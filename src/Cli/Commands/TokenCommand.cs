@@ -13,8 +13,8 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson token</c>: the join commands for other machines.</summary>
 internal static class TokenCommand
 {
-    private static readonly TimeSpan NodeLife = TimeSpan.FromHours(24);
-    private static readonly TimeSpan MasterLife = TimeSpan.FromHours(2);
+    private static readonly TimeSpan NodeTtl = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MasterTtl = TimeSpan.FromHours(2);
 
     public static Command Create() =>
         new("token", "Tokens with which machines join; on a master.") { OfCreate(), OfList(), OfDelete() };
@@ -23,19 +23,19 @@ internal static class TokenCommand
     {
         Option<string> directory = MachineTool.DataDirectory();
         var forMaster = new Option<bool>("--master") { Description = "The line makes masters instead of nodes." };
-        var life = new Option<string>("--ttl")
+        var ttl = new Option<string>("--ttl")
         {
             Description = "How long the line works; 0 for ever. Otherwise 24h, and 2h for masters.",
         }.Accepting(
             static text => GoDuration.TryParse(text, out TimeSpan time) && time >= TimeSpan.Zero,
             "0 or a time such as 30m or 48h");
-        var command = new Command("create", "Prints the line for other machines.") { directory, forMaster, life };
+        var command = new Command("create", "Prints the line for other machines.") { directory, forMaster, ttl };
         command.SetAction((flags, _) => MachineTool.RunAsync(() => CreateAsync(
             Open(flags, directory),
             flags.GetValue(forMaster),
-            flags.GetValue(life) is not null ? flags.ReadDuration(life)
-                : flags.GetValue(forMaster) ? MasterLife
-                : NodeLife)));
+            flags.GetValue(ttl) is not null ? flags.ReadDuration(ttl)
+                : flags.GetValue(forMaster) ? MasterTtl
+                : NodeTtl)));
         return command;
     }
 
@@ -69,7 +69,7 @@ internal static class TokenCommand
     private static LocalMaster Open(ParseResult flags, Option<string> directory) =>
         LocalMaster.Open(Path.GetFullPath(flags.GetRequiredValue(directory)));
 
-    private static async Task CreateAsync(LocalMaster master, bool isForMaster, TimeSpan life)
+    private static async Task CreateAsync(LocalMaster master, bool isForMaster, TimeSpan ttl)
     {
         var tokens = new JoinTokens(master.Admin);
         var info = ClusterInfo.Read(master.Directory, master.Machine);
@@ -77,7 +77,7 @@ internal static class TokenCommand
         await tokens.OpenClusterAsync(info.ToConfigMap(server));
         byte[] key = RandomNumberGenerator.GetBytes(MasterSecrets.KeyBytes);
         string token = await tokens.CreateAsync(
-            life == TimeSpan.Zero ? null : TimeProvider.System.GetUtcNow() + life,
+            ttl == TimeSpan.Zero ? null : TimeProvider.System.GetUtcNow() + ttl,
             isForMaster ? (await ReadSecretsAsync(master)).Encrypt(key) : null);
         await Console.Out.WriteLineAsync($"keelson join {server} --token {token} --ca-hash {info.Hash}"
             + (isForMaster ? $" --master --key {Convert.ToHexStringLower(key)}" : ""));

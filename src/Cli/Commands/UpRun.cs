@@ -20,7 +20,7 @@ namespace Keelson.Cli.Commands;
 internal sealed class UpRun(UpSettings settings)
 {
     /// <summary>A start that takes longer than this prints what it may be waiting for.</summary>
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SlowStartDelay = TimeSpan.FromSeconds(10);
 
     private MachineFile? _machine;
     private StoreNode? _store;
@@ -93,7 +93,7 @@ internal sealed class UpRun(UpSettings settings)
         using var certificates = new CertificateFiles(Directory, TimeProvider.System);
         store = OpenPort(store, certificates).AsMember(Flags, certificates, _machine);
         await using ITimer hint =
-            TimeProvider.System.CreateTimer(_ => ExplainWait(), null, SilenceMax, Timeout.InfiniteTimeSpan);
+            TimeProvider.System.CreateTimer(_ => ExplainWait(), null, SlowStartDelay, Timeout.InfiniteTimeSpan);
         int code = await NodeRunner.RunAsync(
             new OptionsReading.Serve(store, []),
             async (node, logger) =>
@@ -186,7 +186,7 @@ internal sealed class UpRun(UpSettings settings)
                 NodeCertificates.Of(api.Certificates, address, TimeProvider.System)),
         };
         var own = new Uri(server.Address);
-        Remember(own);
+        SaveMachineFile(own);
         RuleComparison? rules = plane.HoldsElections ? new(Directory, SharedFlags.Read(Flags)) : null;
         var whole = new RunningServer(server, await LocalControlPlane.StartAsync(server, plane, logOf), rules);
         rules?.Start(store, $"{plane.Name}@{own.Host}:{own.Port}", logOf("ApiServer"));
@@ -199,10 +199,10 @@ internal sealed class UpRun(UpSettings settings)
     /// Other masters fetch logs at this port, perhaps through a firewall. A single machine can use any port.
     /// </summary>
     private int PortOfNode(IPAddress own) =>
-        own.Equals(settings.ControlPlane.Address) && !IPAddress.IsLoopback(own) ? NodeServerFlags.UsualPort : 0;
+        own.Equals(settings.ControlPlane.Address) && !IPAddress.IsLoopback(own) ? NodeServerFlags.DefaultPort : 0;
 
     /// <summary>Records the master's address and flags in its file, for other commands on this machine.</summary>
-    private void Remember(Uri server)
+    private void SaveMachineFile(Uri server)
     {
         ClusterFlagsFile.Write(Directory, SharedFlags.Read(Flags));
         if (settings.ControlPlane.Address is { } address)

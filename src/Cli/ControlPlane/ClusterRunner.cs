@@ -32,7 +32,7 @@ internal static class ClusterRunner
             ClientOptions access = options.Read(flags, logger);
             ApiClient? client = prepare is null ? options.Connect(access) : null;
             await Console.Out.WriteLineAsync("started; Ctrl+C stops it");
-            logger.LogWarnings(Systemd.SayReady());
+            logger.LogWarnings(Systemd.NotifyReady());
             await (prepare?.Invoke(access, signals.Token) ?? Task.CompletedTask);
             await WorkAsync(client ?? options.Connect(access), access, work, signals.Token);
             return ExitCode.Success;
@@ -55,7 +55,7 @@ internal static class ClusterRunner
         Func<ClusterSession, CancellationToken, Task> work,
         CancellationToken stop)
     {
-        string said = "";
+        string logged = "";
         while (true)
         {
             try
@@ -66,10 +66,10 @@ internal static class ClusterRunner
             }
             catch (Exception exception) when (ApiException.IsTransient(exception))
             {
-                if (said != exception.Message)
+                if (logged != exception.Message)
                 {
-                    said = exception.Message;
-                    await Console.Out.WriteLineAsync($"waiting for an API server: {said}");
+                    logged = exception.Message;
+                    await Console.Out.WriteLineAsync($"waiting for an API server: {logged}");
                 }
             }
 

@@ -4,7 +4,7 @@ namespace Keelson.Cli.ControlPlane;
 internal static class ContainerRuntimes
 {
     /// <summary>Where containerd, cri-o and cri-dockerd listen unless told otherwise (kubeadm, constants).</summary>
-    public static readonly IReadOnlyList<string> UsualSockets =
+    public static readonly IReadOnlyList<string> DefaultSockets =
         ["/run/containerd/containerd.sock", "/run/crio/crio.sock", "/run/cri-dockerd.sock"];
 
     private const string Scheme = "unix://";

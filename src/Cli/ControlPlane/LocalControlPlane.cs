@@ -51,7 +51,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         ApiServerNode server, ControlPlaneOptions options, Func<string, ILogger> logOf)
     {
         var plane = new LocalControlPlane(server, logOf);
-        await EarlierNodes.RetireAsync(plane.Admin, options);
+        await LeftoverNodes.RetireAsync(plane.Admin, options);
         if (options.HasControllers)
         {
             plane.StartControllers(options);

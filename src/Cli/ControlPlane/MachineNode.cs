@@ -72,11 +72,11 @@ internal sealed class MachineNode : IAsyncDisposable
 
     /// <summary>The first address by which others can reach the machine.</summary>
     public static string FindAddress() =>
-        (from card in NetworkInterface.GetAllNetworkInterfaces()
-         where card.OperationalStatus == OperationalStatus.Up
-             && card.NetworkInterfaceType != NetworkInterfaceType.Loopback
-             && card.GetIPProperties().GatewayAddresses.Count > 0
-         from address in card.GetIPProperties().UnicastAddresses
+        (from nic in NetworkInterface.GetAllNetworkInterfaces()
+         where nic.OperationalStatus == OperationalStatus.Up
+             && nic.NetworkInterfaceType != NetworkInterfaceType.Loopback
+             && nic.GetIPProperties().GatewayAddresses.Count > 0
+         from address in nic.GetIPProperties().UnicastAddresses
          where address.Address.AddressFamily == AddressFamily.InterNetwork
          select address.Address.ToString()).FirstOrDefault(IPAddress.Loopback.ToString());
 
@@ -84,7 +84,7 @@ internal sealed class MachineNode : IAsyncDisposable
     /// Whether the address is this machine's own, rather than that of a gateway or load balancer in front of it.
     /// </summary>
     public static bool HasAddress(IPAddress address) => NetworkInterface.GetAllNetworkInterfaces()
-        .Any(card => card.GetIPProperties().UnicastAddresses.Any(own => own.Address.Equals(address)));
+        .Any(nic => nic.GetIPProperties().UnicastAddresses.Any(own => own.Address.Equals(address)));
 
     /// <summary>Waits until the node has left its cluster, and then ends its pods and its network.</summary>
     public async Task EndAtDepartureAsync(ApiClient client, string name, CancellationToken cancellation)

@@ -17,7 +17,7 @@ namespace Keelson.Cli.Machines;
 /// <param name="NodeFlags">See <see cref="SharedFlags.ForNodes"/>.</param>
 internal sealed partial record ClusterInfo(string Authority, string NodeCallers, IReadOnlyList<string> NodeFlags)
 {
-    public const string Space = "kube-public";
+    public const string PublicNamespace = "kube-public";
     public const string Name = "cluster-info";
 
     /// <summary>In the data directory of every machine.</summary>
@@ -59,7 +59,7 @@ internal sealed partial record ClusterInfo(string Authority, string NodeCallers,
     /// <param name="server">HOST:PORT of an API server.</param>
     public ConfigMap ToConfigMap(string server) => new()
     {
-        Metadata = new ObjectMeta { Namespace = Space, Name = Name },
+        Metadata = new ObjectMeta { Namespace = PublicNamespace, Name = Name },
         Data = new()
         {
             ["kubeconfig"] = $"""

@@ -17,10 +17,10 @@ namespace Keelson.Cli.Machines;
 /// <param name="progress">Is told which pods are waited for.</param>
 internal sealed class Departure(ApiClient client, string name, TextWriter progress)
 {
-    private const string Mark = "keelson/leaving";
-    private const string MirrorMark = "kubernetes.io/config.mirror";
+    private const string LeavingKey = "keelson/leaving";
+    private const string MirrorKey = "kubernetes.io/config.mirror";
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     public static bool IsReady(Node node) =>
         node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
@@ -36,7 +36,7 @@ internal sealed class Departure(ApiClient client, string name, TextWriter progre
                 await foreach (WatchEvent<Node> change in own.WatchAsync<Node>("", selection, cancellation))
                 {
                     ObjectMeta metadata = change.Object.Metadata;
-                    if (change.Type == WatchEventType.Deleted && metadata.Annotations?.ContainsKey(Mark) == true)
+                    if (change.Type == WatchEventType.Deleted && metadata.Annotations?.ContainsKey(LeavingKey) == true)
                     {
                         return;
                     }
@@ -50,40 +50,40 @@ internal sealed class Departure(ApiClient client, string name, TextWriter progre
                     exception is ApiException { IsExpired: true } ? "" : selection.ResourceVersion;
             }
 
-            await Task.Delay(2 * Pause, cancellation);
+            await Task.Delay(2 * PollInterval, cancellation);
         }
     }
 
     /// <summary>Pods of a node that is not ready are not waited for: nobody would report their end.</summary>
     /// <param name="node">As it was read.</param>
-    /// <param name="patience">For pods that their budgets keep, or that end slowly.</param>
+    /// <param name="timeout">For pods that their budgets keep, or that end slowly.</param>
     /// <exception cref="IOException">Pods are left after that time.</exception>
-    public async Task RunAsync(Node node, TimeSpan patience)
+    public async Task RunAsync(Node node, TimeSpan timeout)
     {
         await PatchAsync(node, """{"spec":{"unschedulable":true}}""");
         long started = Stopwatch.GetTimestamp();
-        string said = "";
+        string printed = "";
         while (await client.FindAsync<Node>("", name) is { } now && IsReady(now)
             && await EvictAsync() is { Length: > 0 } left)
         {
-            if (Stopwatch.GetElapsedTime(started) > patience)
+            if (Stopwatch.GetElapsedTime(started) > timeout)
             {
                 throw new IOException(
                     $"{name} still has {left}. It takes no new pods: try again with a longer --timeout, or keep it "
                     + $"with `kubectl uncordon {name}`");
             }
 
-            await (left == said ? Task.CompletedTask : progress.WriteLineAsync($"waiting for {said = left}"));
-            await Task.Delay(Pause);
+            await (left == printed ? Task.CompletedTask : progress.WriteLineAsync($"waiting for {printed = left}"));
+            await Task.Delay(PollInterval);
         }
 
-        await PatchAsync(node, $$$$"""{"metadata":{"annotations":{"{{{{Mark}}}}":"true"}}}""");
+        await PatchAsync(node, $$$$"""{"metadata":{"annotations":{"{{{{LeavingKey}}}}":"true"}}}""");
         await client.DeleteAsync(node);
     }
 
     /// <summary>Those of DaemonSets and of the node's own files end with the node.</summary>
     private static bool CanMove(Pod pod) => pod.Status.Phase is not ("Succeeded" or "Failed")
-        && pod.Metadata.Annotations?.ContainsKey(MirrorMark) != true
+        && pod.Metadata.Annotations?.ContainsKey(MirrorKey) != true
         && pod.Metadata.OwnerReferences?.Exists(static one => one is { Controller: true, Kind: "DaemonSet" }) != true;
 
     private async Task PatchAsync(Node node, string patch) =>
@@ -103,7 +103,7 @@ internal sealed class Departure(ApiClient client, string name, TextWriter progre
     private async Task<string> EvictAsync(Pod pod)
     {
         ObjectMeta metadata = pod.Metadata;
-        string place = $"{metadata.Namespace}/{metadata.Name}";
+        string podKey = $"{metadata.Namespace}/{metadata.Name}";
         var request = new ApiRequest(ApiVerb.Create, Pod.Definition)
         {
             Namespace = metadata.Namespace,
@@ -122,15 +122,15 @@ internal sealed class Departure(ApiClient client, string name, TextWriter progre
                 await client.Connection.SendAsync(request, default);
             }
 
-            return place;
+            return podKey;
         }
         catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.TooManyRequests)
         {
-            return $"{place} (kept by its disruption budget)";
+            return $"{podKey} (kept by its disruption budget)";
         }
         catch (ApiException exception) when (exception.IsNotFound || exception.IsConflict)
         {
-            return place;
+            return podKey;
         }
     }
 }

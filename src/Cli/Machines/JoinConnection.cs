@@ -22,7 +22,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
     public const string ServerName = "kubernetes";
 
     /// <summary>For two handshakes and two answers of a master that may be busy.</summary>
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Asks the servers in turn.</summary>
     /// <exception cref="IOException">None answers, or none is a master of the cluster with this hash.</exception>
@@ -44,7 +44,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
             {
                 faults.Add($"{server} lets no client in without credentials, and the token is sent only to a master "
                     + "that is proved: allow anonymous clients the path "
-                    + $"/api/v1/namespaces/{ClusterInfo.Space}/configmaps/{ClusterInfo.Name} in "
+                    + $"/api/v1/namespaces/{ClusterInfo.PublicNamespace}/configmaps/{ClusterInfo.Name} in "
                     + "--authentication-config");
             }
             catch (Exception exception) when (exception is ApiException or FormatException or CryptographicException
@@ -59,13 +59,13 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
 
     private static async Task<JoinConnection> OpenAsync(string server, string hash, string token)
     {
-        using var late = new CancellationTokenSource(AnswerMax);
+        using var deadline = new CancellationTokenSource(JoinTimeout);
         IPAddress own = IPAddress.None;
         async Task<ClusterInfo> ReadAsync(string? authority)
         {
             using SocketsHttpHandler handler = HandlerOf(authority, address => own = address);
             ConfigMap map = await ClientOf(server, handler, token: null)
-                .GetAsync<ConfigMap>(ClusterInfo.Space, ClusterInfo.Name, late.Token);
+                .GetAsync<ConfigMap>(ClusterInfo.PublicNamespace, ClusterInfo.Name, deadline.Token);
             return ClusterInfo.Find(map, hash)
                 ?? throw new InvalidDataException($"it is a master of another cluster: its authority is not {hash}");
         }
@@ -85,7 +85,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
         {
             UseProxy = false,
             AllowAutoRedirect = false,
-            ConnectTimeout = AnswerMax,
+            ConnectTimeout = JoinTimeout,
             ConnectCallback = (context, cancellation) => DialAsync(context.DnsEndPoint, connected, cancellation),
         };
         if (authority is null)

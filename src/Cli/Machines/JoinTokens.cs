@@ -16,7 +16,7 @@ namespace Keelson.Cli.Machines;
 /// <param name="client">An administrator's.</param>
 internal sealed class JoinTokens(ApiClient client)
 {
-    public const string Space = "kube-system";
+    public const string SystemNamespace = "kube-system";
     public const string SecretsKey = "encrypted";
 
     private const string Type = "bootstrap.kubernetes.io/token";
@@ -44,10 +44,10 @@ internal sealed class JoinTokens(ApiClient client)
         const string NodeReader = "kubeadm:get-nodes";
         await ApplyAsync(info);
         await AllowAsync(
-            new ObjectMeta { Namespace = ClusterInfo.Space, Name = Reader },
-            Reading("configmaps", ClusterInfo.Name),
+            new ObjectMeta { Namespace = ClusterInfo.PublicNamespace, Name = Reader },
+            ReadRule("configmaps", ClusterInfo.Name),
             "system:anonymous");
-        await ApplyAsync(new ClusterRole { Metadata = new() { Name = NodeReader }, Rules = [Reading("nodes")] });
+        await ApplyAsync(new ClusterRole { Metadata = new() { Name = NodeReader }, Rules = [ReadRule("nodes")] });
         await BindAsync(NodeReader, NodeReader, Group);
         await BindAsync("kubeadm:kubelet-bootstrap", "system:node-bootstrapper", Group);
         await BindAsync("kubeadm:node-autoapprove-bootstrap", $"{Approval}:nodeclient", Group);
@@ -75,7 +75,7 @@ internal sealed class JoinTokens(ApiClient client)
             texts["expiration"] = time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
         }
 
-        var metadata = new ObjectMeta { Namespace = Space, Name = NamePrefix + id };
+        var metadata = new ObjectMeta { Namespace = SystemNamespace, Name = NamePrefix + id };
         Secret token = await client.CreateAsync(new Secret { Metadata = metadata, Type = Type, StringData = texts });
         if (encrypted is not null)
         {
@@ -86,7 +86,7 @@ internal sealed class JoinTokens(ApiClient client)
     }
 
     public async Task<IReadOnlyList<Secret>> ListAsync() =>
-        (await client.ListAsync<Secret>(Space, new ListOptions { FieldSelector = $"type={Type}" })).Items;
+        (await client.ListAsync<Secret>(SystemNamespace, new ListOptions { FieldSelector = $"type={Type}" })).Items;
 
     /// <param name="token">Whole, or its id.</param>
     /// <exception cref="IOException">There is no such token.</exception>
@@ -97,20 +97,20 @@ internal sealed class JoinTokens(ApiClient client)
             ?? throw new IOException($"there is no token {id}: `keelson token list` shows those that there are"));
     }
 
-    private static PolicyRule Reading(string resource, params string[] names) =>
+    private static PolicyRule ReadRule(string resource, params string[] names) =>
         new() { Verbs = ["get"], ApiGroups = [""], Resources = [resource], ResourceNames = [.. names] };
 
     private async Task ShareAsync(Secret token, string id, byte[] encrypted)
     {
         var metadata = new ObjectMeta
         {
-            Namespace = Space,
+            Namespace = SystemNamespace,
             Name = SecretsNameOf(id),
             OwnerReferences =
                 [new() { ApiVersion = "v1", Kind = "Secret", Name = token.Metadata.Name, Uid = token.Metadata.Uid }],
         };
         await client.CreateAsync(new Secret { Metadata = metadata, Data = new() { [SecretsKey] = encrypted } });
-        await AllowAsync(metadata, Reading("secrets", metadata.Name), $"system:bootstrap:{id}");
+        await AllowAsync(metadata, ReadRule("secrets", metadata.Name), $"system:bootstrap:{id}");
     }
 
     private async Task AllowAsync(ObjectMeta metadata, PolicyRule rule, string user)

@@ -19,9 +19,9 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
     public const string BootstrapKubeconfig = "bootstrap.kubeconfig";
 
     /// <summary>Roles that were made a moment ago may not have reached every API server.</summary>
-    private static readonly TimeSpan RightsMax = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RbacTimeout = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <param name="directory">Has not joined yet.</param>
     /// <param name="name">The machine's.</param>
@@ -40,7 +40,7 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
             Introducers = [],
             Flags = master.Info.NodeFlags,
         };
-        RequireFreeName(await AskAsync(() => master.Client.FindAsync<Node>("", name)), machine);
+        RequireFreeName(await RetryAsync(() => master.Client.FindAsync<Node>("", name)), machine);
         MasterSecrets? secrets = Key is null ? null : MasterSecrets.Decrypt(await ReadSecretsAsync(master), Key);
         PrivateFiles.CreateDirectory(Path.Combine(directory, "pki"));
         if (secrets is null)
@@ -103,7 +103,8 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
         try
         {
             Secret secret =
-                await AskAsync(() => master.Client.GetAsync<Secret>(JoinTokens.Space, JoinTokens.SecretsNameOf(Token)));
+                await RetryAsync(
+                    () => master.Client.GetAsync<Secret>(JoinTokens.SystemNamespace, JoinTokens.SecretsNameOf(Token)));
             return secret.Data?.GetValueOrDefault(JoinTokens.SecretsKey) ?? [];
         }
         catch (ApiException exception) when (exception.IsNotFound || exception.Code == (int)HttpStatusCode.Forbidden)
@@ -113,14 +114,14 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
         }
     }
 
-    private static async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    private static async Task<T> RetryAsync<T>(Func<Task<T>> call)
     {
         long started = Stopwatch.GetTimestamp();
         while (true)
         {
             try
             {
-                return await ask();
+                return await call();
             }
             catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
             {
@@ -130,9 +131,9 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
                     exception);
             }
             catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Forbidden
-                && Stopwatch.GetElapsedTime(started) < RightsMax)
+                && Stopwatch.GetElapsedTime(started) < RbacTimeout)
             {
-                await Task.Delay(Pause);
+                await Task.Delay(RetryDelay);
             }
         }
     }

@@ -13,17 +13,17 @@ internal static class MasterFlags
 {
     public const string Joined = "--joined";
 
-    public const int UsualPeerPort = 2380;
+    public const int DefaultPeerPort = 2380;
 
     private static readonly Option<string> Name = NodeCommand.NodeName();
 
     private static readonly Option<int> PeerPort = new Option<int>("--peer-port")
     {
         Description = "Where the store listens for other masters, if --bind-address lets other machines in.",
-        DefaultValueFactory = static _ => UsualPeerPort,
+        DefaultValueFactory = static _ => DefaultPeerPort,
     }.Between(1, IPEndPoint.MaxPort, $"1 to {IPEndPoint.MaxPort}");
 
-    private static readonly Option<bool> GoesOnAlone = new("--force-new-cluster")
+    private static readonly Option<bool> ForceNewCluster = new("--force-new-cluster")
     {
         Description = "Goes on as the only master, once most others are lost for ever. For one start.",
     };
@@ -32,7 +32,7 @@ internal static class MasterFlags
     private static readonly Option<bool> HasJoined = new(Joined) { Hidden = true };
 
     public static void AddTo(Command command) =>
-        Array.ForEach<Option>([Name, PeerPort, GoesOnAlone, HasJoined], command.Options.Add);
+        Array.ForEach<Option>([Name, PeerPort, ForceNewCluster, HasJoined], command.Options.Add);
 
     public static string ReadName(ParseResult flags) => flags.GetRequiredValue(Name);
 
@@ -54,7 +54,7 @@ internal static class MasterFlags
     public static StoreServerOptions AsMember(
         this StoreServerOptions store, ParseResult flags, CertificateFiles certificates, MachineFile? machine)
     {
-        store = store with { ForceNewCluster = flags.GetValue(GoesOnAlone) };
+        store = store with { ForceNewCluster = flags.GetValue(ForceNewCluster) };
         if (FindAddress(flags) is not { } address)
         {
             return store;

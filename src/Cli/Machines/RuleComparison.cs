@@ -17,10 +17,10 @@ internal sealed class RuleComparison : IAsyncDisposable
 
     public const string Advice = "give all masters the same flags and files, and restart those that you change";
 
-    private const int LifeSeconds = 15;
-    private const int RoundsPerComplaint = 12;
+    private const int TtlSeconds = 15;
+    private const int RoundsPerWarning = 12;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly string _directory;
@@ -50,9 +50,10 @@ internal sealed class RuleComparison : IAsyncDisposable
            let camps = masters.OrderBy(static one => one.Key, StringComparer.Ordinal)
                .GroupBy(one => SharedFlags.Find(one.Value.Split('\n'), flag), static one => one.Key).ToList()
            where camps.Count > 1
-           select $"{flag} is " + string.Join("; ", camps.OrderBy(static camp => camp.Key is null).Select(
-               static (camp, index) => $"{(camp.Key is null ? "missing" : index == 0 ? "one way" : "another")} on "
-                   + string.Join(", ", camp))),
+           select $"{flag} is " + string.Join("; ", camps.OrderBy(static variant => variant.Key is null).Select(
+               static (variant, index) =>
+                   $"{(variant.Key is null ? "missing" : index == 0 ? "one way" : "another")} on "
+                   + string.Join(", ", variant))),
     ];
 
     /// <param name="store">The cluster's.</param>
@@ -79,7 +80,7 @@ internal sealed class RuleComparison : IAsyncDisposable
                 if (await ExchangeAsync(store, master).WaitAsync(_stop.Token) is { } masters)
                 {
                     IReadOnlyList<string> found = FindDifferences(masters);
-                    if (found.Count > 0 && (round % RoundsPerComplaint == 0 || !found.SequenceEqual(known)))
+                    if (found.Count > 0 && (round % RoundsPerWarning == 0 || !found.SequenceEqual(known)))
                     {
                         logger.RulesDiffer(found, Advice);
                     }
@@ -87,7 +88,7 @@ internal sealed class RuleComparison : IAsyncDisposable
                     known = found;
                 }
 
-                await Task.Delay(Pause, _stop.Token);
+                await Task.Delay(Interval, _stop.Token);
             }
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -112,7 +113,7 @@ internal sealed class RuleComparison : IAsyncDisposable
         Dictionary<string, string> masters = Read(all.Values.Select(static one => (one.Key, one.Value)));
         string own = Describe();
         if ((!isAlive || masters.GetValueOrDefault(master) != own)
-            && await store.LeaseGrantAsync(default, LifeSeconds, _stop.Token) is { IsOK: true } granted)
+            && await store.LeaseGrantAsync(default, TtlSeconds, _stop.Token) is { IsOK: true } granted)
         {
             _lease = granted.Value.Lease;
             await store.PutAsync(

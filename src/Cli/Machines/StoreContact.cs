@@ -18,11 +18,11 @@ internal sealed class StoreContact : IDisposable
 
     private readonly EtcdCallOptions _once;
 
-    private StoreContact(EtcdChannelOptions channel, TimeSpan patience)
+    private StoreContact(EtcdChannelOptions channel, TimeSpan timeout)
     {
         Address = channel.Endpoints[0].OriginalString;
         Channel = new EtcdChannel(channel);
-        _once = new EtcdCallOptions { Retry = RetryRule.Never, Timeout = patience };
+        _once = new EtcdCallOptions { Retry = RetryRule.Never, Timeout = timeout };
     }
 
     public string Address { get; }
@@ -36,13 +36,13 @@ internal sealed class StoreContact : IDisposable
     /// <summary>The master's own member, or each of a store elsewhere.</summary>
     /// <param name="directory">The master's.</param>
     /// <param name="flags">The cluster's.</param>
-    /// <param name="patience">For each call.</param>
+    /// <param name="timeout">For each call.</param>
     /// <exception cref="IOException">A certificate cannot be read.</exception>
-    public static StoreContact[] Open(string directory, IReadOnlyList<string> flags, TimeSpan patience)
+    public static StoreContact[] Open(string directory, IReadOnlyList<string> flags, TimeSpan timeout)
     {
         if (FindEndpoints(flags) is not { } endpoints)
         {
-            return [new(new() { Endpoints = [StoreMembers.UrlIn(directory)] }, patience)];
+            return [new(new() { Endpoints = [StoreMembers.UrlIn(directory)] }, timeout)];
         }
 
         Func<SslClientAuthenticationOptions> tls = ClientTls.Follow(
@@ -52,7 +52,7 @@ internal sealed class StoreContact : IDisposable
         return
         [
             .. from endpoint in StoreEndpoints.Read(endpoints).OfType<Uri>()
-               select new StoreContact(new() { Endpoints = [endpoint], TlsPerConnection = tls }, patience),
+               select new StoreContact(new() { Endpoints = [endpoint], TlsPerConnection = tls }, timeout),
         ];
     }
 

@@ -11,9 +11,9 @@ namespace Keelson.Cli.Machines;
 internal sealed class StoreMembers(string directory) : IDisposable
 {
     /// <summary>After a start, members need five seconds to count as healthy.</summary>
-    private static readonly TimeSpan HealthMax = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(8);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
     private static readonly EtcdCallOptions Once =
         new() { Retry = RetryRule.Never, Timeout = TimeSpan.FromSeconds(10) };
@@ -49,9 +49,9 @@ internal sealed class StoreMembers(string directory) : IDisposable
             MessageMethod.Create<TRequest, TResponse>(MethodType.Unary, $"/etcdserverpb.Cluster/{name}", parser);
         long started = Stopwatch.GetTimestamp();
         RpcResult<TResponse> result = await _channel.CallAsync(method, request, Once);
-        while (result.Status == EtcdErrors.Unhealthy && Stopwatch.GetElapsedTime(started) < HealthMax)
+        while (result.Status == EtcdErrors.Unhealthy && Stopwatch.GetElapsedTime(started) < HealthTimeout)
         {
-            await Task.Delay(Pause);
+            await Task.Delay(RetryDelay);
             result = await _channel.CallAsync(method, request, Once);
         }
 

@@ -6,7 +6,7 @@ namespace Keelson.Cli.Migration;
 /// <summary>Writes how far a mirror is: soon after it changed, and not more often than every few seconds.</summary>
 internal sealed class MirrorLines(TextWriter output, TimeProvider time) : IProgress<MirrorProgress>
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private long? _written;
     private string _last = "";
@@ -14,7 +14,7 @@ internal sealed class MirrorLines(TextWriter output, TimeProvider time) : IProgr
     public void Report(MirrorProgress value)
     {
         string line = Format(value);
-        if (line != _last && (_written is null || time.GetElapsedTime(_written.Value) >= Pause))
+        if (line != _last && (_written is null || time.GetElapsedTime(_written.Value) >= Interval))
         {
             _written = time.GetTimestamp();
             _last = line;

@@ -5,16 +5,16 @@ namespace Keelson.Cli.Migration;
 /// <summary>A mirror between two servers that goes on after lost connections.</summary>
 internal sealed class MirrorRun(ServerAddress source, ServerAddress target, MirrorOptions options)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>How long the last changes may take after the mirror was told to end.</summary>
-    private static readonly TimeSpan EndingMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>How often to poll for changes to users: servers send no notification.</summary>
-    private static readonly TimeSpan UsersPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan UsersInterval = TimeSpan.FromSeconds(2);
 
     private readonly HashSet<string> _added = [];
-    private string _said = "";
+    private string _printed = "";
 
     /// <summary>Whether the target gets the source's users and roles, too.</summary>
     public bool CopiesUsers { get; init; }
@@ -23,12 +23,12 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
     /// <exception cref="IOException">It cannot go on, or could not find out whether everything is there.</exception>
     public async Task<MirrorProgress> RunAsync(Task stop)
     {
-        Task late = ExpireAsync(stop);
+        Task expiry = ExpireAsync(stop);
         while (true)
         {
             using var giveUp = new CancellationTokenSource();
             Task<MirrorProgress> attempt = TryAsync(stop, giveUp.Token);
-            if (await Task.WhenAny(attempt, late) == late)
+            if (await Task.WhenAny(attempt, expiry) == expiry)
             {
                 await giveUp.CancelAsync();
             }
@@ -37,20 +37,20 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
             {
                 return await attempt;
             }
-            catch (MirrorException exception) when (exception.IsTransient && !late.IsCompleted)
+            catch (MirrorException exception) when (exception.IsTransient && !expiry.IsCompleted)
             {
-                await SayAsync(exception.Message);
+                await PrintOnceAsync(exception.Message);
             }
-            catch (Exception exception) when (late.IsCompleted
+            catch (Exception exception) when (expiry.IsCompleted
                 && exception is OperationCanceledException or MirrorException)
             {
                 throw new IOException(
-                    $"{target} may lack the last changes: {(_said.Length > 0 ? _said : exception.Message)}. Start the "
-                    + "same command again while both servers run: it goes on where it stopped",
+                    $"{target} may lack the last changes: {(_printed.Length > 0 ? _printed : exception.Message)}. "
+                    + "Start the same command again while both servers run: it goes on where it stopped",
                     exception);
             }
 
-            await Task.Delay(Pause, options.Time);
+            await Task.Delay(RetryDelay, options.Time);
         }
     }
 
@@ -69,14 +69,14 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
 
     /// <summary>Copies users before, during and after the mirror of the keys.</summary>
     private async Task<MirrorProgress> FollowUsersAsync(
-        UserMirror users, Func<CancellationToken, Task<MirrorProgress>> begin, CancellationToken cancellationToken)
+        UserMirror users, Func<CancellationToken, Task<MirrorProgress>> start, CancellationToken cancellationToken)
     {
         await CopyUsersAsync(users);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<MirrorProgress> keys = begin(end.Token);
+        Task<MirrorProgress> keys = start(end.Token);
         try
         {
-            while (await Task.WhenAny(keys, Task.Delay(UsersPause, options.Time, CancellationToken.None)) != keys)
+            while (await Task.WhenAny(keys, Task.Delay(UsersInterval, options.Time, CancellationToken.None)) != keys)
             {
                 await CopyUsersAsync(users);
             }
@@ -109,15 +109,15 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
     private async Task ExpireAsync(Task stop)
     {
         await stop;
-        await Task.Delay(EndingMax, options.Time);
+        await Task.Delay(DrainTimeout, options.Time);
     }
 
     /// <summary>Prints a persisting reason only once.</summary>
-    private async Task SayAsync(string reason)
+    private async Task PrintOnceAsync(string reason)
     {
-        if (_said != reason)
+        if (_printed != reason)
         {
-            _said = reason;
+            _printed = reason;
             await Console.Error.WriteLineAsync($"{reason}; trying again");
         }
     }

@@ -23,7 +23,7 @@ internal static class AccessFlags
 
     private static readonly Option<string> TokenVersion = Version("--authentication-token-webhook-version");
 
-    private static readonly Option<string> TokenLife = RoleOptions.Duration(
+    private static readonly Option<string> TokenTtl = RoleOptions.Duration(
         "--authentication-token-webhook-cache-ttl", "2m0s", "How long its answers are remembered.");
 
     private static readonly Option<string?> Authorization = new("--authorization-config")
@@ -42,29 +42,30 @@ internal static class AccessFlags
 
     private static readonly Option<string> WebhookVersion = Version("--authorization-webhook-version");
 
-    private static readonly Option<string> AllowedLife = RoleOptions.Duration(
+    private static readonly Option<string> AllowedTtl = RoleOptions.Duration(
         "--authorization-webhook-cache-authorized-ttl", "5m0s", "How long it is remembered that it allowed.");
 
-    private static readonly Option<string> RefusedLife = RoleOptions.Duration(
+    private static readonly Option<string> DeniedTtl = RoleOptions.Duration(
         "--authorization-webhook-cache-unauthorized-ttl", "30s", "How long its other answers are remembered.");
 
     public static void AddTo(Command command)
     {
-        Option[] ofModes = [Modes, Webhook, WebhookVersion, AllowedLife, RefusedLife];
+        Option[] ofModes = [Modes, Webhook, WebhookVersion, AllowedTtl, DeniedTtl];
         Option[] all =
         [
-            Authentication, .. OidcFlags.All, Anonymous, TokenWebhook, TokenVersion, TokenLife, Authorization,
+            Authentication, .. OidcFlags.All, Anonymous, TokenWebhook, TokenVersion, TokenTtl, Authorization,
             .. ofModes, .. RequestHeaderFlags.All, .. ServiceAccountFlags.All,
         ];
         Array.ForEach(all, command.Options.Add);
         command.Validators.Add(flags =>
         {
-            string? Clash(Option file, Option[] others) =>
+            string? Conflict(Option file, Option[] others) =>
                 flags.FindGiven(file) is not null && flags.FindGiven(others) is { } other
                     ? $"{file.Name} and {other.Name} exclude each other: say it in the file"
                     : null;
-            if ((Clash(Authentication, OidcFlags.All) ?? Clash(Authorization, ofModes) ?? OidcFlags.FindFault(flags)
-                ?? RequestHeaderFlags.FindFault(flags) ?? ServiceAccountFlags.FindFault(flags)) is { } fault)
+            if ((Conflict(Authentication, OidcFlags.All) ?? Conflict(Authorization, ofModes)
+                ?? OidcFlags.FindFault(flags) ?? RequestHeaderFlags.FindFault(flags)
+                ?? ServiceAccountFlags.FindFault(flags)) is { } fault)
             {
                 flags.AddError(fault);
             }
@@ -77,7 +78,7 @@ internal static class AccessFlags
         Oidc = OidcFlags.Read(flags),
         AllowsAnonymous = flags.GetValue(Anonymous),
         TokenWebhook = flags.GetValue(TokenWebhook) is not { } tokens ? null : new(
-            tokens, flags.GetRequiredValue(TokenVersion), flags.ReadDuration(TokenLife), flags.ReadDuration(TokenLife)),
+            tokens, flags.GetRequiredValue(TokenVersion), flags.ReadDuration(TokenTtl), flags.ReadDuration(TokenTtl)),
         RequestHeaders = RequestHeaderFlags.Read(flags),
         ServiceAccounts = ServiceAccountFlags.Read(flags),
         AuthorizationFile = flags.GetValue(Authorization),
@@ -85,8 +86,8 @@ internal static class AccessFlags
         AuthorizationWebhook = flags.GetValue(Webhook) is not { } webhook ? null : new(
             webhook,
             flags.GetRequiredValue(WebhookVersion),
-            flags.ReadDuration(AllowedLife),
-            flags.ReadDuration(RefusedLife)),
+            flags.ReadDuration(AllowedTtl),
+            flags.ReadDuration(DeniedTtl)),
         ReadKubeconfig = WebhookKubeconfig.Read,
     };
 

@@ -25,7 +25,7 @@ internal static class ApiAddressFlags
 
     public static ApiServerOptions WithTls(this ApiServerOptions options, ParseResult flags) => options with
     {
-        FurtherNames = [.. (flags.GetValue(Names) ?? []).SelectMany(Split)],
+        ExtraNames = [.. (flags.GetValue(Names) ?? []).SelectMany(Split)],
         TrustsUnknownNodes = flags.GetValue(InsecureNodes),
     };
 

@@ -12,7 +12,7 @@ namespace Keelson.Cli.Tools;
 internal sealed class NodeServerFlags
 {
     /// <summary>The kubelet's (kubernetes, pkg/cluster/ports/ports.go).</summary>
-    public const int UsualPort = 10250;
+    public const int DefaultPort = 10250;
 
     private readonly Option<int> _port = RoleOptions.Port<int>(
         "--port", "Where the API server asks for logs and runs programs in containers, with TLS.");
@@ -34,7 +34,7 @@ internal sealed class NodeServerFlags
 
     public NodeServerFlags()
     {
-        _port.DefaultValueFactory = static _ => UsualPort;
+        _port.DefaultValueFactory = static _ => DefaultPort;
     }
 
     public void AddTo(Command command)

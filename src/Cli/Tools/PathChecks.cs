@@ -135,7 +135,7 @@ internal static class PathChecks
         return found.Length == 0
             ? null
             : $"the socket of a container runtime, and {found}: start the runtime, or name its socket "
-                + $"(usually {string.Join(" or ", ContainerRuntimes.UsualSockets.Take(2))})";
+                + $"(usually {string.Join(" or ", ContainerRuntimes.DefaultSockets.Take(2))})";
     }
 
     /// <summary>Empty if somebody listens.</summary>

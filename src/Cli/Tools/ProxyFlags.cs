@@ -53,7 +53,7 @@ internal sealed class ProxyFlags
             await using var output = LogTargets.Open(["stderr"], null, TimeProvider.System);
             using var logger = new JsonLineLogger(output, isDebug ? "debug" : "info", "Proxy", TimeProvider.System);
             await using IAsyncDisposable proxy = await start(logger, signals.Token);
-            logger.LogWarnings(Systemd.SayReady());
+            logger.LogWarnings(Systemd.NotifyReady());
             await signals.Received;
             return ExitCode.Success;
         });

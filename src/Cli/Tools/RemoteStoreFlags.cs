@@ -11,7 +11,7 @@ internal sealed class RemoteStoreFlags(Option<string> servers)
 {
     public const string EndpointsOfUp = "--store-endpoints";
 
-    private readonly Option<string> _servers = servers.Accepting(StoreEndpoints.AreGood, StoreEndpoints.Expected);
+    private readonly Option<string> _servers = servers.Accepting(StoreEndpoints.AreValid, StoreEndpoints.Expected);
 
     private readonly Option<string?> _authority = new("--etcd-cafile")
     {

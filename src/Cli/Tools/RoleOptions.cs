@@ -26,16 +26,16 @@ internal static class RoleOptions
             .Between(0, IPEndPoint.MaxPort, $"0 (any that is free) to {IPEndPoint.MaxPort}");
 
     /// <summary>Requires a number within bounds.</summary>
-    public static Option<T> Between<T>(this Option<T> option, long smallest, long largest, string expected)
+    public static Option<T> Between<T>(this Option<T> option, long min, long max, string expected)
     {
         // The text is checked first, because reading the value throws if it is no number.
         option.Validators.Add(result =>
         {
             string? text = result.Tokens.Count > 0 ? result.Tokens[^1].Value : null;
-            bool isGood = text is null
+            bool isValid = text is null
                 || (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
-                    && number >= smallest && number <= largest);
-            if (!isGood)
+                    && number >= min && number <= max);
+            if (!isValid)
             {
                 result.AddError($"{option.Name} takes {expected}, not \"{text}\"");
             }
@@ -59,12 +59,12 @@ internal static class RoleOptions
     /// <summary>
     /// Validates an option before anything starts. The error has the value and an example of a valid one.
     /// </summary>
-    public static Option<string> Accepting(this Option<string> option, Func<string, bool> isGood, string expected)
+    public static Option<string> Accepting(this Option<string> option, Func<string, bool> isValid, string expected)
     {
         option.Validators.Add(result =>
         {
             string text = result.GetValueOrDefault<string>();
-            if (text is not null && !isGood(text))
+            if (text is not null && !isValid(text))
             {
                 result.AddError($"{option.Name} takes {expected}, not \"{text}\"");
             }
@@ -75,8 +75,8 @@ internal static class RoleOptions
     /// <summary>Parses a value that <see cref="Duration"/> accepted.</summary>
     public static TimeSpan ReadDuration(this ParseResult result, Option<string> option)
     {
-        bool isGood = GoDuration.TryParse(result.GetRequiredValue(option), out TimeSpan duration);
-        Base.Invariant.Require(isGood);
+        bool isValid = GoDuration.TryParse(result.GetRequiredValue(option), out TimeSpan duration);
+        Base.Invariant.Require(isValid);
         return duration;
     }
 }

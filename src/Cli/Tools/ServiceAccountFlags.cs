@@ -8,11 +8,11 @@ namespace Keelson.Cli.Tools;
 /// <summary>What the tokens of service accounts say, by the flags of kube-apiserver.</summary>
 internal static class ServiceAccountFlags
 {
-    private static readonly ServiceAccountOptions Usual = new();
+    private static readonly ServiceAccountOptions Defaults = new();
 
     private static readonly Option<string[]> Issuers = FlagLists.Create(
         "--service-account-issuer",
-        $"The issuer in tokens, otherwise {Usual.Issuers[0]}. Repeat it for former ones that are still accepted.");
+        $"The issuer in tokens, otherwise {Defaults.Issuers[0]}. Repeat it for former ones that are still accepted.");
 
     private static readonly Option<string[]> Audiences =
         FlagLists.Create("--api-audiences", "The audiences of tokens for the API server; otherwise the issuers.");
@@ -27,10 +27,10 @@ internal static class ServiceAccountFlags
         static text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme == "https",
         "a URL with https");
 
-    private static readonly Option<string> LifeMax = RoleOptions.Text(
+    private static readonly Option<string> LifetimeMax = RoleOptions.Text(
         "--service-account-max-token-expiration", "0", "Whoever asks for a longer life of a token gets this one.")
         .Accepting(
-            static text => GoDuration.TryParse(text, out TimeSpan life) && life.TotalHours is 0 or >= 1,
+            static text => GoDuration.TryParse(text, out TimeSpan lifetime) && lifetime.TotalHours is 0 or >= 1,
             "0 for no limit, or a time from 1h on");
 
     private static readonly Option<bool> Extends = new("--service-account-extend-token-expiration")
@@ -39,7 +39,7 @@ internal static class ServiceAccountFlags
         DefaultValueFactory = static _ => true,
     };
 
-    public static Option[] All => [Issuers, Audiences, KeyFiles, Keys, LifeMax, Extends];
+    public static Option[] All => [Issuers, Audiences, KeyFiles, Keys, LifetimeMax, Extends];
 
     public static string? FindFault(CommandResult flags) =>
         Array.Find([Issuers, KeyFiles], option =>
@@ -49,11 +49,11 @@ internal static class ServiceAccountFlags
 
     public static ServiceAccountOptions Read(ParseResult flags) => new()
     {
-        Issuers = flags.GetValue(Issuers) is [_, ..] issuers ? issuers : Usual.Issuers,
+        Issuers = flags.GetValue(Issuers) is [_, ..] issuers ? issuers : Defaults.Issuers,
         Audiences = flags.ReadList(Audiences),
         KeyFiles = flags.GetValue(KeyFiles) ?? [],
         KeysUrl = flags.GetValue(Keys) is { } url ? new Uri(url) : null,
-        LifeMax = flags.ReadDuration(LifeMax),
-        ExtendsLife = flags.GetValue(Extends),
+        LifetimeMax = flags.ReadDuration(LifetimeMax),
+        ExtendsLifetime = flags.GetValue(Extends),
     };
 }

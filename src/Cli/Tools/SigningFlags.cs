@@ -15,7 +15,7 @@ internal sealed class SigningFlags
     private readonly Pair _servers = new("kubelet-serving-", "for kubernetes.io/kubelet-serving");
     private readonly Pair _legacy = new("legacy-unknown-", "for kubernetes.io/legacy-unknown");
 
-    private readonly Option<string> _life = Period(
+    private readonly Option<string> _lifetime = Period(
         "--cluster-signing-duration", "How long signed certificates are valid unless their requests ask for less.");
 
     private readonly Option<string?> _tokenKey = new("--service-account-private-key-file")
@@ -36,7 +36,7 @@ internal sealed class SigningFlags
             command.Add(pair.Key);
         }
 
-        command.Add(_life);
+        command.Add(_lifetime);
         command.Add(_tokenKey);
         command.Add(_unused);
     }
@@ -51,7 +51,7 @@ internal sealed class SigningFlags
             NodeClients = _nodes.Load(flags) ?? common,
             NodeServers = _servers.Load(flags) ?? common,
             Legacy = _legacy.Load(flags) ?? common,
-            Life = flags.ReadDuration(_life),
+            Lifetime = flags.ReadDuration(_lifetime),
         };
     }
 
@@ -81,7 +81,7 @@ internal sealed class SigningFlags
         }
     }
 
-    public TimeSpan ReadUnusedTokenLife(ParseResult flags) => flags.ReadDuration(_unused);
+    public TimeSpan ReadUnusedTokenTtl(ParseResult flags) => flags.ReadDuration(_unused);
 
     private static Option<string> Period(string name, string description) =>
         RoleOptions.Text(name, "8760h0m0s", description).Accepting(

@@ -5,7 +5,7 @@ internal static class StoreEndpoints
 {
     public const string Expected = "http://HOST:PORT, https://HOST:PORT or unix:///PATH, several with commas between";
 
-    public static bool AreGood(string text) => Read(text).All(static uri => uri is not null);
+    public static bool AreValid(string text) => Read(text).All(static uri => uri is not null);
 
     /// <summary>Null for each invalid URL.</summary>
     public static IReadOnlyList<Uri?> Read(string text) =>

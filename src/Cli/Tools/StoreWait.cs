@@ -12,8 +12,8 @@ namespace Keelson.Cli.Tools;
 /// </summary>
 internal sealed class StoreWait(EtcdChannel channel, string servers, string flag)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
     private static readonly Method<RangeRequest, RangeResponse> Range =
         MessageMethod.Create<RangeRequest, RangeResponse>(
@@ -27,10 +27,10 @@ internal sealed class StoreWait(EtcdChannel channel, string servers, string flag
     /// <exception cref="IOException">The store answers but refuses to serve.</exception>
     public async Task<bool> RunAsync(Task stop)
     {
-        long? said = null;
+        long? loggedAt = null;
         while (!stop.IsCompleted)
         {
-            RpcStatus status = await AskAsync();
+            RpcStatus status = await ProbeAsync();
             if (status.IsOK)
             {
                 return true;
@@ -41,22 +41,22 @@ internal sealed class StoreWait(EtcdChannel channel, string servers, string flag
                 throw new IOException($"the store at {servers} refuses to answer: {status}");
             }
 
-            if (said is null || Stopwatch.GetElapsedTime(said.Value) > Silence)
+            if (loggedAt is null || Stopwatch.GetElapsedTime(loggedAt.Value) > LogInterval)
             {
-                said = Stopwatch.GetTimestamp();
+                loggedAt = Stopwatch.GetTimestamp();
                 await Console.Error.WriteLineAsync(
                     $"waiting for the store at {servers}: {status.Message}; is it running, and is this its address "
                     + $"({flag})?");
             }
 
-            await Task.WhenAny(stop, Task.Delay(Pause));
+            await Task.WhenAny(stop, Task.Delay(RetryDelay));
         }
 
         return false;
     }
 
     /// <summary>Sends a linearizable read, which requires a quorum.</summary>
-    private async Task<RpcStatus> AskAsync()
+    private async Task<RpcStatus> ProbeAsync()
     {
         var request = new RangeRequest
         {

@@ -110,7 +110,7 @@ internal sealed class RoleLine(Command root)
         words = words is [var server, .. var rest] && !server.StartsWith('-') ? rest : words;
         // At boot the socket may come later than this service, and a master would then run without being a node.
         string[] running = SharedFlags.Merge(
-            ContainerRuntimes.UsualSockets.Where(Path.Exists).Take(1).Select(static path => $"{RuntimeFlag}={path}"),
+            ContainerRuntimes.DefaultSockets.Where(Path.Exists).Take(1).Select(static path => $"{RuntimeFlag}={path}"),
             words);
         bool isMaster = join.GetValue<bool>("--master") || MachineFile.Find(directory)?.IsMaster == true;
         IEnumerable<string> dropped = (join.GetValue<string[]>(InheritedFlags.Without) ?? [])

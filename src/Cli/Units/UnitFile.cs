@@ -11,7 +11,7 @@ internal static class UnitFile
     public const string Mark =
         "# Written by `keelson install`, which replaces it. `systemctl edit` keeps your changes.";
 
-    /// <summary>In the order of <see cref="ContainerRuntimes.UsualSockets"/>.</summary>
+    /// <summary>In the order of <see cref="ContainerRuntimes.DefaultSockets"/>.</summary>
     private static readonly string[] Runtimes = ["containerd.service", "crio.service", "cri-docker.service"];
 
     /// <exception cref="FormatException">A word cannot be written into a unit.</exception>
@@ -75,7 +75,7 @@ internal static class UnitFile
     private static string[] Order(UnitPlan plan)
     {
         // /var/run leads to /run.
-        string? known = ContainerRuntimes.UsualSockets.Zip(Runtimes)
+        string? known = ContainerRuntimes.DefaultSockets.Zip(Runtimes)
             .FirstOrDefault(one => plan.Runtime == one.First || plan.Runtime == $"/var{one.First}").Second;
         string[] wanted = known is null ? ["network-online.target"] : ["network-online.target", known];
         // After= alone has no effect for units that are not installed.

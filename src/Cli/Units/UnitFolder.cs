@@ -5,7 +5,7 @@ namespace Keelson.Cli.Units;
 /// <summary>Where systemd reads units. Only those of <c>keelson install</c> are replaced or removed.</summary>
 internal sealed class UnitFolder(string folder)
 {
-    public const string Usual = "/etc/systemd/system";
+    public const string Default = "/etc/systemd/system";
 
     public string PathOf(string role) => Path.Combine(folder, $"{UnitPlan.NameOf(role)}.service");
 

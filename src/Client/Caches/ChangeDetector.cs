@@ -31,7 +31,7 @@ internal sealed class ChangeDetector<T>
     {
         KubernetesObject? before = delta.Before?.Clone();
         KubernetesObject? after = delta.After?.Clone();
-        delta.Tell(handler);
+        delta.Notify(handler);
         Compare(delta.Before, before, handler.GetType().Name);
         Compare(delta.After, after, handler.GetType().Name);
     }

@@ -6,7 +6,7 @@ namespace Keelson.Client.Caches;
 internal readonly record struct Delta<T>(T? Before, T? After)
     where T : KubernetesObject
 {
-    public void Tell(IObjectHandler<T> handler)
+    public void Notify(IObjectHandler<T> handler)
     {
         if (After is null)
         {

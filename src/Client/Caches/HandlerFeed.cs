@@ -7,7 +7,7 @@ internal sealed class HandlerFeed<T>(IObjectHandler<T> handler, ChangeDetector<T
     where T : KubernetesObject
 {
     private readonly DeltaFifo<T> _backlog = new();
-    private readonly RisingMark _told = new();
+    private readonly VersionWatermark _delivered = new();
 
     public void Add(ObjectKey key, Delta<T> delta) => _backlog.Add(key, delta);
 
@@ -15,7 +15,7 @@ internal sealed class HandlerFeed<T>(IObjectHandler<T> handler, ChangeDetector<T
     public void EndInitial() => _backlog.AddMark();
 
     /// <summary>Waits until the handler has received all initial objects.</summary>
-    public Task WaitForInitialAsync(CancellationToken cancellation) => _told.WaitAsync(0, cancellation);
+    public Task WaitForInitialAsync(CancellationToken cancellation) => _delivered.WaitAsync(0, cancellation);
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -26,24 +26,24 @@ internal sealed class HandlerFeed<T>(IObjectHandler<T> handler, ChangeDetector<T
             Deltas<T> next = await _backlog.TakeAsync(cancellation);
             if (next == default)
             {
-                _told.Reach(0);
+                _delivered.Reach(0);
             }
 
             foreach (Delta<T> delta in next.List())
             {
-                Tell(delta);
+                Notify(delta);
             }
         }
     }
 
     /// <summary>A handler that throws still gets the later changes.</summary>
-    private void Tell(Delta<T> delta)
+    private void Notify(Delta<T> delta)
     {
         try
         {
             if (detector is null)
             {
-                delta.Tell(handler);
+                delta.Notify(handler);
             }
             else
             {

@@ -16,7 +16,7 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     public Indexer<T> Objects { get; } = new() { Detector = detectsChanges ? new ChangeDetector<T>() : null };
 
     /// <summary>The version that the objects have; -1 before the first list.</summary>
-    public RisingMark Version { get; } = new();
+    public VersionWatermark Version { get; } = new();
 
     /// <summary>Adds a handler, which is told of the existing objects first.</summary>
     public HandlerFeed<T> AddHandler(IObjectHandler<T> handler)
@@ -96,7 +96,7 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
         ObjectMeta metadata = value.Metadata;
         if (Objects.Find(metadata.Namespace, metadata.Name)?.Metadata.ResourceVersion != metadata.ResourceVersion)
         {
-            Tell(value, new Delta<T>(Objects.Set(value), value));
+            Notify(value, new Delta<T>(Objects.Set(value), value));
         }
     }
 
@@ -106,11 +106,11 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     {
         if (Objects.Remove(ObjectKey.Of(value)) is { } before)
         {
-            Tell(value, new Delta<T>(last ?? before, null));
+            Notify(value, new Delta<T>(last ?? before, null));
         }
     }
 
-    private void Tell(T value, Delta<T> delta)
+    private void Notify(T value, Delta<T> delta)
     {
         var key = ObjectKey.Of(value);
         foreach (HandlerFeed<T> feed in _feeds)

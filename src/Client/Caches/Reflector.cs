@@ -15,7 +15,7 @@ internal sealed class Reflector<T>(
     /// <summary>
     /// The minimum timeout of a watch. Jitter makes it up to twice as long, so that watches do not all end together.
     /// </summary>
-    private static readonly TimeSpan ShortestWatch = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan WatchTimeoutMin = TimeSpan.FromMinutes(5);
 
     /// <summary>
     /// The first list may be stale, as in client-go, except for pods. A lagging master could give a newly started node
@@ -106,12 +106,12 @@ internal sealed class Reflector<T>(
     /// <summary>Follows changes until the cache has to be filled anew.</summary>
     private async Task WatchAsync(CancellationToken cancellation)
     {
-        bool mayGoOn = true;
-        while (mayGoOn)
+        bool mayContinue = true;
+        while (mayContinue)
         {
             try
             {
-                mayGoOn = await WatchOnceAsync(cancellation);
+                mayContinue = await WatchOnceAsync(cancellation);
             }
             catch (Exception exception) when (MayResume(exception) && !cancellation.IsCancellationRequested)
             {
@@ -163,7 +163,7 @@ internal sealed class Reflector<T>(
         ListOptions options = request.Options.Clone();
         options.ResourceVersion = _version;
         options.AllowWatchBookmarks = true;
-        options.TimeoutSeconds = (long)_backoff.Jitter(ShortestWatch).TotalSeconds;
+        options.TimeoutSeconds = (long)_backoff.Jitter(WatchTimeoutMin).TotalSeconds;
         return request with { Options = options };
     }
 

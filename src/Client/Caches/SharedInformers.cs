@@ -86,10 +86,10 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     {
         foreach (Entry entry in entries)
         {
-            using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, entry.Ended);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, entry.Ended);
             try
             {
-                await entry.Informer.WaitForSyncAsync(ending.Token);
+                await entry.Informer.WaitForSyncAsync(linked.Token);
             }
             catch (OperationCanceledException) when (IsEndedAlone(entry) && !cancellation.IsCancellationRequested)
             {

@@ -9,8 +9,8 @@ internal static class ClusterEntry
 {
     private const string PluginExtension = "client.authentication.k8s.io/exec";
 
-    private static readonly string[] ToldTexts = ["server", "tls-server-name", "proxy-url"];
-    private static readonly string[] ToldSwitches = ["insecure-skip-tls-verify", "disable-compression"];
+    private static readonly string[] PluginTexts = ["server", "tls-server-name", "proxy-url"];
+    private static readonly string[] PluginSwitches = ["insecure-skip-tls-verify", "disable-compression"];
 
     /// <exception cref="FormatException">Something is missing or wrong; the message says what.</exception>
     public static ServerAccess Read(ConfigEntry cluster)
@@ -40,12 +40,12 @@ internal static class ClusterEntry
         var text = new ArrayBufferWriter<byte>();
         using var json = new Utf8JsonWriter(text);
         json.WriteStartObject();
-        foreach (string name in ToldTexts.Where(HasText))
+        foreach (string name in PluginTexts.Where(HasText))
         {
             json.WriteString(name, cluster[name].Text);
         }
 
-        foreach (string name in ToldSwitches.Where(IsTrue))
+        foreach (string name in PluginSwitches.Where(IsTrue))
         {
             json.WriteBoolean(name, true);
         }

@@ -42,10 +42,10 @@ internal sealed class ConfigNode
 
     /// <summary>False if the value is missing.</summary>
     /// <exception cref="FormatException">It has another form; the message says where.</exception>
-    public bool IsTrue => !IsMissing && (Truth ?? throw Mismatch("true or false"));
+    public bool IsTrue => !IsMissing && (AsBoolean ?? throw Mismatch("true or false"));
 
     /// <summary>With the words of YAML 1.1, which kubectl reads.</summary>
-    private bool? Truth => _scalar?.Value.ToUpperInvariant() switch
+    private bool? AsBoolean => _scalar?.Value.ToUpperInvariant() switch
     {
         "TRUE" or "YES" or "Y" or "ON" => true,
         "FALSE" or "NO" or "N" or "OFF" => false,
@@ -172,7 +172,7 @@ internal sealed class ConfigNode
         {
             json.WriteNullValue();
         }
-        else if (isPlain && Truth is { } truth)
+        else if (isPlain && AsBoolean is { } truth)
         {
             json.WriteBooleanValue(truth);
         }

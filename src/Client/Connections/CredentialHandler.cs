@@ -15,7 +15,7 @@ internal sealed class CredentialHandler(IUserCredentials credentials, HttpMessag
         HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
         if (response.StatusCode == HttpStatusCode.Unauthorized)
         {
-            credentials.Refuse(value);
+            credentials.Invalidate(value);
         }
 
         return response;

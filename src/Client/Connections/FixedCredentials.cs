@@ -15,7 +15,7 @@ internal sealed class FixedCredentials(AuthenticationHeaderValue? value) : IUser
 
     public ValueTask<AuthenticationHeaderValue?> GetAsync(CancellationToken cancellation) => new(value);
 
-    public void Refuse(AuthenticationHeaderValue? credentials)
+    public void Invalidate(AuthenticationHeaderValue? credentials)
     {
     }
 }

@@ -8,5 +8,5 @@ internal interface IUserCredentials
     ValueTask<AuthenticationHeaderValue?> GetAsync(CancellationToken cancellation);
 
     /// <summary>The server rejected these credentials; the next request should get new ones.</summary>
-    void Refuse(AuthenticationHeaderValue? credentials);
+    void Invalidate(AuthenticationHeaderValue? credentials);
 }

@@ -28,7 +28,7 @@ internal sealed class PluginCredentials(CredentialPlugin plugin, TimeProvider ti
         return credentials.Token;
     }
 
-    public void Refuse(AuthenticationHeaderValue? credentials)
+    public void Invalidate(AuthenticationHeaderValue? credentials)
     {
         if (_last is { } last && last.Token == credentials)
         {

@@ -16,18 +16,18 @@ internal sealed class RetryAfterHandler(TimeProvider time, HttpMessageHandler in
         for (int retries = 0; ; retries++)
         {
             HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
-            if (retries == RetriesMax || FindPause(response) is not { } pause)
+            if (retries == RetriesMax || FindDelay(response) is not { } delay)
             {
                 return response;
             }
 
             response.Dispose();
-            await Task.Delay(pause, time, cancellationToken);
+            await Task.Delay(delay, time, cancellationToken);
         }
     }
 
     /// <summary>Null if the answer is one to give to the caller.</summary>
-    private static TimeSpan? FindPause(HttpResponseMessage response) =>
+    private static TimeSpan? FindDelay(HttpResponseMessage response) =>
         response.StatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError
             ? response.Headers.RetryAfter?.Delta
             : null;

@@ -39,7 +39,7 @@ internal sealed class RotatingToken(string path, TimeProvider time, string fallb
         }
     }
 
-    public void Refuse(AuthenticationHeaderValue? credentials) =>
+    public void Invalidate(AuthenticationHeaderValue? credentials) =>
         _last = _last is { } last ? last with { At = null } : null;
 
     /// <param name="Value">The token.</param>

@@ -8,27 +8,28 @@ namespace Keelson.Client.Connections;
 internal static class ServerConnector
 {
     /// <summary>How long a connection may be silent (apimachinery, pkg/util/net/http.go).</summary>
-    private static readonly TimeSpan UsualSilence = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DefaultKeepAlive = TimeSpan.FromSeconds(30);
 
     /// <param name="access">Where to, and as whom.</param>
     /// <param name="userAgent">Names the program.</param>
     /// <param name="time">Says when credentials are old.</param>
-    /// <param name="silence">After this much silence the server is pinged, and has half as long to answer.</param>
+    /// <param name="keepAlive">After this much silence the server is pinged, and has half as long to answer.</param>
     /// <exception cref="FormatException">A certificate, a key or a token is not what it should be.</exception>
     public static HttpConnection Connect(
-        ServerAccess access, string userAgent, TimeProvider time, TimeSpan? silence = null) =>
-        HttpConnection.Over(PrepareHandlers(access, time, silence)(access), access.Server, userAgent, time);
+        ServerAccess access, string userAgent, TimeProvider time, TimeSpan? keepAlive = null) =>
+        HttpConnection.Over(PrepareHandlers(access, time, keepAlive)(access), access.Server, userAgent, time);
 
     /// <summary>Makes handlers for the servers of one cluster, which share the user's credentials.</summary>
     /// <inheritdoc cref="Connect"/>
     public static Func<ServerAccess, HttpMessageHandler> PrepareHandlers(
-        ServerAccess access, TimeProvider time, TimeSpan? silence = null)
+        ServerAccess access, TimeProvider time, TimeSpan? keepAlive = null)
     {
         IUserCredentials credentials = CredentialsOf(access, time);
         return one =>
         {
             var renewing = new RenewingHandler(
-                one, credentials as PluginCredentials, time, tls => CreatePool(one, tls, silence ?? UsualSilence));
+                one, credentials as PluginCredentials, time,
+                tls => CreatePool(one, tls, keepAlive ?? DefaultKeepAlive));
             return new CredentialHandler(credentials, new AccessHeaders(one, new DialingHandler(renewing)));
         };
     }
@@ -44,17 +45,17 @@ internal static class ServerConnector
         _ => new FixedCredentials(null),
     };
 
-    private static SocketsHttpHandler CreatePool(ServerAccess access, TlsIdentity tls, TimeSpan silence)
+    private static SocketsHttpHandler CreatePool(ServerAccess access, TlsIdentity tls, TimeSpan keepAlive)
     {
         var handler = new SocketsHttpHandler
         {
             SslOptions = tls.CreateOptions(),
             // Each watch takes a stream, and servers allow about a hundred on a connection.
             EnableMultipleHttp2Connections = true,
-            ConnectCallback = (context, cancellation) => DialAsync(context, silence, cancellation),
-            ConnectTimeout = silence,
-            KeepAlivePingDelay = silence,
-            KeepAlivePingTimeout = silence / 2,
+            ConnectCallback = (context, cancellation) => DialAsync(context, keepAlive, cancellation),
+            ConnectTimeout = keepAlive,
+            KeepAlivePingDelay = keepAlive,
+            KeepAlivePingTimeout = keepAlive / 2,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             // The names of users and groups need not be ASCII.
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
@@ -72,13 +73,13 @@ internal static class ServerConnector
 
     /// <summary>HTTP/1.1 has no pings, so TCP keepalive detects a dead server.</summary>
     private static async ValueTask<Stream> DialAsync(
-        SocketsHttpConnectionContext context, TimeSpan silence, CancellationToken cancellation)
+        SocketsHttpConnectionContext context, TimeSpan keepAlive, CancellationToken cancellation)
     {
         const int Probes = 3;
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            int seconds = (int)silence.TotalSeconds;
+            int seconds = (int)keepAlive.TotalSeconds;
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, Math.Max(1, seconds));
             socket.SetSocketOption(

@@ -143,7 +143,7 @@ public sealed class LeaderElector
         Lease? found = await _client.FindAsync<Lease>(_options.Namespace, _options.Name, cancellation);
         if (found is not null && !found.Spec.DeepEquals(_seen?.Spec))
         {
-            See(found, _time.GetTimestamp());
+            Observe(found, _time.GetTimestamp());
         }
 
         bool isFree = found is null || string.IsNullOrEmpty(found.Spec.HolderIdentity) || IsLeader || IsExpired();
@@ -163,7 +163,7 @@ public sealed class LeaderElector
             lease = before is null
                 ? await _client.CreateAsync(lease, cancellation)
                 : await _client.UpdateAsync(lease, cancellation);
-            See(lease, start);
+            Observe(lease, start);
             // The answer may have come so late that others have taken over.
             return !IsExpired();
         }
@@ -186,7 +186,7 @@ public sealed class LeaderElector
         using var deadline = new CancellationTokenSource(_options.RenewDeadline, _time);
         try
         {
-            See(await _client.UpdateAsync(lease, deadline.Token), _time.GetTimestamp());
+            Observe(await _client.UpdateAsync(lease, deadline.Token), _time.GetTimestamp());
         }
         catch (Exception exception)
         {
@@ -210,7 +210,7 @@ public sealed class LeaderElector
     private bool IsExpired() =>
         _seen is null || ElectionRules.IsExpired(_seen.Spec, _time.GetElapsedTime(_seenAt));
 
-    private void See(Lease lease, long at)
+    private void Observe(Lease lease, long at)
     {
         _seen = lease;
         _seenAt = at;

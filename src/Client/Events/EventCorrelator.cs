@@ -14,17 +14,17 @@ internal sealed class EventCorrelator(TimeProvider time)
     private const int Burst = 25;
     private const double PerSecond = 1.0 / 300;
 
-    private static readonly TimeSpan SimilarFor = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan SimilarWindow = TimeSpan.FromMinutes(10);
 
     private readonly RecentMap<Similarity, SimilarEvents> _similar = new(RememberedMax);
     private readonly RecentMap<(Similarity Of, string Message), Event> _written = new(RememberedMax);
-    private readonly RecentMap<Subject, TokenBucket> _allowances = new(RememberedMax);
+    private readonly RecentMap<Subject, TokenBucket> _limiters = new(RememberedMax);
 
     /// <returns>What to write: an event whose count is above 1 is there already. Null for nothing.</returns>
     public Event? Correlate(Event next)
     {
         var similarity = new Similarity(Subject.Of(next.InvolvedObject), next.Type, next.Reason);
-        bool isCombined = IsOneOfMany(similarity, next.Message);
+        bool isCombined = ShouldAggregate(similarity, next.Message);
         // All combined events of a kind are the same event; its text is that of the last one.
         (Similarity, string) key = (similarity, isCombined ? "" : $"{next.InvolvedObject.FieldPath}\n{next.Message}");
         Event result = Follow(_written.Find(key), next);
@@ -54,35 +54,35 @@ internal sealed class EventCorrelator(TimeProvider time)
     /// <summary>
     /// Whether the message is new, and so many similar events came recently that they should be combined.
     /// </summary>
-    private bool IsOneOfMany(Similarity similarity, string message)
+    private bool ShouldAggregate(Similarity similarity, string message)
     {
         SimilarEvents? known = _similar.Find(similarity);
-        if (known is null || time.GetElapsedTime(known.Last) > SimilarFor)
+        if (known is null || time.GetElapsedTime(known.Last) > SimilarWindow)
         {
             known = new SimilarEvents();
             _similar.Set(similarity, known);
         }
 
         known.Last = time.GetTimestamp();
-        bool isOneOfMany = known.Texts.Count == SimilarMax - 1 && !known.Texts.Contains(message);
-        if (!isOneOfMany)
+        bool shouldAggregate = known.Texts.Count == SimilarMax - 1 && !known.Texts.Contains(message);
+        if (!shouldAggregate)
         {
             known.Texts.Add(message);
         }
 
-        return isOneOfMany;
+        return shouldAggregate;
     }
 
     private bool MayWrite(Subject subject)
     {
-        TokenBucket? allowance = _allowances.Find(subject);
-        if (allowance is null)
+        TokenBucket? limiter = _limiters.Find(subject);
+        if (limiter is null)
         {
-            allowance = new TokenBucket(time, PerSecond, Burst);
-            _allowances.Set(subject, allowance);
+            limiter = new TokenBucket(time, PerSecond, Burst);
+            _limiters.Set(subject, limiter);
         }
 
-        return allowance.TryTake();
+        return limiter.TryTake();
     }
 
     private readonly record struct Subject(string Kind, string Namespace, string Name, string Uid)

@@ -14,8 +14,8 @@ public sealed class EventRecorder : IAsyncDisposable
     private const int WaitingMax = 1000;
     private const int TriesMax = 12;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LastWrites = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly Channel<Event> _waiting = Channel.CreateBounded<Event>(
@@ -103,7 +103,7 @@ public sealed class EventRecorder : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _waiting.Writer.TryComplete();
-        _stop.CancelAfter(LastWrites);
+        _stop.CancelAfter(FlushTimeout);
         await _writing;
         _stop.Dispose();
     }
@@ -138,7 +138,7 @@ public sealed class EventRecorder : IAsyncDisposable
         {
             for (int tries = 1; !await TryWriteAsync(value, tries == TriesMax, cancellation); tries++)
             {
-                await Task.Delay(Pause, _time, cancellation);
+                await Task.Delay(RetryDelay, _time, cancellation);
             }
         }
         catch (ApiException exception) when (exception.IsNamespaceTerminating || exception.IsNotFound)

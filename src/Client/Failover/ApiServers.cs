@@ -5,7 +5,7 @@ namespace Keelson.Client.Failover;
 /// <summary>The API servers of one cluster: those that somebody named, and those that were learned since.</summary>
 public sealed class ApiServers
 {
-    private const int UsualPort = 6443;
+    private const int DefaultPort = 6443;
 
     /// <summary>More than any cluster has masters at a time.</summary>
     private const int LearnedMax = 16;
@@ -49,7 +49,7 @@ public sealed class ApiServers
             ? $"[{address}]"
             : address;
         bool hasPort = host.LastIndexOf(':') > host.LastIndexOf(']');
-        string text = host.Contains('/') ? host : hasPort ? $"https://{host}" : $"https://{host}:{UsualPort}";
+        string text = host.Contains('/') ? host : hasPort ? $"https://{host}" : $"https://{host}:{DefaultPort}";
         return Uri.TryCreate(text, UriKind.Absolute, out Uri? server)
             && server is { Scheme: "https", UserInfo: "", Port: > 0 }
             ? server

@@ -27,11 +27,11 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
             new ServerChoice(candidates, one => ServerLink.Over(one.Server, handlerOf(one), time), time, logger));
     }
 
-    public Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation) => AskAsync(
+    public Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation) => CallAsync(
         (server, token) => server.SendAsync(request, token), isRead: request.Verb == ApiVerb.Get, cancellation);
 
     public Task<ObjectList<KubernetesObject>> ListAsync(ListRequest request, CancellationToken cancellation) =>
-        AskAsync((server, token) => server.ListAsync(request, token), isRead: true, cancellation);
+        CallAsync((server, token) => server.ListAsync(request, token), isRead: true, cancellation);
 
     public async IAsyncEnumerable<WatchEvent<KubernetesObject>> WatchAsync(
         ListRequest request, [EnumeratorCancellation] CancellationToken cancellation)
@@ -71,9 +71,9 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
 
     /// <summary>Whether another server might do better.</summary>
     private static bool IsOfServer(Exception fault, ServerLink link) =>
-        fault is HttpRequestException or IOException or ApiException { Code: >= 500 } || WasGivenUp(fault, link);
+        fault is HttpRequestException or IOException or ApiException { Code: >= 500 } || WasAbandoned(fault, link);
 
-    private static bool WasGivenUp(Exception fault, ServerLink link) =>
+    private static bool WasAbandoned(Exception fault, ServerLink link) =>
         fault is OperationCanceledException or ObjectDisposedException && link.Left.IsCancellationRequested;
 
     private static bool WasNotSent(Exception fault) => fault is HttpRequestException
@@ -82,8 +82,8 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
             or HttpRequestError.SecureConnectionError or HttpRequestError.ProxyTunnelError,
     };
 
-    private async Task<T> AskAsync<T>(
-        Func<IApiConnection, CancellationToken, Task<T>> ask, bool isRead, CancellationToken cancellation)
+    private async Task<T> CallAsync<T>(
+        Func<IApiConnection, CancellationToken, Task<T>> call, bool isRead, CancellationToken cancellation)
     {
         for (int tries = 1; ; tries++)
         {
@@ -92,7 +92,7 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
                 CancellationTokenSource.CreateLinkedTokenSource(cancellation, isRead ? link.Left : link.Closed);
             try
             {
-                return await ask(link.Connection, either.Token);
+                return await call(link.Connection, either.Token);
             }
             catch (Exception fault) when (IsOfServer(fault, link) && !cancellation.IsCancellationRequested)
             {
@@ -104,7 +104,7 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
                     continue;
                 }
 
-                if (WasGivenUp(fault, link))
+                if (WasAbandoned(fault, link))
                 {
                     throw new HttpRequestException(
                         $"{link.Server.Authority} has not answered, and may have carried out the request", fault);

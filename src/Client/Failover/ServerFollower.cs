@@ -10,7 +10,7 @@ namespace Keelson.Client.Failover;
 /// <param name="client">May get those endpoints, as every node may.</param>
 public sealed class ServerFollower(ClientOptions options, ApiClient client)
 {
-    private const string Space = "default";
+    private const string ServiceNamespace = "default";
     private const string Name = "kubernetes";
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
@@ -30,13 +30,13 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
         bool mayWatch = true;
         while (true)
         {
-            Task pause = Task.Delay(Period, options.Time, cancellation);
+            Task delay = Task.Delay(Period, options.Time, cancellation);
             try
             {
                 mayWatch = mayWatch && await TryWatchAsync(cancellation);
                 if (!mayWatch)
                 {
-                    Learn(ServersOf(await client.FindAsync<Endpoints>(Space, Name, cancellation)));
+                    Learn(ServersOf(await client.FindAsync<Endpoints>(ServiceNamespace, Name, cancellation)));
                 }
             }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
@@ -48,7 +48,7 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
                 }
             }
 
-            await pause;
+            await delay;
         }
     }
 
@@ -77,7 +77,7 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
         try
         {
             await foreach (WatchEvent<EndpointSlice> next in (Watcher ?? client).WatchAsync<EndpointSlice>(
-                Space, new ListOptions { FieldSelector = $"metadata.name={Name}" }, cancellation))
+                ServiceNamespace, new ListOptions { FieldSelector = $"metadata.name={Name}" }, cancellation))
             {
                 Learn(ServersOf(next.Object));
             }

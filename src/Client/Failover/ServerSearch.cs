@@ -19,16 +19,16 @@ internal sealed class ServerSearch(ServerLink current, Func<ServerAccess, Server
     public async Task<ServerLink?> RunAsync(ServerCandidates candidates, TimeSpan limit, TimeProvider time)
     {
         using var timeout = new CancellationTokenSource(limit, time);
-        CancellationToken late = timeout.Token;
-        Task all = Task.WhenAll(candidates.Find(late).Select(
-            async entry => await Task.WhenAll((await entry).Select(one => AskAsync(one, late)))));
+        CancellationToken deadline = timeout.Token;
+        Task all = Task.WhenAll(candidates.Find(deadline).Select(
+            async entry => await Task.WhenAll((await entry).Select(one => ProbeAsync(one, deadline)))));
         await Task.WhenAny(_found.Task, all);
         _found.TrySetResult(null);
         timeout.Cancel();
         return await _found.Task;
     }
 
-    private async Task AskAsync(ServerAccess candidate, CancellationToken timeout)
+    private async Task ProbeAsync(ServerAccess candidate, CancellationToken timeout)
     {
         ServerLink link = candidate.Server == current.Server ? current : connect(candidate);
         string? fault = await link.ProbeAsync(timeout);

@@ -5,11 +5,11 @@ internal sealed class DelayedKeys<TKey> : IDisposable
     where TKey : notnull
 {
     /// <summary>A timer cannot wait more than 49 days; for a longer delay it is set again when it fires.</summary>
-    private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(1);
+    private static readonly TimeSpan TimerMax = TimeSpan.FromDays(1);
 
     private readonly Lock _lock = new();
     private readonly SortedDictionary<(long Due, long Order), TKey> _keys = [];
-    private readonly Dictionary<TKey, (long Due, long Order)> _places = [];
+    private readonly Dictionary<TKey, (long Due, long Order)> _priorities = [];
     private readonly TimeProvider _time;
     private readonly Action<TKey> _release;
     private readonly long _start;
@@ -33,10 +33,10 @@ internal sealed class DelayedKeys<TKey> : IDisposable
     {
         lock (_lock)
         {
-            (long Due, long Order) place = (Now + delay.Ticks, _order++);
-            if (_places.TryGetValue(key, out (long Due, long Order) known))
+            (long Due, long Order) priority = (Now + delay.Ticks, _order++);
+            if (_priorities.TryGetValue(key, out (long Due, long Order) known))
             {
-                if (known.Due <= place.Due)
+                if (known.Due <= priority.Due)
                 {
                     return;
                 }
@@ -44,8 +44,8 @@ internal sealed class DelayedKeys<TKey> : IDisposable
                 _keys.Remove(known);
             }
 
-            _places[key] = place;
-            _keys.Add(place, key);
+            _priorities[key] = priority;
+            _keys.Add(priority, key);
             SetTimer();
         }
     }
@@ -61,7 +61,7 @@ internal sealed class DelayedKeys<TKey> : IDisposable
             while (_keys.Count > 0 && _keys.First() is var first && first.Key.Due <= now)
             {
                 _keys.Remove(first.Key);
-                _places.Remove(first.Value);
+                _priorities.Remove(first.Value);
                 due.Add(first.Value);
             }
 
@@ -76,7 +76,7 @@ internal sealed class DelayedKeys<TKey> : IDisposable
         if (_keys.Count > 0)
         {
             var delay = TimeSpan.FromTicks(Math.Max(0, _keys.First().Key.Due - Now));
-            _timer.Change(delay < LongestTimer ? delay : LongestTimer, Timeout.InfiniteTimeSpan);
+            _timer.Change(delay < TimerMax ? delay : TimerMax, Timeout.InfiniteTimeSpan);
         }
     }
 }

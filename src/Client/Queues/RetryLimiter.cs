@@ -9,11 +9,12 @@ namespace Keelson.Client.Queues;
 internal sealed class RetryLimiter<TKey>(TimeProvider time)
     where TKey : notnull
 {
-    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromSeconds(1000));
+    private static readonly ExponentialBackoff KeyBackoff =
+        new(TimeSpan.FromMilliseconds(5), TimeSpan.FromSeconds(1000));
 
     private readonly Lock _lock = new();
     private readonly Dictionary<TKey, int> _failures = [];
-    private readonly TokenBucket _together = new(time, perSecond: 10, burst: 100);
+    private readonly TokenBucket _bucket = new(time, perSecond: 10, burst: 100);
 
     /// <summary>Counts a failure.</summary>
     public TimeSpan Next(TKey key)
@@ -22,8 +23,8 @@ internal sealed class RetryLimiter<TKey>(TimeProvider time)
         {
             int failures = _failures.GetValueOrDefault(key);
             _failures[key] = failures + 1;
-            TimeSpan own = Pause.AfterFailures(failures + 1);
-            TimeSpan common = _together.Reserve();
+            TimeSpan own = KeyBackoff.AfterFailures(failures + 1);
+            TimeSpan common = _bucket.Reserve();
             return common > own ? common : own;
         }
     }

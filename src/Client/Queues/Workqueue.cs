@@ -88,7 +88,7 @@ public sealed class Workqueue<TKey> : IDisposable
         {
             if (_queue.TryDequeue(out TKey? key))
             {
-                Begin(key);
+                StartProcessing(key);
                 return key;
             }
 
@@ -142,7 +142,7 @@ public sealed class Workqueue<TKey> : IDisposable
 
     public void Dispose() => ShutDown();
 
-    private void Begin(TKey key)
+    private void StartProcessing(TKey key)
     {
         _dirty.Remove(key);
         _processing.Add(key);
@@ -155,7 +155,7 @@ public sealed class Workqueue<TKey> : IDisposable
         {
             if (worker.TrySetResult(key))
             {
-                Begin(key);
+                StartProcessing(key);
                 return;
             }
         }

@@ -14,17 +14,17 @@ internal static class AttachPlan
     private const string Failed = "FailedAttachVolume";
 
     /// <summary>After this time, pods get an event that the driver has not answered. The wait continues.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WarningDelay = TimeSpan.FromMinutes(2);
 
     /// <param name="uses">All of the volume.</param>
     /// <param name="attachments">All of the volume.</param>
-    /// <param name="told">What the last plan for the volume gave back.</param>
+    /// <param name="reported">What the last plan for the volume gave back.</param>
     /// <param name="now">The current time.</param>
     /// <returns>The plan, and what the waiting pods have been told, by their uids.</returns>
     public static (Plan Plan, Dictionary<string, string> Told) Of(
         IReadOnlyList<VolumeUse> uses,
         IReadOnlyList<VolumeAttachment> attachments,
-        IReadOnlyDictionary<string, string> told,
+        IReadOnlyDictionary<string, string> reported,
         Moment now)
     {
         List<Write> writes = [];
@@ -38,7 +38,7 @@ internal static class AttachPlan
             if (attachments.FirstOrDefault(one => one.Spec.NodeName == use.Node) is { } attachment)
             {
                 TimeSpan left = attachment.Status.Attached ? TimeSpan.Zero
-                    : Patience - now.Since(attachment.Metadata.CreationTimestamp ?? now);
+                    : WarningDelay - now.Since(attachment.Metadata.CreationTimestamp ?? now);
                 again = left > TimeSpan.Zero && !(again < left) ? left : again;
                 reports.AddRange(ProgressOf(use, attachment, isLate: left <= TimeSpan.Zero));
             }
@@ -58,9 +58,10 @@ internal static class AttachPlan
         }
 
         Report[] all = [.. reports.DistinctBy(static one => one.Subject.Metadata.Uid)];
-        Report[] news = Array.FindAll(all, one => told.GetValueOrDefault(one.Subject.Metadata.Uid) != one.Message);
+        Report[] unreported =
+            Array.FindAll(all, one => reported.GetValueOrDefault(one.Subject.Metadata.Uid) != one.Message);
         return (
-            new Plan { Writes = writes, Reports = news, Again = again },
+            new Plan { Writes = writes, Reports = unreported, RequeueAfter = again },
             all.ToDictionary(static one => one.Subject.Metadata.Uid, static one => one.Message));
     }
 

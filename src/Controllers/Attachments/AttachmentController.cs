@@ -32,7 +32,7 @@ internal sealed class AttachmentController : IController
     private readonly Func<PersistentVolumeClaim, IReadOnlyList<Pod>> _podsOf;
 
     /// <summary>By volume: the events already reported to its waiting pods.</summary>
-    private readonly ConcurrentDictionary<string, Dictionary<string, string>> _told = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Dictionary<string, string>> _reported = new(StringComparer.Ordinal);
 
     /// <summary>By node: since when its volumes are no longer needed.</summary>
     private readonly ConcurrentDictionary<string, Dictionary<string, TimeSpan>> _since = new(StringComparer.Ordinal);
@@ -101,7 +101,7 @@ internal sealed class AttachmentController : IController
                 .Where(one => one.Metadata.Name == VolumeUse.AttachmentOf(name, one.Spec.NodeName)),
         ];
         VolumeUse[] uses = [.. volumes.SelectMany(UsesOf)];
-        return Keep(_told, name, AttachPlan.Of(uses, attachments, _told.GetValueOrDefault(name) ?? [], now));
+        return Keep(_reported, name, AttachPlan.Of(uses, attachments, _reported.GetValueOrDefault(name) ?? [], now));
     }
 
     /// <summary>Attachments that are not named as this controller names them are left alone.</summary>

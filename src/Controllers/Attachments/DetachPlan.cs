@@ -49,7 +49,7 @@ internal static class DetachPlan
             attached.AddRange(attachment.Status.Attached ? [name] : []);
         }
 
-        return (new Plan { Writes = [.. List(volumes.Node, attached), .. detaches], Again = again }, since);
+        return (new Plan { Writes = [.. List(volumes.Node, attached), .. detaches], RequeueAfter = again }, since);
     }
 
     /// <summary>How long a volume that no pod needs stays; null for as long as the node has it in use.</summary>

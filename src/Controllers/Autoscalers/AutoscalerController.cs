@@ -13,17 +13,17 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
 {
     private readonly ILister<HorizontalPodAutoscaler> _autoscalers = watches.Follow<HorizontalPodAutoscaler>();
     private readonly ILister<Pod> _pods = watches.Read<Pod>().Lister;
-    private readonly ConcurrentDictionary<ObjectKey, Look> _looks = new();
+    private readonly ConcurrentDictionary<ObjectKey, SyncState> _syncs = new();
 
     public async ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation)
     {
         if (_autoscalers.Find(key.Namespace, key.Name) is not { } autoscaler)
         {
-            _looks.TryRemove(key, out _);
+            _syncs.TryRemove(key, out _);
             return;
         }
 
-        Look? last = _looks.GetValueOrDefault(key);
+        SyncState? last = _syncs.GetValueOrDefault(key);
         last = last?.Autoscaler.Metadata.Uid == autoscaler.Metadata.Uid ? last : null;
         // Its own status writes requeue it too, so a constantly changing metric would cause a busy loop.
         if (last is not null && last.Autoscaler.Spec.DeepEquals(autoscaler.Spec) && Wait(last) > TimeSpan.Zero)
@@ -33,7 +33,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
 
         Measurement measured = await new MetricsReader(client, watches.Kinds.All, key.Namespace, time)
             .ReadAsync(autoscaler.Spec, cancellation);
-        _looks[key] = new Look(autoscaler, time.GetTimestamp(), SelectorOf(measured), measured)
+        _syncs[key] = new SyncState(autoscaler, time.GetTimestamp(), SelectorOf(measured), measured)
         {
             History = last?.History ?? ScaleHistory.Empty,
         };
@@ -41,14 +41,14 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
 
     public Plan PlanFor(ObjectKey key, Moment now)
     {
-        if (!_looks.TryGetValue(key, out Look? look) || look.Measured is not { } measured)
+        if (!_syncs.TryGetValue(key, out SyncState? sync) || sync.Measured is not { } measured)
         {
-            return look is null ? Plan.Nothing : new Plan { Again = Wait(look) };
+            return sync is null ? Plan.Nothing : new Plan { RequeueAfter = Wait(sync) };
         }
 
-        var planner = new AutoscalerPlan(look.Autoscaler, look.History, options, now);
-        Plan plan = planner.Of(measured, look.Selector is null ? null : PodsOf(key, look.Selector, measured));
-        _looks[key] = look with { Measured = null, History = planner.History, Pause = plan.Again!.Value };
+        var planner = new AutoscalerPlan(sync.Autoscaler, sync.History, options, now);
+        Plan plan = planner.Of(measured, sync.Selector is null ? null : PodsOf(key, sync.Selector, measured));
+        _syncs[key] = sync with { Measured = null, History = planner.History, Delay = plan.RequeueAfter!.Value };
         return plan;
     }
 
@@ -67,18 +67,18 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
     private static bool Selects(IReadOnlyList<LabelRequirement> selector, Pod pod) =>
         selector.All(one => one.Matches(pod.Metadata.Labels));
 
-    private TimeSpan Wait(Look last) =>
-        TimeSpan.FromTicks(Math.Max(0, (last.Pause - time.GetElapsedTime(last.At)).Ticks));
+    private TimeSpan Wait(SyncState last) =>
+        TimeSpan.FromTicks(Math.Max(0, (last.Delay - time.GetElapsedTime(last.At)).Ticks));
 
     private ScaledPods PodsOf(ObjectKey key, IReadOnlyList<LabelRequirement> selector, Measurement measured)
     {
         Pod[] pods = [.. _pods.List(key.Namespace).Where(pod => Selects(selector, pod))];
         return new ScaledPods(measured.Scale!, pods)
         {
-            Rivals =
+            Overlapping =
             [
                 .. _autoscalers.List(key.Namespace).Select(ObjectKey.Of).Where(other => other != key
-                    && _looks.GetValueOrDefault(other)?.Selector is { } theirs
+                    && _syncs.GetValueOrDefault(other)?.Selector is { } theirs
                     && pods.Any(pod => Selects(theirs, pod))),
             ],
         };
@@ -88,12 +88,12 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
     /// <param name="At">A timestamp.</param>
     /// <param name="Selector">Of its target's pods; null if it has none.</param>
     /// <param name="Measured">Null once a plan has used it.</param>
-    private sealed record Look(
+    private sealed record SyncState(
         HorizontalPodAutoscaler Autoscaler, long At, IReadOnlyList<LabelRequirement>? Selector, Measurement? Measured)
     {
         public required ScaleHistory History { get; init; }
 
         /// <summary>The delay until the next evaluation.</summary>
-        public TimeSpan Pause { get; init; }
+        public TimeSpan Delay { get; init; }
     }
 }

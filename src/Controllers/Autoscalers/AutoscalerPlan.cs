@@ -15,7 +15,7 @@ internal sealed class AutoscalerPlan
     /// The delay of one extra evaluation after scaling. Upstream has none, so its status shows the old replica count
     /// for a whole interval. Scaling rates are not affected.
     /// </summary>
-    private static readonly TimeSpan SecondLook = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan ResyncDelay = TimeSpan.FromSeconds(4);
 
     private readonly HorizontalPodAutoscaler _before;
     private readonly HorizontalPodAutoscaler _after;
@@ -48,14 +48,14 @@ internal sealed class AutoscalerPlan
         if (measured.Scale is not { } scale)
         {
             Warn("FailedGetScale", measured.Fault);
-            Set(new(ScaleFinding.Able, false, "FailedGetScale",
+            Set(new(ScaleCondition.Able, false, "FailedGetScale",
                 $"the HPA controller was unable to get the target's current scale: {measured.Fault}"));
             return Finish([]);
         }
 
         int current = scale.Spec.Replicas;
-        Set(ScaleFinding.GotScale);
-        History = History.Seeing(current, _now.Elapsed);
+        Set(ScaleCondition.GotScale);
+        History = History.WithObserved(current, _now.Elapsed);
         _after.Status.CurrentReplicas = current;
         _after.Status.CurrentMetrics = null;
         if (Choose(measured, pods) is not var (desired, why))
@@ -69,7 +69,7 @@ internal sealed class AutoscalerPlan
             return Finish([]);
         }
 
-        History = History.Planning(current, desired, _now.Elapsed);
+        History = History.WithPlanned(current, desired, _now.Elapsed);
         return Rescale(measured.Target!, desired, why);
     }
 
@@ -79,7 +79,7 @@ internal sealed class AutoscalerPlan
         int current = measured.Scale!.Spec.Replicas;
         if (current == 0)
         {
-            Set(ScaleFinding.Disabled);
+            Set(ScaleCondition.Disabled);
             return (0, "");
         }
 
@@ -90,31 +90,31 @@ internal sealed class AutoscalerPlan
                 : (Spec.MinReplicas ?? 1, "Current number of replicas below Spec.MinReplicas");
         }
 
-        if (!AreItsOwn(pods, measured.Scale.Status.Selector) || Weigh(measured.Metrics, pods) is not { } strongest)
+        if (!OwnsPods(pods, measured.Scale.Status.Selector) || FindHighest(measured.Metrics, pods) is not { } highest)
         {
             return null;
         }
 
-        int wish = strongest.Proposal.Replicas;
+        int proposed = highest.Proposal.Replicas;
         var limits = new ScaleLimits(Spec, current, History, _now.Elapsed, _options);
-        (int stable, ScaleFinding stabilized) = limits.Stabilize(wish);
-        (int desired, ScaleFinding limited) = limits.Limit(stable);
-        History = History.Wishing(wish, _now.Elapsed, limits.Window);
+        (int stable, ScaleCondition stabilized) = limits.Stabilize(proposed);
+        (int desired, ScaleCondition limited) = limits.Limit(stable);
+        History = History.WithProposal(proposed, _now.Elapsed, limits.Window);
         Set(stabilized);
         Set(limited);
         return (
             desired,
-            wish > current ? $"{strongest.Name} above target" : wish < current ? "All metrics below target" : "");
+            proposed > current ? $"{highest.Name} above target" : proposed < current ? "All metrics below target" : "");
     }
 
-    private bool AreItsOwn([NotNullWhen(true)] ScaledPods? pods, string selector)
+    private bool OwnsPods([NotNullWhen(true)] ScaledPods? pods, string selector)
     {
-        if (pods is { Rivals.Count: 0 })
+        if (pods is { Overlapping.Count: 0 })
         {
             return true;
         }
 
-        string all = string.Join(' ', (pods?.Rivals ?? []).Append(ObjectKey.Of(_before))
+        string all = string.Join(' ', (pods?.Overlapping ?? []).Append(ObjectKey.Of(_before))
             .Select(static key => key.ToString()).Order(StringComparer.Ordinal));
         (string reason, string fault) = selector.Length == 0 ? ("SelectorRequired", "selector is required")
             : pods is null ? ("InvalidSelector", $"couldn't read the selector {selector}")
@@ -122,42 +122,42 @@ internal sealed class AutoscalerPlan
         Warn(reason, fault);
         Warn("FailedComputeMetricsReplicas", fault);
         Set(selector.Length == 0
-            ? new(ScaleFinding.Active, false, "InvalidSelector", "the HPA target's scale is missing a selector")
-            : new(ScaleFinding.Active, false, reason, fault));
+            ? new(ScaleCondition.Active, false, "InvalidSelector", "the HPA target's scale is missing a selector")
+            : new(ScaleCondition.Active, false, reason, fault));
         return false;
     }
 
     /// <summary>
     /// The metric that proposes the most replicas. There is no scale-down while any metric is missing.
     /// </summary>
-    private MetricVerdict? Weigh(IReadOnlyList<MetricReading> readings, ScaledPods pods)
+    private MetricResult? FindHighest(IReadOnlyList<MetricReading> readings, ScaledPods pods)
     {
         var calculator = new ReplicaCalculator(pods, _options.Tolerance, _now);
-        MetricVerdict[] all =
-            [.. (Spec.Metrics ?? []).Zip(readings, (spec, reading) => MetricVerdict.Of(spec, reading, calculator))];
-        MetricVerdict[] failed = Array.FindAll(all, static one => one.Proposal.Fault is not null);
-        MetricVerdict? strongest = all.Except(failed).MaxBy(static one => one.Proposal.Replicas);
+        MetricResult[] all =
+            [.. (Spec.Metrics ?? []).Zip(readings, (spec, reading) => MetricResult.Of(spec, reading, calculator))];
+        MetricResult[] failed = Array.FindAll(all, static one => one.Proposal.Fault is not null);
+        MetricResult? highest = all.Except(failed).MaxBy(static one => one.Proposal.Replicas);
         _after.Status.CurrentMetrics = [.. all.Select(static one => one.Status)];
         Array.ForEach(failed, one => Warn(one.Reason, one.Proposal.Fault!));
-        if (failed is [var first, ..] && !(strongest?.Proposal.Replicas >= pods.Scale.Spec.Replicas))
+        if (failed is [var first, ..] && !(highest?.Proposal.Replicas >= pods.Scale.Spec.Replicas))
         {
             string fault = first.Proposal.Fault!;
-            Set(new(ScaleFinding.Active, false, first.Reason,
+            Set(new(ScaleCondition.Active, false, first.Reason,
                 $"the HPA was unable to compute the replica count: {fault}"));
             Warn("FailedComputeMetricsReplicas", $"invalid metrics ({failed.Length} invalid out of {all.Length}), "
                 + $"first error is: failed to get {first.Subject} metric value: {fault}");
             return null;
         }
 
-        Set(new(ScaleFinding.Active, true, "ValidMetricFound",
-            $"the HPA was able to successfully calculate a replica count from {strongest?.Name}"));
-        return strongest;
+        Set(new(ScaleCondition.Active, true, "ValidMetricFound",
+            $"the HPA was able to successfully calculate a replica count from {highest?.Name}"));
+        return highest;
     }
 
     private Plan Rescale(KubernetesObject target, int desired, string why)
     {
         HorizontalPodAutoscaler unscaled = _after.Clone();
-        Set(new(ScaleFinding.Able, true, "SucceededRescale",
+        Set(new(ScaleCondition.Able, true, "SucceededRescale",
             $"the HPA controller was able to update the target scale to {desired}"));
         _after.Status.DesiredReplicas = desired;
         _after.Status.LastScaleTime = _now.Date;
@@ -169,10 +169,10 @@ internal sealed class AutoscalerPlan
         };
         return Finish([write]) with
         {
-            Again = SecondLook < _options.Interval ? SecondLook : _options.Interval,
+            RequeueAfter = ResyncDelay < _options.Interval ? ResyncDelay : _options.Interval,
             WhenRefused = refusal =>
             {
-                new ScaleFinding(ScaleFinding.Able, false, "FailedUpdateScale",
+                new ScaleCondition(ScaleCondition.Able, false, "FailedUpdateScale",
                         $"the HPA controller was unable to update the target scale: {refusal.Message}")
                     .SetIn(unscaled.Status, _now);
                 return new Plan { Writes = StatusWrites(unscaled) };
@@ -181,9 +181,9 @@ internal sealed class AutoscalerPlan
     }
 
     private Plan Finish(Write[] writes) =>
-        new() { Writes = [.. writes, .. StatusWrites(_after)], Reports = _reports, Again = UntilNextLook() };
+        new() { Writes = [.. writes, .. StatusWrites(_after)], Reports = _reports, RequeueAfter = UntilNextSync() };
 
-    private TimeSpan UntilNextLook() => History.Changes is [.., var last] && _now.Elapsed - last.At < _options.Interval
+    private TimeSpan UntilNextSync() => History.Changes is [.., var last] && _now.Elapsed - last.At < _options.Interval
         ? _options.Interval - (_now.Elapsed - last.At)
         : _options.Interval;
 
@@ -200,7 +200,7 @@ internal sealed class AutoscalerPlan
         return after.DeepEquals(_before) ? [] : [new Write.UpdateStatus(after)];
     }
 
-    private void Set(ScaleFinding finding) => finding.SetIn(_after.Status, _now);
+    private void Set(ScaleCondition condition) => condition.SetIn(_after.Status, _now);
 
     private void Warn(string reason, string message) => _reports.Add(Report.Warning(_before, reason, message));
 }

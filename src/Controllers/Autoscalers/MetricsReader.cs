@@ -24,7 +24,7 @@ internal sealed class MetricsReader(
     private const string CustomGroup = "custom.metrics.k8s.io";
 
     /// <summary>An adapter that hangs must not keep a worker from all other autoscalers.</summary>
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     /// <exception cref="HttpRequestException">The API server cannot be reached.</exception>
     public async Task<Measurement> ReadAsync(HorizontalPodAutoscalerSpec spec, CancellationToken cancellation)
@@ -101,7 +101,7 @@ internal sealed class MetricsReader(
 
     private async Task<MetricReading> ReadAsync(MetricSpec spec, string selector, CancellationToken stop)
     {
-        using var limit = new CancellationTokenSource(AnswerMax, time);
+        using var limit = new CancellationTokenSource(RequestTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         string api = spec.Type switch { "Pods" or "Object" => "custom", "External" => "external", _ => "resource" };
         try
@@ -123,7 +123,7 @@ internal sealed class MetricsReader(
         {
             string why = exception switch
             {
-                OperationCanceledException => $"no answer within {AnswerMax.TotalSeconds} seconds",
+                OperationCanceledException => $"no answer within {RequestTimeout.TotalSeconds} seconds",
                 ApiException { Reason: "", Code: 404 } => "the server could not find the requested resource",
                 ApiException { Reason: "", Code: 503 } => "the server is currently unable to handle the request",
                 _ => exception.Message,

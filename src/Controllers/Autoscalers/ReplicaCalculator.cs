@@ -22,7 +22,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     /// <summary>
     /// An unready pod whose readiness last changed within this time of its start has never been ready.
     /// </summary>
-    private static readonly TimeSpan FirstReadiness = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReadinessDelay = TimeSpan.FromSeconds(30);
 
     private int Current => pods.Scale.Spec.Replicas;
 
@@ -124,10 +124,10 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
             assumed[name] = ratio < 1 ? fullUseOf(name) : 0;
         }
 
-        double careful = ratioOf(assumed);
-        int replicas = RoundUp(careful * assumed.Count);
-        bool isTurned = careful < 1 ? ratio > 1 || replicas > Current : ratio < 1 || replicas < Current;
-        return IsTolerated(careful) || isTurned ? Current : replicas;
+        double newRatio = ratioOf(assumed);
+        int replicas = RoundUp(newRatio * assumed.Count);
+        bool isReversed = newRatio < 1 ? ratio > 1 || replicas > Current : ratio < 1 || replicas < Current;
+        return IsTolerated(newRatio) || isReversed ? Current : replicas;
     }
 
     private Groups Sort(MetricReading reading, string resource)
@@ -178,7 +178,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
 
         return now.Since(start) < WarmUp
             ? ready.Status == "False" || sample.From < ready.LastTransitionTime
-            : ready.Status == "False" && !(ready.LastTransitionTime >= start + FirstReadiness);
+            : ready.Status == "False" && !(ready.LastTransitionTime >= start + ReadinessDelay);
     }
 
     /// <param name="Values">Those that count, by pod.</param>

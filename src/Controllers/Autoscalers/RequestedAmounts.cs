@@ -27,7 +27,8 @@ internal static class RequestedAmounts
                 continue;
             }
 
-            Container[] counted = [.. Lasting(pod.Spec).Where(one => container.Length == 0 || one.Name == container)];
+            Container[] counted =
+                [.. LongRunning(pod.Spec).Where(one => container.Length == 0 || one.Name == container)];
             if (Array.Find(counted, one => one.Resources.Requests?.ContainsKey(resource) != true) is { } lacking)
             {
                 return $"missing request for {resource} in container {lacking.Name} of Pod {name}";
@@ -40,6 +41,6 @@ internal static class RequestedAmounts
         return null;
     }
 
-    private static IEnumerable<Container> Lasting(PodSpec spec) =>
+    private static IEnumerable<Container> LongRunning(PodSpec spec) =>
         (spec.Containers ?? []).Concat((spec.InitContainers ?? []).Where(static one => one.RestartPolicy == "Always"));
 }

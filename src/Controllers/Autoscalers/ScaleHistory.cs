@@ -14,7 +14,7 @@ internal sealed record ScaleHistory
     public static ScaleHistory Empty { get; } = new();
 
     /// <summary>Recommended replica counts, oldest first.</summary>
-    public IReadOnlyList<(TimeSpan At, int Replicas)> Wishes { get; private init; } = [];
+    public IReadOnlyList<(TimeSpan At, int Replicas)> Proposals { get; private init; } = [];
 
     /// <summary>By how many pods the target was scaled; negative for down.</summary>
     public IReadOnlyList<(TimeSpan At, int Replicas)> Changes { get; private init; } = [];
@@ -23,9 +23,9 @@ internal sealed record ScaleHistory
     private (TimeSpan At, int From, int To)? Planned { get; init; }
 
     /// <summary>The history after reading the target's replica count.</summary>
-    public ScaleHistory Seeing(int replicas, TimeSpan now) => this with
+    public ScaleHistory WithObserved(int replicas, TimeSpan now) => this with
     {
-        Wishes = Wishes.Count == 0 ? [(now, replicas)] : Wishes,
+        Proposals = Proposals.Count == 0 ? [(now, replicas)] : Proposals,
         Changes = Planned is var (at, from, to) && replicas != from
             ? [.. Changes.Where(one => now - one.At < AgeMax), (at, to - from)]
             : Changes,
@@ -35,16 +35,16 @@ internal sealed record ScaleHistory
     /// <param name="replicas">What the metrics ask for.</param>
     /// <param name="now">The current time.</param>
     /// <param name="window">Older wishes are forgotten.</param>
-    public ScaleHistory Wishing(int replicas, TimeSpan now, TimeSpan window) =>
-        this with { Wishes = [.. Wishes.Where(one => now - one.At < window), (now, replicas)] };
+    public ScaleHistory WithProposal(int replicas, TimeSpan now, TimeSpan window) =>
+        this with { Proposals = [.. Proposals.Where(one => now - one.At < window), (now, replicas)] };
 
-    public ScaleHistory Planning(int from, int to, TimeSpan now) => this with { Planned = (now, from, to) };
+    public ScaleHistory WithPlanned(int from, int to, TimeSpan now) => this with { Planned = (now, from, to) };
 
     /// <summary>The number of pods at the beginning of the last period.</summary>
     public long ReplicasBefore(TimeSpan period, TimeSpan now, int present) =>
         present - Changes.Where(one => now - one.At < period).Sum(static one => (long)one.Replicas);
 
     /// <summary>The recommendations within the window, including the current one.</summary>
-    public IEnumerable<int> WishesWithin(TimeSpan window, TimeSpan now, int present) =>
-        Wishes.Where(one => now - one.At < window).Select(static one => one.Replicas).Append(present);
+    public IEnumerable<int> ProposalsWithin(TimeSpan window, TimeSpan now, int present) =>
+        Proposals.Where(one => now - one.At < window).Select(static one => one.Replicas).Append(present);
 }

@@ -28,42 +28,44 @@ internal sealed class ScaleLimits(
         : options.ScaleDownWindow;
 
     /// <summary>Follows a recommendation only as far as all recent ones agree.</summary>
-    public (int Replicas, ScaleFinding Why) Stabilize(int wish)
+    public (int Replicas, ScaleCondition Why) Stabilize(int proposed)
     {
-        int most = history.WishesWithin(DownWindow, now, wish).Max();
-        int least = history.WishesWithin(UpWindow, now, wish).Min();
-        int replicas = spec.Behavior is null ? most : Math.Clamp(current, least, most);
-        return (replicas, replicas == wish ? ScaleFinding.Ready
-            : spec.Behavior is not null && wish >= current ? ScaleFinding.UpStabilized
-            : ScaleFinding.DownStabilized);
+        int upper = history.ProposalsWithin(DownWindow, now, proposed).Max();
+        int lower = history.ProposalsWithin(UpWindow, now, proposed).Min();
+        int replicas = spec.Behavior is null ? upper : Math.Clamp(current, lower, upper);
+        return (replicas, replicas == proposed ? ScaleCondition.Ready
+            : spec.Behavior is not null && proposed >= current ? ScaleCondition.UpStabilized
+            : ScaleCondition.DownStabilized);
     }
 
     /// <summary>Keeps to the autoscaler's bounds and rates.</summary>
-    public (int Replicas, ScaleFinding Why) Limit(int replicas)
+    public (int Replicas, ScaleCondition Why) Limit(int replicas)
     {
         int min = spec.MinReplicas ?? 1;
         long doubled = 2 * history.ReplicasBefore(options.Interval, now, current);
-        long most =
-            spec.Behavior?.ScaleUp is { } up ? Reach(up, sign: 1) : Math.Max(current, Math.Max(doubled, GrowthMin));
-        long least = spec.Behavior?.ScaleDown is { } down ? Reach(down, sign: -1) : min;
-        return replicas > Math.Min(most, spec.MaxReplicas)
-            ? most < spec.MaxReplicas ? ((int)most, ScaleFinding.UpLimit) : (spec.MaxReplicas, ScaleFinding.TooMany)
-            : replicas < Math.Max(least, min)
-                ? least > min ? ((int)least, ScaleFinding.DownLimit) : (min, ScaleFinding.TooFew)
-            : (replicas, ScaleFinding.WithinRange);
+        long upper =
+            spec.Behavior?.ScaleUp is { } up ? LimitOf(up, sign: 1) : Math.Max(current, Math.Max(doubled, GrowthMin));
+        long lower = spec.Behavior?.ScaleDown is { } down ? LimitOf(down, sign: -1) : min;
+        return replicas > Math.Min(upper, spec.MaxReplicas)
+            ? upper < spec.MaxReplicas
+                ? ((int)upper, ScaleCondition.UpLimit)
+                : (spec.MaxReplicas, ScaleCondition.TooMany)
+            : replicas < Math.Max(lower, min)
+                ? lower > min ? ((int)lower, ScaleCondition.DownLimit) : (min, ScaleCondition.TooFew)
+            : (replicas, ScaleCondition.WithinRange);
     }
 
     /// <summary>How far the policies of one direction let the number of pods go.</summary>
-    private long Reach(HPAScalingRules rules, int sign)
+    private long LimitOf(HPAScalingRules rules, int sign)
     {
-        long[] steps = [.. (rules.Policies ?? []).Select(policy => sign * (Reach(policy, sign) - current))];
+        long[] steps = [.. (rules.Policies ?? []).Select(policy => sign * (LimitOf(policy, sign) - current))];
         long step = rules.SelectPolicy == "Disabled" || steps.Length == 0 ? 0
             : rules.SelectPolicy == "Min" ? steps.Min()
             : steps.Max();
         return current + (sign * Math.Max(0, step));
     }
 
-    private long Reach(HPAScalingPolicy policy, int sign)
+    private long LimitOf(HPAScalingPolicy policy, int sign)
     {
         long first = history.ReplicasBefore(TimeSpan.FromSeconds(policy.PeriodSeconds), now, current);
         double scaled = first * (1 + (sign * (policy.Value / 100.0)));

@@ -9,5 +9,5 @@ namespace Keelson.Controllers.Autoscalers;
 internal sealed record ScaledPods(Scale Scale, IReadOnlyList<Pod> All)
 {
     /// <summary>Other autoscalers whose targets select one of them too.</summary>
-    public IReadOnlyList<ObjectKey> Rivals { get; init; } = [];
+    public IReadOnlyList<ObjectKey> Overlapping { get; init; } = [];
 }

@@ -7,9 +7,9 @@ namespace Keelson.Controllers.Balancers;
 /// <summary>The addresses that services of the type LoadBalancer can get.</summary>
 public sealed class BalancerAddresses
 {
-    private readonly Stretch[] _parts;
+    private readonly AddressSpan[] _parts;
 
-    private BalancerAddresses(Stretch[] parts) => _parts = parts;
+    private BalancerAddresses(AddressSpan[] parts) => _parts = parts;
 
     /// <summary>Gives no address, and takes back those that were given.</summary>
     public static BalancerAddresses Empty { get; } = new([]);
@@ -28,31 +28,31 @@ public sealed class BalancerAddresses
     public bool Overlaps(IPNetwork network) => Array.Exists(_parts, part => part.Overlaps(AllOf(network)));
 
     public override string ToString() => string.Join(',', _parts.Select(
-        static part => part.More == 0 ? $"{part.At(0)}" : $"{part.At(0)}-{part.At(part.More)}"));
+        static part => part.LastOffset == 0 ? $"{part.At(0)}" : $"{part.At(0)}-{part.At(part.LastOffset)}"));
 
     /// <summary>In the configured order. There may be too many to enumerate.</summary>
     internal IEnumerable<IPAddress> Of(AddressFamily family)
     {
-        foreach (Stretch part in _parts.Where(part => part.Family == family))
+        foreach (AddressSpan part in _parts.Where(part => part.Family == family))
         {
-            for (UInt128 index = 0; index <= part.More; index++)
+            for (UInt128 index = 0; index <= part.LastOffset; index++)
             {
                 yield return part.At(index);
             }
         }
     }
 
-    private static Stretch ParsePart(string text)
+    private static AddressSpan ParsePart(string text)
     {
-        Stretch part = text.Split('-', StringSplitOptions.TrimEntries) switch
+        AddressSpan part = text.Split('-', StringSplitOptions.TrimEntries) switch
         {
             [var one] when ParseAddress(one.Split('/')[0]) is { } named
                 && IPNetwork.TryParse(one, out IPNetwork network) && named.Equals(network.BaseAddress) =>
                 HostsOf(AllOf(network)),
-            [var one] when ParseAddress(one) is { } only => new Stretch(only.AddressFamily, NumberOf(only), 0),
+            [var one] when ParseAddress(one) is { } only => new AddressSpan(only.AddressFamily, NumberOf(only), 0),
             [var from, var to] when ParseAddress(from) is { } first && ParseAddress(to) is { } last
                 && first.AddressFamily == last.AddressFamily && NumberOf(first) <= NumberOf(last) =>
-                new Stretch(first.AddressFamily, NumberOf(first), NumberOf(last) - NumberOf(first)),
+                new AddressSpan(first.AddressFamily, NumberOf(first), NumberOf(last) - NumberOf(first)),
             _ => throw new FormatException($"\"{text}\" is neither a network such as 192.168.1.240/28 "
                 + "nor a range such as 192.168.1.240-192.168.1.249"),
         };
@@ -71,24 +71,24 @@ public sealed class BalancerAddresses
     private static UInt128 NumberOf(IPAddress address) =>
         address.GetAddressBytes().Aggregate(UInt128.Zero, static (sum, next) => (sum << 8) | next);
 
-    private static Stretch AllOf(IPNetwork network)
+    private static AddressSpan AllOf(IPNetwork network)
     {
         int hostBits = (network.BaseAddress.GetAddressBytes().Length * 8) - network.PrefixLength;
         UInt128 more = hostBits == 0 ? 0 : UInt128.MaxValue >> (128 - hostBits);
-        return new Stretch(network.BaseAddress.AddressFamily, NumberOf(network.BaseAddress), more);
+        return new AddressSpan(network.BaseAddress.AddressFamily, NumberOf(network.BaseAddress), more);
     }
 
-    private static Stretch HostsOf(Stretch network) => network.More < 3 ? network : network with
+    private static AddressSpan HostsOf(AddressSpan network) => network.LastOffset < 3 ? network : network with
     {
         First = network.First + 1,
-        More = network.More - (network.Family == AddressFamily.InterNetwork ? 2u : 1u),
+        LastOffset = network.LastOffset - (network.Family == AddressFamily.InterNetwork ? 2u : 1u),
     };
 
     /// <summary>A range: its first address and the number of addresses after it.</summary>
-    private readonly record struct Stretch(AddressFamily Family, UInt128 First, UInt128 More)
+    private readonly record struct AddressSpan(AddressFamily Family, UInt128 First, UInt128 LastOffset)
     {
-        public bool Overlaps(Stretch other) =>
-            Family == other.Family && First <= other.First + other.More && other.First <= First + More;
+        public bool Overlaps(AddressSpan other) =>
+            Family == other.Family && First <= other.First + other.LastOffset && other.First <= First + LastOffset;
 
         public IPAddress At(UInt128 index)
         {

@@ -12,7 +12,7 @@ internal sealed class BalancerController(Watches watches, BalancerAddresses? poo
     private static readonly ObjectKey All = new("", "services");
 
     private readonly ILister<Service> _services =
-        watches.Follow<Service>(service => pool is not null && BalancerPlan.Concerns(service) ? [All] : []);
+        watches.Follow<Service>(service => pool is not null && BalancerPlan.AppliesTo(service) ? [All] : []);
 
     public Plan PlanFor(ObjectKey key, Moment now) => BalancerPlan.Of(pool!, _services.List(), now);
 }

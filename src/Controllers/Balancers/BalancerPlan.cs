@@ -51,7 +51,7 @@ internal sealed class BalancerPlan
     }
 
     /// <summary>Whether the service can have, want or block an address.</summary>
-    public static bool Concerns(Service service) =>
+    public static bool AppliesTo(Service service) =>
         service.Spec.Type == "LoadBalancer" || service.Spec.ExternalIPs is { Count: > 0 }
         || service.Status.LoadBalancer.Ingress is { Count: > 0 } || BalancerStatus.ConditionOf(service) is not null;
 
@@ -62,11 +62,11 @@ internal sealed class BalancerPlan
     {
         Service[] concerned =
         [
-            .. services.Where(Concerns).OrderBy(static one => one.Metadata.CreationTimestamp)
+            .. services.Where(AppliesTo).OrderBy(static one => one.Metadata.CreationTimestamp)
                 .ThenBy(static one => $"{one.Metadata.Namespace}/{one.Metadata.Name}", StringComparer.Ordinal),
         ];
         var plan = new BalancerPlan(pool, concerned);
-        Write[] writes = [.. concerned.Select(one => plan.Correct(one, now)).OfType<Write>()];
+        Write[] writes = [.. concerned.Select(one => plan.Reconcile(one, now)).OfType<Write>()];
         return new Plan { Writes = writes, Reports = plan._reports };
     }
 
@@ -81,15 +81,15 @@ internal sealed class BalancerPlan
         && (service.Status.LoadBalancer.Ingress ?? []).TrueForAll(entry => IPAddress.TryParse(entry.Ip, out var address)
             && (_pool.Contains(address) || BalancerStatus.GivenTo(service).Contains(address)));
 
-    private Write.UpdateStatus? Correct(Service service, Moment now)
+    private Write.UpdateStatus? Reconcile(Service service, Moment now)
     {
         IPAddress[] given = [.. BalancerStatus.GivenTo(service)];
         if (!IsServed(service))
         {
-            bool IsOthers(LoadBalancerIngress entry) => !BalancerStatus.ParseAll([entry.Ip]).Any(given.Contains);
+            bool IsForeign(LoadBalancerIngress entry) => !BalancerStatus.ParseAll([entry.Ip]).Any(given.Contains);
             return BalancerStatus.ConditionOf(service) is null
                 ? null
-                : new Write.UpdateStatus(BalancerStatus.With(service, [], IsOthers, now));
+                : new Write.UpdateStatus(BalancerStatus.With(service, [], IsForeign, now));
         }
 
         IPAddress[] wanted = Choose(service);
@@ -106,8 +106,8 @@ internal sealed class BalancerPlan
     private IPAddress[] Choose(Service service)
     {
         AddressFamily[] families = [.. FamiliesOf(service)];
-        IPAddress? asked = BalancerStatus.ParseAll([service.Spec.LoadBalancerIP]).FirstOrDefault();
-        if (service.Spec.LoadBalancerIP.Length > 0 && FaultOf(service, asked) is { } fault)
+        IPAddress? requested = BalancerStatus.ParseAll([service.Spec.LoadBalancerIP]).FirstOrDefault();
+        if (service.Spec.LoadBalancerIP.Length > 0 && FaultOf(service, requested) is { } fault)
         {
             Refuse(service, $"spec.loadBalancerIP {service.Spec.LoadBalancerIP} {fault}");
             return [];
@@ -118,15 +118,15 @@ internal sealed class BalancerPlan
         return
         [
             .. (offered.Length > 0 && service.Spec.IpFamilyPolicy != "RequireDualStack" ? offered : families)
-                .Select(family => family == asked?.AddressFamily ? Take(asked) : Choose(service, family))
+                .Select(family => family == requested?.AddressFamily ? Take(requested) : Choose(service, family))
                 .OfType<IPAddress>(),
         ];
     }
 
-    private string? FaultOf(Service service, IPAddress? asked) =>
-        asked is null || !_pool.Contains(asked) ? $"is not in the pool {_pool}"
-        : !FamiliesOf(service).Contains(asked.AddressFamily) ? "is of no family in spec.ipFamilies"
-        : _taken.Contains(asked) && !ReferenceEquals(_holders.GetValueOrDefault(asked), service)
+    private string? FaultOf(Service service, IPAddress? requested) =>
+        requested is null || !_pool.Contains(requested) ? $"is not in the pool {_pool}"
+        : !FamiliesOf(service).Contains(requested.AddressFamily) ? "is of no family in spec.ipFamilies"
+        : _taken.Contains(requested) && !ReferenceEquals(_holders.GetValueOrDefault(requested), service)
             ? "belongs to another service"
         : null;
 

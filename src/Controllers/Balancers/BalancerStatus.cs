@@ -29,15 +29,15 @@ internal static class BalancerStatus
     /// <summary>A copy of the service with these addresses assigned from the pool.</summary>
     /// <param name="service">As it is.</param>
     /// <param name="addresses">Empty for none.</param>
-    /// <param name="isOthers">Says which of its entries are not the pool's, and stay.</param>
+    /// <param name="isForeign">Says which of its entries are not the pool's, and stay.</param>
     /// <param name="now">For the condition.</param>
     public static Service With(
-        Service service, IReadOnlyList<IPAddress> addresses, Predicate<LoadBalancerIngress> isOthers, Moment now)
+        Service service, IReadOnlyList<IPAddress> addresses, Predicate<LoadBalancerIngress> isForeign, Moment now)
     {
         var copy = (Service)service.Clone();
         copy.Status.LoadBalancer.Ingress =
         [
-            .. copy.Status.LoadBalancer.Ingress?.FindAll(isOthers) ?? [],
+            .. copy.Status.LoadBalancer.Ingress?.FindAll(isForeign) ?? [],
             .. addresses.Select(static one => new LoadBalancerIngress { Ip = one.ToString(), IpMode = "VIP" }),
         ];
         copy.Status.Conditions?.RemoveAll(static one => one.Type == ConditionType);

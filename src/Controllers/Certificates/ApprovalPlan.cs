@@ -11,26 +11,28 @@ namespace Keelson.Controllers.Certificates;
 /// </summary>
 internal static class ApprovalPlan
 {
-    private const double PauseSecondsMax = 300;
+    private const double RetrySecondsMax = 300;
 
     public static Plan Of(CertificateSigningRequest value, Moment now)
     {
-        if (value.Spec.SignerName != SignerDemands.NodeClient || value.Status.Certificate is { Length: > 0 }
+        if (value.Spec.SignerName != SignerPolicy.NodeClient || value.Status.Certificate is { Length: > 0 }
             || value.Status.Conditions?.Exists(static one => one.Type is "Approved" or "Denied") == true
             || SigningRequest.Read(value.Spec.Request) is not { } request
-            || SignerDemands.FindFault(value.Spec, request) is not null)
+            || SignerPolicy.FindFault(value.Spec, request) is not null)
         {
             return Plan.Nothing;
         }
 
         // Permission may be granted later without a change to the request, so poll, less often as it ages.
         double waited = now.Since(value.Metadata.CreationTimestamp ?? now).TotalSeconds;
-        var later = new Plan { Again = TimeSpan.FromSeconds(Math.Clamp(waited, 1, PauseSecondsMax)) };
-        Plan ofAny = Ask(value, "nodeclient", "kubelet", later);
-        return request.CommonName == value.Spec.Username ? Ask(value, "selfnodeclient", "self kubelet", ofAny) : ofAny;
+        var later = new Plan { RequeueAfter = TimeSpan.FromSeconds(Math.Clamp(waited, 1, RetrySecondsMax)) };
+        Plan ofAny = CheckAccess(value, "nodeclient", "kubelet", later);
+        return request.CommonName == value.Spec.Username
+            ? CheckAccess(value, "selfnodeclient", "self kubelet", ofAny)
+            : ofAny;
     }
 
-    private static Plan Ask(CertificateSigningRequest value, string right, string whose, Plan otherwise)
+    private static Plan CheckAccess(CertificateSigningRequest value, string right, string whose, Plan otherwise)
     {
         var review = new SubjectAccessReviewSpec
         {
@@ -49,7 +51,7 @@ internal static class ApprovalPlan
         };
         return new Plan
         {
-            Question = new ServerQuestion.Access(review, isAllowed => isAllowed ? Approve(value, whose) : otherwise),
+            Query = new ServerQuery.Access(review, isAllowed => isAllowed ? Approve(value, whose) : otherwise),
         };
     }
 

@@ -43,10 +43,11 @@ internal static class IssuedCertificates
 
     /// <summary>In PEM form. Never a CA certificate.</summary>
     public static byte[] Sign(
-        SigningRequest asked, List<string> usages, X509Certificate2 authority, DateTimeOffset from, DateTimeOffset to)
+        SigningRequest requested, List<string> usages, X509Certificate2 authority,
+        DateTimeOffset from, DateTimeOffset to)
     {
-        var request = new CertificateRequest(asked.WriteSubject(), asked.Key, HashAlgorithmName.SHA256);
-        foreach (X509Extension extension in ExtensionsOf(asked, usages, authority).OfType<X509Extension>())
+        var request = new CertificateRequest(requested.WriteSubject(), requested.Key, HashAlgorithmName.SHA256);
+        foreach (X509Extension extension in ExtensionsOf(requested, usages, authority).OfType<X509Extension>())
         {
             request.CertificateExtensions.Add(extension);
         }
@@ -75,7 +76,8 @@ internal static class IssuedCertificates
         }
     }
 
-    private static X509Extension?[] ExtensionsOf(SigningRequest asked, List<string> usages, X509Certificate2 authority)
+    private static X509Extension?[] ExtensionsOf(
+        SigningRequest requested, List<string> usages, X509Certificate2 authority)
     {
         X509KeyUsageFlags flags =
             usages.Aggregate(X509KeyUsageFlags.None, static (all, one) => all | KeyUsages.GetValueOrDefault(one));
@@ -88,7 +90,7 @@ internal static class IssuedCertificates
             new X509BasicConstraintsExtension(false, false, 0, critical: true),
             authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>()
                 .Select(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier).FirstOrDefault(),
-            asked.WriteNames(),
+            requested.WriteNames(),
         ];
     }
 }

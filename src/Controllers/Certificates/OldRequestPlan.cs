@@ -8,13 +8,13 @@ namespace Keelson.Controllers.Certificates;
 /// </summary>
 internal static class OldRequestPlan
 {
-    private static readonly TimeSpan AfterTheAnswer = TimeSpan.FromHours(1);
-    private static readonly TimeSpan WithoutAnswer = TimeSpan.FromDays(1);
+    private static readonly TimeSpan FinishedTtl = TimeSpan.FromHours(1);
+    private static readonly TimeSpan PendingTtl = TimeSpan.FromDays(1);
 
     public static Plan Of(CertificateSigningRequest value, Moment now) => TimesLeft(value, now).Min() switch
     {
         null => Plan.Nothing,
-        { Ticks: > 0 } left => new Plan { Again = left < WithoutAnswer ? left : WithoutAnswer },
+        { Ticks: > 0 } left => new Plan { RequeueAfter = left < PendingTtl ? left : PendingTtl },
         _ => new Plan { Writes = value.Metadata.DeletionTimestamp is null ? [new Write.Delete(value)] : [] },
     };
 
@@ -23,14 +23,14 @@ internal static class OldRequestPlan
     {
         if (value.Status.Conditions is not { Count: > 0 } conditions)
         {
-            return [Left(value.Metadata.CreationTimestamp, WithoutAnswer)];
+            return [Left(value.Metadata.CreationTimestamp, PendingTtl)];
         }
 
         return conditions.SelectMany(condition => (condition.Type, value.Status.Certificate) switch
         {
-            ("Denied" or "Failed", _) => [Left(condition.LastUpdateTime, AfterTheAnswer)],
+            ("Denied" or "Failed", _) => [Left(condition.LastUpdateTime, FinishedTtl)],
             ("Approved", { Length: > 0 } issued) =>
-                [Left(condition.LastUpdateTime, AfterTheAnswer), IssuedCertificates.EndOf(issued) - now.Date],
+                [Left(condition.LastUpdateTime, FinishedTtl), IssuedCertificates.EndOf(issued) - now.Date],
             _ => Array.Empty<TimeSpan?>(),
         });
 

@@ -21,13 +21,13 @@ public sealed record SigningAuthorities
     public X509Certificate2? Legacy { get; init; }
 
     /// <summary>How long certificates are valid unless their requests ask for less.</summary>
-    public TimeSpan Life { get; init; } = TimeSpan.FromDays(365);
+    public TimeSpan Lifetime { get; init; } = TimeSpan.FromDays(365);
 
     internal X509Certificate2? Find(string signer) => signer switch
     {
-        SignerDemands.ApiServerClient => ApiServerClients,
-        SignerDemands.NodeClient => NodeClients,
-        SignerDemands.NodeServer => NodeServers,
+        SignerPolicy.ApiServerClient => ApiServerClients,
+        SignerPolicy.NodeClient => NodeClients,
+        SignerPolicy.NodeServer => NodeServers,
         "kubernetes.io/legacy-unknown" => Legacy,
         _ => null,
     };

@@ -11,7 +11,7 @@ internal static class SigningPlan
     private static readonly TimeSpan Backdating = TimeSpan.FromMinutes(5);
 
     /// <summary>For lifetimes shorter than this, backdating does not count against the lifetime.</summary>
-    private static readonly TimeSpan Short = TimeSpan.FromHours(8);
+    private static readonly TimeSpan ShortLifetime = TimeSpan.FromHours(8);
 
     public static Plan Of(CertificateSigningRequest value, SigningAuthorities authorities, DateTimeOffset now)
     {
@@ -34,12 +34,13 @@ internal static class SigningPlan
         SigningRequest? request = SigningRequest.Read(value.Spec.Request);
         string? fault = request is null
             ? "spec.request is no certificate request in PEM form"
-            : SignerDemands.FindFault(value.Spec, request) ?? request.FindSignatureFault();
+            : SignerPolicy.FindFault(value.Spec, request) ?? request.FindSignatureFault();
         if (fault is null)
         {
-            TimeSpan life = LifeOf(value.Spec, authorities.Life);
+            TimeSpan lifetime = LifetimeOf(value.Spec, authorities.Lifetime);
             next.Status.Certificate = IssuedCertificates.Sign(
-                request!, value.Spec.Usages ?? [], authority, now - Backdating, life < end - now ? now + life : end);
+                request!, value.Spec.Usages ?? [], authority, now - Backdating,
+                lifetime < end - now ? now + lifetime : end);
         }
         else
         {
@@ -50,11 +51,11 @@ internal static class SigningPlan
         return new Plan { Writes = [new Write.UpdateStatus(next)] };
     }
 
-    private static TimeSpan LifeOf(CertificateSigningRequestSpec spec, TimeSpan longest)
+    private static TimeSpan LifetimeOf(CertificateSigningRequestSpec spec, TimeSpan longest)
     {
-        TimeSpan life = spec.ExpirationSeconds is { } seconds && seconds < longest.TotalSeconds
+        TimeSpan lifetime = spec.ExpirationSeconds is { } seconds && seconds < longest.TotalSeconds
             ? TimeSpan.FromSeconds(seconds)
             : longest;
-        return life < Short ? life : life - Backdating;
+        return lifetime < ShortLifetime ? lifetime : lifetime - Backdating;
     }
 }

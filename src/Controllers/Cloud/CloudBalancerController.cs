@@ -14,7 +14,7 @@ namespace Keelson.Controllers.Cloud;
 /// </summary>
 internal sealed class CloudBalancerController : IController
 {
-    private static readonly GrowingPause Pause = new(CloudCalls.Pause, TimeSpan.FromMinutes(5));
+    private static readonly ExponentialBackoff Backoff = new(CloudCalls.RetryDelay, TimeSpan.FromMinutes(5));
 
     private readonly ICloudBalancers? _cloud;
     private readonly TimeProvider _time;
@@ -36,10 +36,10 @@ internal sealed class CloudBalancerController : IController
     {
         Service? service = _services.Find(key.Namespace, key.Name);
         Call? last = _calls.GetValueOrDefault(key);
-        if (last is { Answer.Value: not [] } && service?.Metadata.Uid != last.Service.Metadata.Uid)
+        if (last is { Result.Value: not [] } && service?.Metadata.Uid != last.Service.Metadata.Uid)
         {
             // Somebody took the finalizer away.
-            await CloudCalls.AskAsync(stop => DeleteAsync(last.Service, stop), _time, cancellation);
+            await CloudCalls.CallAsync(stop => DeleteAsync(last.Service, stop), _time, cancellation);
         }
 
         if (service is null || !(CloudBalancerPlan.Wants(service) || CloudBalancerPlan.MayHave(service)))
@@ -57,13 +57,13 @@ internal sealed class CloudBalancerController : IController
         ];
         var next = new Call(service, [.. nodes.Select(Describe)], null);
         _calls[key] = !CloudBalancerPlan.MayHave(service) ? next
-            : last.Answer is { } known && last.IsLike(next) && (known.Fault is null || Wait(last) > TimeSpan.Zero)
+            : last.Result is { } known && last.IsLike(next) && (known.Fault is null || Wait(last) > TimeSpan.Zero)
                 ? last with { Service = service }
             : await CallAsync(next with { Failures = last.Failures }, nodes, cancellation);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) => !_calls.TryGetValue(key, out Call? call) ? Plan.Nothing
-        : CloudBalancerPlan.Of(call.Service, call.Answer) with { Again = call.Failures > 0 ? Wait(call) : null };
+        : CloudBalancerPlan.Of(call.Service, call.Result) with { RequeueAfter = call.Failures > 0 ? Wait(call) : null };
 
     /// <summary>What a balancer knows of a node.</summary>
     private static string Describe(Node node) => string.Join(
@@ -72,7 +72,7 @@ internal sealed class CloudBalancerController : IController
 
     private async Task<Call> CallAsync(Call call, Node[] nodes, CancellationToken cancellation)
     {
-        CloudAnswer<IReadOnlyList<LoadBalancerIngress>> answer = await CloudCalls.AskAsync(
+        CloudResult<IReadOnlyList<LoadBalancerIngress>> result = await CloudCalls.CallAsync(
             stop => CloudBalancerPlan.Wants(call.Service)
                 ? _cloud!.EnsureAsync(call.Service, nodes, stop)
                 : DeleteAsync(call.Service, stop),
@@ -80,9 +80,9 @@ internal sealed class CloudBalancerController : IController
             cancellation);
         return call with
         {
-            Answer = answer,
+            Result = result,
             At = _time.GetTimestamp(),
-            Failures = answer.Fault is null ? 0 : call.Failures + 1,
+            Failures = result.Fault is null ? 0 : call.Failures + 1,
         };
     }
 
@@ -95,12 +95,12 @@ internal sealed class CloudBalancerController : IController
     /// <summary>The time until a failed call is retried, with exponential backoff.</summary>
     private TimeSpan Wait(Call failed)
     {
-        double pause = Pause.AfterFailures(failed.Failures).TotalSeconds;
-        return TimeSpan.FromSeconds(Math.Max(0, pause - _time.GetElapsedTime(failed.At).TotalSeconds));
+        double delay = Backoff.AfterFailures(failed.Failures).TotalSeconds;
+        return TimeSpan.FromSeconds(Math.Max(0, delay - _time.GetElapsedTime(failed.At).TotalSeconds));
     }
 
     /// <summary>What the cloud was last told about a service, and its answer; null if it was told nothing.</summary>
-    private sealed record Call(Service Service, string[] Nodes, CloudAnswer<IReadOnlyList<LoadBalancerIngress>>? Answer)
+    private sealed record Call(Service Service, string[] Nodes, CloudResult<IReadOnlyList<LoadBalancerIngress>>? Result)
     {
         public long At { get; init; }
 

@@ -23,11 +23,11 @@ internal static class CloudBalancerPlan
         && node.Spec.Taints?.Exists(static one => one.Key == "ToBeDeletedByClusterAutoscaler") != true;
 
     /// <param name="service">As it was when the cloud was asked.</param>
-    /// <param name="answer">To making or deleting its balancer; null if it cannot have one yet.</param>
-    public static Plan Of(Service service, CloudAnswer<IReadOnlyList<LoadBalancerIngress>>? answer)
+    /// <param name="result">To making or deleting its balancer; null if it cannot have one yet.</param>
+    public static Plan Of(Service service, CloudResult<IReadOnlyList<LoadBalancerIngress>>? result)
     {
         Service copy = service.Clone();
-        if (answer is null)
+        if (result is null)
         {
             (copy.Metadata.Finalizers ??= []).Add(Finalizer);
             return Wants(service)
@@ -35,7 +35,7 @@ internal static class CloudBalancerPlan
                 : Plan.Nothing;
         }
 
-        if (answer.Fault is { } fault)
+        if (result.Fault is { } fault)
         {
             return new Plan
             {
@@ -43,7 +43,7 @@ internal static class CloudBalancerPlan
             };
         }
 
-        copy.Status.LoadBalancer.Ingress = [.. answer.Value!.Select(static one => one.Clone())];
+        copy.Status.LoadBalancer.Ingress = [.. result.Value!.Select(static one => one.Clone())];
         ObjectDefaults.Apply(copy);
         if (Wants(service))
         {

@@ -4,14 +4,14 @@ namespace Keelson.Controllers.Cloud;
 internal static class CloudCalls
 {
     /// <summary>After a failure.</summary>
-    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
 
-    public static async Task<CloudAnswer<T>> AskAsync<T>(
+    public static async Task<CloudResult<T>> CallAsync<T>(
         Func<CancellationToken, Task<T>> call, TimeProvider time, CancellationToken stop)
     {
-        using var limit = new CancellationTokenSource(AnswerMax, time);
+        using var limit = new CancellationTokenSource(CallTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         try
         {
@@ -23,7 +23,7 @@ internal static class CloudCalls
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return new(default, $"the cloud did not answer within {AnswerMax.TotalMinutes} minutes");
+            return new(default, $"the cloud did not answer within {CallTimeout.TotalMinutes} minutes");
         }
     }
 }

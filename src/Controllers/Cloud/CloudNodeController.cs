@@ -10,7 +10,7 @@ namespace Keelson.Controllers.Cloud;
 internal sealed class CloudNodeController(Watches watches, ICloudProvider? cloud, TimeProvider time) : IController
 {
     private readonly ILister<Node> _nodes = watches.Follow<Node>(node => cloud is null ? [] : [ObjectKey.Of(node)]);
-    private readonly ConcurrentDictionary<ObjectKey, (string Uid, long At, CloudAnswer<CloudMachine?> Answer)> _known =
+    private readonly ConcurrentDictionary<ObjectKey, (string Uid, long At, CloudResult<CloudMachine?> Answer)> _known =
         [];
 
     public string EventSource => "cloud-node-controller";
@@ -22,11 +22,11 @@ internal sealed class CloudNodeController(Watches watches, ICloudProvider? cloud
             _known.TryRemove(key, out _);
         }
         else if (!_known.TryGetValue(key, out var last) || last.Uid != node.Metadata.Uid
-            || time.GetElapsedTime(last.At) >= CloudCalls.Pause / 2)
+            || time.GetElapsedTime(last.At) >= CloudCalls.RetryDelay / 2)
         {
-            CloudAnswer<CloudMachine?> answer =
-                await CloudCalls.AskAsync(stop => cloud!.FindMachineAsync(node, stop), time, cancellation);
-            _known[key] = (node.Metadata.Uid, time.GetTimestamp(), answer);
+            CloudResult<CloudMachine?> result =
+                await CloudCalls.CallAsync(stop => cloud!.FindMachineAsync(node, stop), time, cancellation);
+            _known[key] = (node.Metadata.Uid, time.GetTimestamp(), result);
         }
     }
 

@@ -13,16 +13,19 @@ internal static class CloudNodePlan
 
     private static readonly TimeSpan Refresh = TimeSpan.FromMinutes(5);
 
-    public static Plan Of(Node node, CloudAnswer<CloudMachine?> answer)
+    public static Plan Of(Node node, CloudResult<CloudMachine?> result)
     {
         bool isReady = node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
         bool isNew = node.Spec.Taints?.Exists(static one => one.Key == CloudNames.Uninitialized) == true;
-        var plan = new Plan { Again = isReady && !isNew && answer.Fault is null ? Refresh : CloudCalls.Pause };
-        if (answer.Value is not { } machine)
+        var plan = new Plan
         {
-            string why = answer.Fault ?? "the cloud has no such machine";
+            RequeueAfter = isReady && !isNew && result.Fault is null ? Refresh : CloudCalls.RetryDelay,
+        };
+        if (result.Value is not { } machine)
+        {
+            string why = result.Fault ?? "the cloud has no such machine";
             return isNew ? plan with { Reports = [Report.Warning(node, "FailedToSync", why)] }
-                : isReady || answer.Fault is not null || node.Spec.ProviderID.Length == 0 ? plan
+                : isReady || result.Fault is not null || node.Spec.ProviderID.Length == 0 ? plan
                 : plan with { Writes = [Delete(node)] };
         }
 

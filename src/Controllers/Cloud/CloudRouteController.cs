@@ -17,7 +17,7 @@ internal sealed class CloudRouteController : IController
     private readonly ICloudRoutes? _cloud;
     private readonly TimeProvider _time;
     private readonly ILister<Node> _nodes;
-    private (CloudRoute[] Routes, long At, CloudAnswer<IReadOnlyDictionary<CloudRoute, string>> Answer)? _last;
+    private (CloudRoute[] Routes, long At, CloudResult<IReadOnlyDictionary<CloudRoute, string>> Answer)? _last;
 
     public CloudRouteController(Watches watches, ICloudRoutes? cloud, TimeProvider time)
     {
@@ -38,20 +38,20 @@ internal sealed class CloudRouteController : IController
         if (_last is not var (before, at, _) || !before.SequenceEqual(routes)
             || _time.GetElapsedTime(at) >= Interval / 2)
         {
-            var answer = await CloudCalls.AskAsync(stop => _cloud!.SetAsync(routes, stop), _time, cancellation);
-            _last = (routes, _time.GetTimestamp(), answer);
+            var result = await CloudCalls.CallAsync(stop => _cloud!.SetAsync(routes, stop), _time, cancellation);
+            _last = (routes, _time.GetTimestamp(), result);
         }
     }
 
     /// <summary>A cloud that does not answer still has its routes, so no node is marked for that.</summary>
     public Plan PlanFor(ObjectKey key, Moment now)
     {
-        (CloudRoute[] routes, _, var answer) = _last!.Value;
-        Plan plan = answer.Value is { } faults ? CloudRoutePlan.Of(_nodes.List(), routes, faults, now) : new Plan
+        (CloudRoute[] routes, _, var result) = _last!.Value;
+        Plan plan = result.Value is { } faults ? CloudRoutePlan.Of(_nodes.List(), routes, faults, now) : new Plan
         {
             Reports =
-                [.. _nodes.List().Take(1).Select(one => Report.Warning(one, "FailedToCreateRoute", answer.Fault!))],
+                [.. _nodes.List().Take(1).Select(one => Report.Warning(one, "FailedToCreateRoute", result.Fault!))],
         };
-        return plan with { Again = Interval };
+        return plan with { RequeueAfter = Interval };
     }
 }

@@ -22,21 +22,21 @@ internal static class CloudRoutePlan
     ];
 
     /// <param name="nodes">All.</param>
-    /// <param name="asked">The routes that the cloud was asked for.</param>
+    /// <param name="requested">The routes that the cloud was asked for.</param>
     /// <param name="faults">Those of them that it could not make.</param>
     /// <param name="now">The current time.</param>
     public static Plan Of(
-        IEnumerable<Node> nodes, IEnumerable<CloudRoute> asked, IReadOnlyDictionary<CloudRoute, string> faults,
+        IEnumerable<Node> nodes, IEnumerable<CloudRoute> requested, IReadOnlyDictionary<CloudRoute, string> faults,
         Moment now)
     {
-        ILookup<string, CloudRoute> byNode = asked.ToLookup(static one => one.Node);
+        ILookup<string, CloudRoute> byNode = requested.ToLookup(static one => one.Node);
         return new Plan
         {
             Writes =
             [
                 .. nodes.Where(node => byNode.Contains(node.Metadata.Name))
                     .Select(node =>
-                        Tell(node, byNode[node.Metadata.Name].FirstOrDefault(faults.ContainsKey), faults, now))
+                        SetCondition(node, byNode[node.Metadata.Name].FirstOrDefault(faults.ContainsKey), faults, now))
                     .OfType<Write>(),
             ],
         };
@@ -48,7 +48,7 @@ internal static class CloudRoutePlan
             .Where(address => address?.AddressFamily == pods.BaseAddress.AddressFamily)
             .Select(address => new CloudRoute(node.Metadata.Name, pods, address!)).FirstOrDefault();
 
-    private static Write.Patch? Tell(
+    private static Write.Patch? SetCondition(
         Node node, CloudRoute? failed, IReadOnlyDictionary<CloudRoute, string> faults, DateTimeOffset now)
     {
         (string status, string reason, string message) = failed is null

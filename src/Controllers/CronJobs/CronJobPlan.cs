@@ -12,7 +12,7 @@ internal sealed class CronJobPlan
     private const int MissedTimesMax = 100;
 
     /// <summary>Timers do not notice when the wall clock is set or the machine sleeps.</summary>
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(5);
 
     private readonly CronJob _cron;
     private readonly Func<string, Job?> _find;
@@ -36,15 +36,15 @@ internal sealed class CronJobPlan
         CronJob cron, IReadOnlyList<Job> jobs, Func<string, Job?> find, TimeZoneInfo local, DateTimeOffset now)
     {
         var plan = new CronJobPlan(cron, jobs, find, now);
-        Write[] tidying = [.. plan.WriteStatus(), .. ScheduledJobs.Prune(cron, jobs)];
+        Write[] cleanup = [.. plan.WriteStatus(), .. ScheduledJobs.Prune(cron, jobs)];
         TimeSpan? again = cron.Metadata.DeletionTimestamp is null ? plan.Follow(local) : null;
         return new Plan
         {
             Writes = [.. plan._writes, .. plan.WriteStatus(), .. ScheduledJobs.Prune(cron, jobs)],
             Reports = plan._reports,
-            Again = again > LongestPause ? LongestPause : again,
+            RequeueAfter = again > DelayMax ? DelayMax : again,
             // Old jobs may be the reason why a quota refuses the new one.
-            WhenRefused = plan._writes.Count > 0 ? _ => new Plan { Writes = tidying } : null,
+            WhenRefused = plan._writes.Count > 0 ? _ => new Plan { Writes = cleanup } : null,
         };
     }
 

@@ -36,9 +36,10 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
         {
             string name = node.Metadata.Name;
             bool mayKeep = (spec.NodeName.Length == 0 || spec.NodeName == name) && required.Has(node)
-                && !Repels(node, "NoExecute", tolerations);
+                && !HasUntolerated(node, "NoExecute", tolerations);
             byNode.Remove(name, out Pod[]? own);
-            all.Add(new DaemonNode(name, mayKeep && !Repels(node, "NoSchedule", tolerations), mayKeep, own ?? []));
+            all.Add(
+                new DaemonNode(name, mayKeep && !HasUntolerated(node, "NoSchedule", tolerations), mayKeep, own ?? []));
         }
 
         all.AddRange(byNode.Select(static gone => new DaemonNode(
@@ -52,7 +53,7 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
     /// Whether a node change requires a new plan. As upstream, a new NoSchedule taint does not: it creates and deletes
     /// no pod, and the status catches up on the next sync.
     /// </summary>
-    public static bool IsConcerned(DaemonSet set, Node? before, Node? after)
+    public static bool IsAffected(DaemonSet set, Node? before, Node? after)
     {
         if (before is null || after is null)
         {
@@ -65,7 +66,7 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
         return was.MayKeep != now.MayKeep || (now.IsWanted && !was.IsWanted);
     }
 
-    private static bool Repels(Node node, string effect, List<Toleration> tolerations) =>
+    private static bool HasUntolerated(Node node, string effect, List<Toleration> tolerations) =>
         node.Spec.Taints?.Exists(taint =>
             taint.Effect == effect && !tolerations.Exists(one => Tolerations.Tolerates(one, taint))) == true;
 }

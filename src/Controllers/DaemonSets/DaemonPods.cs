@@ -63,9 +63,9 @@ internal sealed class DaemonPods(DaemonSet set, string hash)
         return pod;
     }
 
-    private static void Tolerate(List<Toleration> all, string effect, string[] troubles)
+    private static void Tolerate(List<Toleration> all, string effect, string[] keys)
     {
-        foreach (string key in troubles.Select(static trouble => $"node.kubernetes.io/{trouble}"))
+        foreach (string key in keys.Select(static trouble => $"node.kubernetes.io/{trouble}"))
         {
             var endless = new Toleration { Key = key, Operator = "Exists", Effect = effect };
             int index = all.FindIndex(one => one.Key == key && one.Operator == "Exists" && one.Effect == effect);

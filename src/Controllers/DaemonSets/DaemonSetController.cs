@@ -30,7 +30,7 @@ internal sealed class DaemonSetController : IController
         _nodes = nodes.Lister;
         nodes.AddHandler(new NodeChanges((before, after) =>
         {
-            foreach (DaemonSet set in _sets.List().Where(set => DaemonNode.IsConcerned(set, before, after)))
+            foreach (DaemonSet set in _sets.List().Where(set => DaemonNode.IsAffected(set, before, after)))
             {
                 watches.Add(ObjectKey.Of(set));
             }

@@ -45,8 +45,8 @@ internal static class DaemonSetPlan
                 .. history.Writes, .. claims.Writes, .. WriteStatus(set, status), .. work.Writes,
                 .. Prune(set, history, claims.Kept),
             ],
-            Again = claims.Kept.Select(pod => PodStates.UntilAvailable(pod, set.Spec.MinReadySeconds, now))
-                .Append(work.Again).Where(static left => left > TimeSpan.Zero).Min(),
+            RequeueAfter = claims.Kept.Select(pod => PodStates.UntilAvailable(pod, set.Spec.MinReadySeconds, now))
+                .Append(work.RequeueAfter).Where(static left => left > TimeSpan.Zero).Min(),
         };
     }
 

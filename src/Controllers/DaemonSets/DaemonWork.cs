@@ -16,15 +16,15 @@ internal sealed class DaemonWork
     private readonly DaemonSet _set;
     private readonly DaemonPods _template;
     private readonly Moment _now;
-    private readonly List<string> _starting = [];
-    private readonly List<Pod> _ending = [];
+    private readonly List<string> _toCreate = [];
+    private readonly List<Pod> _toDelete = [];
 
     private DaemonWork(DaemonSet set, DaemonPods template, Moment now) =>
         (_set, _template, _now) = (set, template, now);
 
     private List<Report> Reports { get; } = [];
 
-    private List<TimeSpan?> Pauses { get; } = [];
+    private List<TimeSpan?> Delays { get; } = [];
 
     private RollingUpdateDaemonSet? Rolling =>
         _set.Spec.UpdateStrategy is { Type: "RollingUpdate" } strategy ? strategy.RollingUpdate : null;
@@ -36,13 +36,13 @@ internal sealed class DaemonWork
     {
         var work = new DaemonWork(set, template, now);
         backoff.Expire(now);
-        nodes.ForEach(node => work.Tend(node, backoff));
-        if (work is { _starting.Count: 0, _ending.Count: 0, Rolling: { } rolling })
+        nodes.ForEach(node => work.SyncNode(node, backoff));
+        if (work is { _toCreate.Count: 0, _toDelete.Count: 0, Rolling: { } rolling })
         {
             int wanted = nodes.Count(static node => node.IsWanted);
             if (work.Surges)
             {
-                work.StartBeside(nodes, wanted, PodShares.Of(rolling.MaxSurge, wanted, roundsUp: true));
+                work.RollWithSurge(nodes, wanted, PodShares.Of(rolling.MaxSurge, wanted, roundsUp: true));
             }
             else
             {
@@ -55,19 +55,19 @@ internal sealed class DaemonWork
         {
             Writes =
             [
-                .. work._ending.Take(ChangesMax).Select(pod => PodWrites.Delete(set, pod)),
-                .. work._starting.Take(ChangesMax).Select(node => PodWrites.Create(set, template.For(node))),
+                .. work._toDelete.Take(ChangesMax).Select(pod => PodWrites.Delete(set, pod)),
+                .. work._toCreate.Take(ChangesMax).Select(node => PodWrites.Create(set, template.For(node))),
             ],
             Reports = work.Reports,
-            Again = work.Pauses.Min(),
+            RequeueAfter = work.Delays.Min(),
         };
     }
 
-    private void Tend(DaemonNode node, FailureBackoff backoff)
+    private void SyncNode(DaemonNode node, FailureBackoff backoff)
     {
         if (!node.MayKeep)
         {
-            _ending.AddRange(node.Staying);
+            _toDelete.AddRange(node.Staying);
             return;
         }
 
@@ -79,21 +79,21 @@ internal sealed class DaemonWork
         Pod[] active = [.. node.Pods.Where(PodStates.IsActive)];
         if (node.IsWanted && (Surges ? active.Length : node.Pods.Count) == 0)
         {
-            _starting.Add(node.Name);
+            _toCreate.Add(node.Name);
         }
         else if (active.Length > 1)
         {
-            _ending.AddRange(Surges ? Superseded(active) : active.Skip(1));
+            _toDelete.AddRange(Surges ? Superseded(active) : active.Skip(1));
         }
     }
 
     private void Clear(Pod ended, string node, FailureBackoff backoff)
     {
         bool hasFailed = ended.Status.Phase == "Failed";
-        TimeSpan pause = hasFailed ? backoff.Take(node, _now) : TimeSpan.Zero;
-        if (pause > TimeSpan.Zero)
+        TimeSpan delay = hasFailed ? backoff.Take(node, _now) : TimeSpan.Zero;
+        if (delay > TimeSpan.Zero)
         {
-            Pauses.Add(pause);
+            Delays.Add(delay);
             return;
         }
 
@@ -101,7 +101,7 @@ internal sealed class DaemonWork
         Reports.Add(hasFailed
             ? Report.Warning(_set, "FailedDaemonPod", $"Found failed {which}, will try to kill it")
             : Report.Normal(_set, "SucceededDaemonPod", $"Found succeeded {which}, will try to delete it"));
-        _ending.Add(ended);
+        _toDelete.Add(ended);
     }
 
     /// <summary>One new pod stays, and one old pod for as long as it serves in its place.</summary>
@@ -118,22 +118,22 @@ internal sealed class DaemonWork
     {
         int unavailable = nodes.Count(node => node.Staying.ToArray() is not [var only] || !IsAvailable(only));
         ILookup<bool, Pod> old = Outdated(nodes).Select(static one => one.Pod).ToLookup(IsAvailable);
-        _ending.AddRange(old[false].Concat(old[true].Take(maxUnavailable - unavailable)));
+        _toDelete.AddRange(old[false].Concat(old[true].Take(maxUnavailable - unavailable)));
     }
 
     /// <summary>
     /// Old pods that are not available get a successor at once, others as far as the limit allows. Those on nodes that
     /// get no successor go when enough others are available.
     /// </summary>
-    private void StartBeside(List<DaemonNode> nodes, int wanted, int maxSurge)
+    private void RollWithSurge(List<DaemonNode> nodes, int wanted, int maxSurge)
     {
         int surging = nodes.Count(static node => node.Staying.Skip(1).Any());
         int available = nodes.Count(node => node.Staying.Any(IsAvailable));
         ILookup<(bool IsWanted, bool IsAvailable), (DaemonNode Node, Pod Pod)> old =
             Outdated(nodes).ToLookup(one => (one.Node.IsWanted, IsAvailable(one.Pod)));
-        _starting.AddRange(old[(true, false)].Concat(old[(true, true)].Take(maxSurge - surging))
+        _toCreate.AddRange(old[(true, false)].Concat(old[(true, true)].Take(maxSurge - surging))
             .Select(static one => one.Node.Name));
-        _ending.AddRange(old[(false, false)].Concat(old[(false, true)].Take(available - wanted))
+        _toDelete.AddRange(old[(false, false)].Concat(old[(false, true)].Take(available - wanted))
             .Select(static one => one.Pod));
     }
 

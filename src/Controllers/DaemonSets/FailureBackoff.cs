@@ -9,7 +9,7 @@ namespace Keelson.Controllers.DaemonSets;
 /// </summary>
 internal sealed class FailureBackoff
 {
-    private static readonly GrowingPause Pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(15));
+    private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(15));
 
     private readonly Dictionary<string, (TimeSpan At, TimeSpan Pause)> _byNode = new(StringComparer.Ordinal);
 
@@ -22,7 +22,7 @@ internal sealed class FailureBackoff
             return last.At + last.Pause - now.Elapsed;
         }
 
-        _byNode[node] = (now.Elapsed, Pause.After(last.Pause));
+        _byNode[node] = (now.Elapsed, Backoff.After(last.Pause));
         return TimeSpan.Zero;
     }
 
@@ -31,7 +31,7 @@ internal sealed class FailureBackoff
     {
         foreach ((string node, (TimeSpan at, _)) in _byNode)
         {
-            if (now.Elapsed - at > Pause.Longest * 2)
+            if (now.Elapsed - at > Backoff.Longest * 2)
             {
                 _byNode.Remove(node);
             }

@@ -53,7 +53,7 @@ internal static class DeploymentPlan
                 .. deployment.Spec.Paused || status.IsComplete ? Revisions.CleanUp(after) : [],
                 .. plan.Writes,
             ],
-            Again = isRollout ? status.UntilTimeout() : null,
+            RequeueAfter = isRollout ? status.UntilTimeout() : null,
         };
     }
 

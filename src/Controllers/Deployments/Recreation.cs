@@ -28,7 +28,7 @@ internal static class Recreation
             return rollout;
         }
 
-        rollout = rollout.New is null ? Revisions.Begin(rollout) : rollout;
+        rollout = rollout.New is null ? Revisions.CreateNew(rollout) : rollout;
         ReplicaSet next = rollout.New!;
         return Rollout.SizeOf(next) == rollout.Replicas && next.Metadata.Uid.Length > 0
             ? rollout

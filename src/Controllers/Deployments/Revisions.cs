@@ -28,7 +28,7 @@ internal static class Revisions
     }
 
     /// <summary>With a ReplicaSet for the new template, which has no pods yet.</summary>
-    public static Rollout Begin(Rollout rollout)
+    public static Rollout CreateNew(Rollout rollout)
     {
         Deployment deployment = rollout.Deployment;
         string hash = Templates.Hash(deployment.Spec.Template, deployment.Status.CollisionCount);
@@ -88,13 +88,13 @@ internal static class Revisions
             if (before.Length > 0)
             {
                 annotations[DeploymentAnnotations.RevisionHistory] =
-                    Remember(annotations.GetValueOrDefault(DeploymentAnnotations.RevisionHistory, ""), before);
+                    AddToHistory(annotations.GetValueOrDefault(DeploymentAnnotations.RevisionHistory, ""), before);
             }
         }
     }
 
     /// <summary>Forgets the oldest revisions when the list gets too long.</summary>
-    private static string Remember(string history, string revision)
+    private static string AddToHistory(string history, string revision)
     {
         string all = history.Length == 0 ? revision : $"{history},{revision}";
         return all.Length <= HistoryLengthMax

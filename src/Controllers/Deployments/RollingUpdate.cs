@@ -10,7 +10,7 @@ internal static class RollingUpdate
 {
     public static Rollout Step(Rollout rollout)
     {
-        rollout = rollout.New is null ? Revisions.Begin(rollout) : rollout;
+        rollout = rollout.New is null ? Revisions.CreateNew(rollout) : rollout;
         ReplicaSet current = rollout.New!;
         int size = SizeOfNew(rollout);
         // The old ones wait until the new one's pods are there.
@@ -24,24 +24,24 @@ internal static class RollingUpdate
         int size = Rollout.SizeOf(rollout.New!);
         // A ReplicaSet that has not seen its new size may still create pods for the old one.
         bool isSettled = rollout.Old.All(static set => set.Status.ObservedGeneration >= set.Metadata.Generation);
-        int room = isSettled ? rollout.Replicas + Limits.Of(rollout.Deployment).MaxSurge - rollout.Occupied : 0;
+        int headroom = isSettled ? rollout.Replicas + Limits.Of(rollout.Deployment).MaxSurge - rollout.Occupied : 0;
         return size > rollout.Replicas ? rollout.Replicas
-            : size + Math.Clamp(room, 0, rollout.Replicas - size);
+            : size + Math.Clamp(headroom, 0, rollout.Replicas - size);
     }
 
     private static Rollout ShrinkOld(Rollout rollout)
     {
         int minAvailable = rollout.Replicas - Limits.Of(rollout.Deployment).MaxUnavailable;
         int unavailableNew = Rollout.SizeOf(rollout.New!) - Rollout.AvailableOf(rollout.New!);
-        int dispensable = rollout.Total - minAvailable - unavailableNew;
-        if (dispensable <= 0)
+        int removable = rollout.Total - minAvailable - unavailableNew;
+        if (removable <= 0)
         {
             return rollout;
         }
 
         // Pods that are not available go first. Otherwise, they could block the update forever.
         Rollout healthy = Shrink(
-            rollout, dispensable, static set => Rollout.SizeOf(set) - Rollout.AvailableOf(set));
+            rollout, removable, static set => Rollout.SizeOf(set) - Rollout.AvailableOf(set));
         int available = rollout.All.Sum(Rollout.AvailableOf);
         return Shrink(healthy, available - minAvailable, Rollout.SizeOf);
     }

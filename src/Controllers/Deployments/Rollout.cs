@@ -45,9 +45,9 @@ internal sealed record Rollout(Deployment Deployment, ReplicaSet? New, IReadOnly
     {
         string desired = DeploymentAnnotations.Write(Replicas);
         string max = DeploymentAnnotations.Write(Replicas + Limits.Of(Deployment).MaxSurge);
-        Dictionary<string, string>? notes = set.Metadata.Annotations;
-        if (SizeOf(set) == size && notes?.GetValueOrDefault(DeploymentAnnotations.DesiredReplicas) == desired
-            && notes.GetValueOrDefault(DeploymentAnnotations.MaxReplicas) == max)
+        Dictionary<string, string>? annotations = set.Metadata.Annotations;
+        if (SizeOf(set) == size && annotations?.GetValueOrDefault(DeploymentAnnotations.DesiredReplicas) == desired
+            && annotations.GetValueOrDefault(DeploymentAnnotations.MaxReplicas) == max)
         {
             return this;
         }

@@ -43,12 +43,12 @@ internal sealed class RolloutStatus(Rollout rollout, Moment now)
     }
 
     /// <summary>Progress is not evaluated while a Deployment is paused or being scaled.</summary>
-    public DeploymentStatus Describe(bool judgesProgress)
+    public DeploymentStatus Describe(bool checksProgress)
     {
         DescribePause();
-        DescribeBeginning();
+        DescribeStart();
         DescribeAvailability();
-        if (judgesProgress)
+        if (checksProgress)
         {
             DescribeProgress();
             DescribeFailures();
@@ -107,7 +107,7 @@ internal sealed class RolloutStatus(Rollout rollout, Moment now)
         }
     }
 
-    private void DescribeBeginning()
+    private void DescribeStart()
     {
         if (Deadline is null || rollout.New is not { } current)
         {
@@ -154,7 +154,7 @@ internal sealed class RolloutStatus(Rollout rollout, Moment now)
             Conditions.Set(
                 _status, Progress("True", Conditions.Complete, $"{Subject} has successfully progressed."));
         }
-        else if (HasMoved())
+        else if (HasProgressed())
         {
             Conditions.Renew(_status, Progress("True", Conditions.Updated, $"{Subject} is progressing."));
         }
@@ -164,7 +164,7 @@ internal sealed class RolloutStatus(Rollout rollout, Moment now)
         }
     }
 
-    private bool HasMoved()
+    private bool HasProgressed()
     {
         DeploymentStatus before = _deployment.Status;
         return _status.UpdatedReplicas > before.UpdatedReplicas

@@ -19,7 +19,7 @@ internal sealed class ProvisionController : IController
     public ProvisionController(Watches watches)
     {
         _claims = watches.Follow<PersistentVolumeClaim>(static claim =>
-            ProvisionPlan.Concerns(claim) || StorageWrites.WantsMore(claim) ? [ObjectKey.Of(claim)] : []);
+            ProvisionPlan.AppliesTo(claim) || StorageWrites.NeedsExpansion(claim) ? [ObjectKey.Of(claim)] : []);
         _volumes = watches.Follow<PersistentVolume>(static volume =>
             RemovalPlan.NodeOf(volume) is not null && volume.Spec.ClaimRef is { } claim
                 ? [new ObjectKey(claim.Namespace, claim.Name)]

@@ -15,13 +15,13 @@ internal static class ProvisionPlan
     private const string HostLabel = "kubernetes.io/hostname";
 
     /// <summary>No event requeues a claim that waits for a node, so it is polled.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>Manifests written for minikube have storage classes that name its equivalent provisioner.</summary>
     public static bool Serves(string? provisioner) =>
         provisioner is NodeDirectories.Provisioner or "k8s.io/minikube-hostpath";
 
-    public static bool Concerns(PersistentVolumeClaim claim) => Serves(claim.Annotation(Provisioners.Annotation));
+    public static bool AppliesTo(PersistentVolumeClaim claim) => Serves(claim.Annotation(Provisioners.Annotation));
 
     public static string VolumeNameOf(PersistentVolumeClaim claim) =>
         claim.Spec.VolumeName.Length > 0 ? claim.Spec.VolumeName : $"pvc-{claim.Metadata.Uid}";
@@ -39,7 +39,7 @@ internal static class ProvisionPlan
         }
 
         string? selected = claim.Annotation(VolumeMatching.SelectedNodeAnnotation);
-        if (claim is not { Spec.VolumeName: "", Metadata.DeletionTimestamp: null } || !Concerns(claim)
+        if (claim is not { Spec.VolumeName: "", Metadata.DeletionTimestamp: null } || !AppliesTo(claim)
             || storageClass is null || !Serves(storageClass.Provisioner)
             || (selected is null && storageClass.VolumeBindingMode == "WaitForFirstConsumer"))
         {
@@ -48,14 +48,19 @@ internal static class ProvisionPlan
 
         if (FaultOf(claim, storageClass) is { } fault)
         {
-            return new Plan { Reports = [Failure(claim, fault)], Again = StorageWrites.Reminder };
+            return new Plan { Reports = [Failure(claim, fault)], RequeueAfter = StorageWrites.EventInterval };
         }
 
-        IEnumerable<Node> able = nodes.Where(static one => one.Annotation(NodeDirectories.RootAnnotation) is not null)
-            .Where(one => selected is null ? IsOpen(one, storageClass) : one.Metadata.Name == selected);
-        return ClaimChoice.Among(able, claim) is { } node ? Create(claim, storageClass, node)
-            : selected is not null ? GiveBack(claim, selected)
-            : new Plan { Reports = [Failure(claim, "no node that keeps directories is open to pods")], Again = Pause };
+        IEnumerable<Node> capable = nodes
+            .Where(static one => one.Annotation(NodeDirectories.RootAnnotation) is not null)
+            .Where(one => selected is null ? IsEligible(one, storageClass) : one.Metadata.Name == selected);
+        return ClaimChoice.Among(capable, claim) is { } node ? Create(claim, storageClass, node)
+            : selected is not null ? Reschedule(claim, selected)
+            : new Plan
+            {
+                Reports = [Failure(claim, "no node that keeps directories is open to pods")],
+                RequeueAfter = PollInterval,
+            };
     }
 
     private static string? FaultOf(PersistentVolumeClaim claim, StorageClass storageClass) =>
@@ -67,7 +72,7 @@ internal static class ProvisionPlan
         : storageClass.MountOptions is { Count: > 0 } ? "a directory is not mounted: remove the class's mountOptions"
         : null;
 
-    private static bool IsOpen(Node node, StorageClass storageClass) =>
+    private static bool IsEligible(Node node, StorageClass storageClass) =>
         !node.Spec.Unschedulable && VolumeMatching.Allows(storageClass, node)
         && node.Spec.Taints?.Exists(static taint => taint.Effect != "PreferNoSchedule") != true;
 
@@ -77,7 +82,7 @@ internal static class ProvisionPlan
         $"failed to provision volume with StorageClass \"{VolumeMatching.ClassOf(claim)}\": {why}");
 
     /// <summary>The scheduler then chooses again.</summary>
-    private static Plan GiveBack(PersistentVolumeClaim claim, string node)
+    private static Plan Reschedule(PersistentVolumeClaim claim, string node)
     {
         Write change = StorageWrites.Change(
             claim, static copy => copy.Metadata.Annotations!.Remove(VolumeMatching.SelectedNodeAnnotation));
@@ -139,7 +144,7 @@ internal static class ProvisionPlan
     private static Plan Grow(PersistentVolumeClaim claim, PersistentVolume volume)
     {
         Quantity wanted = VolumeMatching.RequestOf(claim);
-        if (!StorageWrites.WantsMore(claim) || RemovalPlan.NodeOf(volume) is null
+        if (!StorageWrites.NeedsExpansion(claim) || RemovalPlan.NodeOf(volume) is null
             || !VolumeMatching.IsReservedFor(volume, claim))
         {
             return Plan.Nothing;

@@ -40,7 +40,7 @@ internal static class RemovalPlan
         Func<ObjectReference, PersistentVolumeClaim?> claimOf)
     {
         PersistentVolume[] due = [.. volumes.Where(volume => IsDue(volume, claimOf))];
-        Write[] kept = [.. volumes.Where(KeepsData).SelectMany(LetGo)];
+        Write[] kept = [.. volumes.Where(KeepsData).SelectMany(Release)];
         if (node is null)
         {
             return AwaitNode(name, due, kept);
@@ -51,8 +51,8 @@ internal static class RemovalPlan
             .Where(volume => requests.GetValueOrDefault(volume.Metadata.Name) == NodeDirectories.Done)
             .SelectMany(static volume => volume.Metadata.DeletionTimestamp is null
                 ? [new Write.Delete(volume) { IsOfThisVersion = true }]
-                : LetGo(volume));
-        return new Plan { Writes = [.. Ask(node, requests, due), .. kept, .. ended] };
+                : Release(volume));
+        return new Plan { Writes = [.. RequestRemoval(node, requests, due), .. kept, .. ended] };
     }
 
     /// <summary>The phase is a moment behind when somebody gives the volume to another claim.</summary>
@@ -65,7 +65,7 @@ internal static class RemovalPlan
     private static bool KeepsData(PersistentVolume volume) =>
         volume.Spec.PersistentVolumeReclaimPolicy != "Delete" || volume.Spec.ClaimRef is not { Uid.Length: > 0 };
 
-    private static Write[] LetGo(PersistentVolume volume) =>
+    private static Write[] Release(PersistentVolume volume) =>
         volume.Metadata.DeletionTimestamp is not null && volume.HasFinalizer(Finalizer)
             ? [StorageWrites.RemoveFinalizer(volume, Finalizer)]
             : [];
@@ -75,7 +75,7 @@ internal static class RemovalPlan
     {
         string why = $"node {name} has the data and does not exist: the volume goes when the node is back, or at once "
             + "if you delete it, which leaves the data";
-        Write[] givenUp = [.. due.SelectMany(LetGo)];
+        Write[] givenUp = [.. due.SelectMany(Release)];
         Write[] absent = givenUp.Length == 0 ? [] : [new Write.ConfirmAbsence(new Node { Metadata = { Name = name } })];
         return new Plan
         {
@@ -85,11 +85,11 @@ internal static class RemovalPlan
                 .. due.Where(static volume => volume.Metadata.DeletionTimestamp is null)
                     .Select(volume => Report.Warning(volume, "VolumeFailedDelete", why)),
             ],
-            Again = due.Length > 0 ? StorageWrites.Reminder : null,
+            RequeueAfter = due.Length > 0 ? StorageWrites.EventInterval : null,
         };
     }
 
-    private static Write[] Ask(Node node, Dictionary<string, string> requests, PersistentVolume[] due)
+    private static Write[] RequestRemoval(Node node, Dictionary<string, string> requests, PersistentVolume[] due)
     {
         HashSet<string> wanted = [.. due.Select(static volume => volume.Metadata.Name)];
         JsonObject changes = [];

@@ -51,11 +51,11 @@ internal sealed class BudgetPlan
 
         return budget.Spec switch
         {
-            { MaxUnavailable: { } most } => plan.ByScale(
-                owners, expected => Math.Max(0, expected - PodShares.Of(most, expected, roundsUp: true))),
-            { MinAvailable: { Text: not null } least } =>
-                plan.ByScale(owners, expected => PodShares.Of(least, expected, roundsUp: true)),
-            { MinAvailable: { } least } => plan.Count(plan._pods.Length, least.Number),
+            { MaxUnavailable: { } max } => plan.ByScale(
+                owners, expected => Math.Max(0, expected - PodShares.Of(max, expected, roundsUp: true))),
+            { MinAvailable: { Text: not null } min } =>
+                plan.ByScale(owners, expected => PodShares.Of(min, expected, roundsUp: true)),
+            { MinAvailable: { } min } => plan.Count(plan._pods.Length, min.Number),
             _ => plan.Count(expected: 0, desired: 0),
         };
     }
@@ -129,7 +129,7 @@ internal sealed class BudgetPlan
             && PodStates.IsReady(pod) && !_disrupted.ContainsKey(pod.Metadata.Name));
         status.DisruptionsAllowed = expected > 0 ? Math.Max(0, status.CurrentHealthy - desired) : 0;
         SetCondition(status, status.DisruptionsAllowed > 0 ? "SufficientPods" : "InsufficientPods", "");
-        return new Plan { Writes = WriteStatus(next), Reports = _reports, Again = _again };
+        return new Plan { Writes = WriteStatus(next), Reports = _reports, RequeueAfter = _again };
     }
 
     /// <summary>If the pods cannot be counted, no disruption is allowed.</summary>

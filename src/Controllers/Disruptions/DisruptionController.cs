@@ -11,7 +11,7 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Disruptions;
 
-/// <summary>Looks after budgets by <see cref="BudgetPlan"/>, and pods by <see cref="SparedPodPlan"/>.</summary>
+/// <summary>Looks after budgets by <see cref="BudgetPlan"/>, and pods by <see cref="StaleDisruptionPlan"/>.</summary>
 internal sealed class DisruptionController : IController
 {
     private readonly Watches _watches;
@@ -24,7 +24,7 @@ internal sealed class DisruptionController : IController
         _watches = watches;
         _budgets = watches.Follow<PodDisruptionBudget>(static budget => [KindKeys.Of(budget)]);
         _pods = watches.Follow<Pod>(pod => BudgetsOf(pod, pod.Metadata)
-            .Concat(SparedPodPlan.FindMark(pod) is null ? [] : [KindKeys.Of(pod)]));
+            .Concat(StaleDisruptionPlan.FindMark(pod) is null ? [] : [KindKeys.Of(pod)]));
         watches.Follow<Deployment>(owner => BudgetsOf(owner, owner.Spec.Template.Metadata));
         watches.Follow<ReplicaSet>(owner => BudgetsOf(owner, owner.Spec.Template.Metadata));
         watches.Follow<StatefulSet>(owner => BudgetsOf(owner, owner.Spec.Template.Metadata));
@@ -38,7 +38,7 @@ internal sealed class DisruptionController : IController
         (string resource, (string space, string name)) = KindKeys.Read(key);
         if (resource == Pod.Definition.Plural)
         {
-            return _pods.Find(space, name) is { } pod ? SparedPodPlan.Of(pod, now) : Plan.Nothing;
+            return _pods.Find(space, name) is { } pod ? StaleDisruptionPlan.Of(pod, now) : Plan.Nothing;
         }
 
         if (_budgets.Find(space, name) is not { } budget)

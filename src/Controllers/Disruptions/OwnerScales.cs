@@ -19,7 +19,7 @@ internal sealed class OwnerScales(
         [Deployment.Definition, ReplicaSet.Definition, ReplicationController.Definition, StatefulSet.Definition];
 
     /// <summary>No event signals that a retry would succeed.</summary>
-    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(30);
 
     /// <param name="pods">Those without an owner add nothing.</param>
     /// <param name="then">The plan for the sum.</param>
@@ -40,7 +40,7 @@ internal sealed class OwnerScales(
             }
         }
 
-        return Ask(others.ToArray(), scales.Values.Sum(static scale => (long)scale), then, fail);
+        return QueryScales(others.ToArray(), scales.Values.Sum(static scale => (long)scale), then, fail);
     }
 
     private static int? ReplicasOf(KubernetesObject workload) => workload switch
@@ -69,7 +69,7 @@ internal sealed class OwnerScales(
             : null;
 
     /// <summary>Asks for the owners that are not cached, one after the other.</summary>
-    private Plan Ask(ArraySegment<Pod> pods, long sum, Func<int, Plan> then, Func<string, Plan> fail)
+    private Plan QueryScales(ArraySegment<Pod> pods, long sum, Func<int, Plan> then, Func<string, Plan> fail)
     {
         if (pods is not [var pod, .. var rest])
         {
@@ -90,12 +90,12 @@ internal sealed class OwnerScales(
         var key = new ObjectKey(pod.Metadata.Namespace, owner.Name);
         return new Plan
         {
-            Question = new ServerQuestion.ScaleOf(kind, key, scale => scale?.Metadata.Uid == owner.Uid
-                ? Ask(rest, sum + scale.Spec.Replicas, then, fail)
+            Query = new ServerQuery.ScaleOf(kind, key, scale => scale?.Metadata.Uid == owner.Uid
+                ? QueryScales(rest, sum + scale.Spec.Replicas, then, fail)
                 : fail($"found no controllers for pod \"{pod.Metadata.Name}\"")),
             WhenRefused = refusal => Retry(refusal.Message),
         };
 
-        Plan Retry(string why) => fail(why) with { Again = AskAgainAfter };
+        Plan Retry(string why) => fail(why) with { RequeueAfter = RetryDelay };
     }
 }

@@ -36,7 +36,7 @@ internal static class EndpointsPlan
         {
             Metadata = new ObjectMeta { Name = service.Metadata.Name, Namespace = service.Metadata.Namespace },
         };
-        wanted.Subsets = [.. Divide(service, all.Take(AddressesMax))];
+        wanted.Subsets = [.. SubsetsOf(service, all.Take(AddressesMax))];
         wanted.Metadata.Labels = new Dictionary<string, string>(service.Metadata.Labels ?? [])
         {
             [ManagerLabel] = Manager,
@@ -69,13 +69,14 @@ internal static class EndpointsPlan
     }
 
     /// <summary>A pod that has none of the service's ports is left out.</summary>
-    private static IEnumerable<EndpointSubset> Divide(Service service, IEnumerable<Pod> pods) => EndpointSubsets.Repack(
-        from pod in pods
-        let ports = PortsOf(service, pod)
-        where ports.Count > 0 || service.Spec.Ports is null or []
-        select IsReady(service, pod)
-            ? new EndpointSubset { Addresses = [AddressOf(service, pod)], Ports = ports }
-            : new EndpointSubset { NotReadyAddresses = [AddressOf(service, pod)], Ports = ports });
+    private static IEnumerable<EndpointSubset> SubsetsOf(Service service, IEnumerable<Pod> pods) =>
+        EndpointSubsets.Repack(
+            from pod in pods
+            let ports = PortsOf(service, pod)
+            where ports.Count > 0 || service.Spec.Ports is null or []
+            select IsReady(service, pod)
+                ? new EndpointSubset { Addresses = [AddressOf(service, pod)], Ports = ports }
+                : new EndpointSubset { NotReadyAddresses = [AddressOf(service, pod)], Ports = ports });
 
     private static EndpointAddress AddressOf(Service service, Pod pod) => new()
     {

@@ -11,7 +11,7 @@ namespace Keelson.Controllers.EndpointSlices;
 internal sealed class EndpointSliceController : IController
 {
     /// <summary>Between looks at a pod whose node is not known, or no longer.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly ILister<Service> _services;
     private readonly ILister<Node> _nodes;
@@ -42,7 +42,7 @@ internal sealed class EndpointSliceController : IController
             service, pods, _slices.Of(service), NodeOf, _triggers.Next(service, pods));
         return Array.TrueForAll(pods, pod => NodeOf(pod.Spec.NodeName) is not null)
             ? plan
-            : plan with { Again = Pause };
+            : plan with { RequeueAfter = RetryDelay };
     }
 
     private Node? NodeOf(string name) => _nodes.Find("", name);

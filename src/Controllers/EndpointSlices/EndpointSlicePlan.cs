@@ -40,7 +40,7 @@ internal static class EndpointSlicePlan
         {
             EndpointSlice[] known = [.. own.Where(slice => slice.AddressType == family)];
             IEnumerable<Target> targets = pods.Select(pod => Target.Of(service, pod, family, nodeOf)).OfType<Target>();
-            wanted.AddRange(SlicePacking.Pack(targets, known, () => Begin(service, family)));
+            wanted.AddRange(SlicePacking.Pack(targets, known, () => NewSlice(service, family)));
         }
 
         Write[] writes = [.. Change(own, wanted, service)];
@@ -55,7 +55,7 @@ internal static class EndpointSlicePlan
     private static bool IsManaged(EndpointSlice slice) =>
         slice.Metadata.Labels?.GetValueOrDefault(ManagerLabel) == Manager && slice.Metadata.DeletionTimestamp is null;
 
-    private static EndpointSlice Begin(Service service, string family) => new()
+    private static EndpointSlice NewSlice(Service service, string family) => new()
     {
         AddressType = family,
         Metadata = new ObjectMeta

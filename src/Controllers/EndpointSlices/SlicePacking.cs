@@ -12,21 +12,21 @@ internal static class SlicePacking
 
     /// <param name="targets">All that shall be in the slices.</param>
     /// <param name="slices">Those that exist.</param>
-    /// <param name="begin">Makes an empty slice.</param>
+    /// <param name="newSlice">Makes an empty slice.</param>
     public static IEnumerable<EndpointSlice> Pack(
-        IEnumerable<Target> targets, EndpointSlice[] slices, Func<EndpointSlice> begin)
+        IEnumerable<Target> targets, EndpointSlice[] slices, Func<EndpointSlice> newSlice)
     {
         IGrouping<string, Target>[] groups = [.. targets.GroupBy(static target => KeyOf(target.Ports))];
         List<EndpointSlice> all =
         [
             .. groups.SelectMany(group => PackGroup(
-                [.. group], [.. slices.Where(slice => KeyOf(slice.Ports ?? []) == group.Key)], begin)),
+                [.. group], [.. slices.Where(slice => KeyOf(slice.Ports ?? []) == group.Key)], newSlice)),
         ];
         // A service without endpoints gets one empty slice, to show that it was reconciled.
-        return all.Count > 0 ? all : [Empty(slices.FirstOrDefault() ?? begin())];
+        return all.Count > 0 ? all : [Empty(slices.FirstOrDefault() ?? newSlice())];
     }
 
-    private static List<EndpointSlice> PackGroup(Target[] targets, EndpointSlice[] slices, Func<EndpointSlice> begin)
+    private static List<EndpointSlice> PackGroup(Target[] targets, EndpointSlice[] slices, Func<EndpointSlice> newSlice)
     {
         Dictionary<string, Endpoint> left = targets.ToDictionary(
             static target => target.Endpoint.TargetRef!.Uid, static target => target.Endpoint, StringComparer.Ordinal);
@@ -53,7 +53,7 @@ internal static class SlicePacking
             .MaxBy(static slice => slice.Endpoints!.Count);
         while (rest.Count > 0)
         {
-            EndpointSlice next = fitting ?? begin();
+            EndpointSlice next = fitting ?? newSlice();
             if (fitting is null)
             {
                 next.Ports = targets[0].Ports;

@@ -42,8 +42,8 @@ internal sealed record Target(Endpoint Endpoint, List<EndpointPort> Ports)
     private static Endpoint Describe(Service service, Pod pod, string[] addresses, Node? node)
     {
         bool isServing = PodStates.IsReady(pod);
-        bool isEnding = pod.Metadata.DeletionTimestamp is not null;
-        bool isReady = service.Spec.PublishNotReadyAddresses || (isServing && !isEnding);
+        bool isTerminating = pod.Metadata.DeletionTimestamp is not null;
+        bool isReady = service.Spec.PublishNotReadyAddresses || (isServing && !isTerminating);
         string hostname = ServicePorts.HostnameOf(pod, service);
         string? zone = node?.Metadata.Labels?.GetValueOrDefault(ZoneLabel);
         string? name = pod.Spec.NodeName.Length > 0 ? pod.Spec.NodeName : null;
@@ -54,7 +54,7 @@ internal sealed record Target(Endpoint Endpoint, List<EndpointPort> Ports)
             {
                 Ready = isReady,
                 Serving = isServing,
-                Terminating = isEnding,
+                Terminating = isTerminating,
             },
             Hostname = hostname.Length > 0 ? hostname : null,
             NodeName = name,

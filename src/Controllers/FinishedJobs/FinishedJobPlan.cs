@@ -22,7 +22,7 @@ internal static class FinishedJobPlan
         TimeSpan left = TimeSpan.FromSeconds(seconds) - now.Since(finished);
         // The time may have been changed in the meantime, so that an update in between must prevent the deletion.
         return left > TimeSpan.Zero
-            ? new Plan { Again = left }
+            ? new Plan { RequeueAfter = left }
             : new Plan { Writes = [new Write.Delete(job) { Propagation = "Foreground", IsOfThisVersion = true }] };
     }
 }

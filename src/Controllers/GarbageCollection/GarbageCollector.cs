@@ -15,7 +15,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
     private const string OwnerIndex = "owner";
 
     /// <summary>The polling interval while a new kind's cache syncs.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly Watches _watches;
     private readonly KindCaches _caches = new();
@@ -37,12 +37,12 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         informer.AddHandler(new GarbageHandler<T>(this));
     }
 
-    public void Leave(IWatchedCache cache) => _caches.Remove(cache);
+    public void Remove(IWatchedCache cache) => _caches.Remove(cache);
 
     public Plan PlanFor(ObjectKey key, Moment now)
     {
-        (string resource, ObjectKey place) = KindKeys.Read(key);
-        if (_caches.Find(resource)?.Find(place.Namespace, place.Name) is not { } item)
+        (string resource, ObjectKey objectKey) = KindKeys.Read(key);
+        if (_caches.Find(resource)?.Find(objectKey.Namespace, objectKey.Name) is not { } item)
         {
             return Plan.Nothing;
         }
@@ -50,7 +50,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         if (item.Metadata.DeletionTimestamp is not null && !_watches.Kinds.AreCached)
         {
             // It may have dependents that no cache shows yet.
-            return new Plan { Again = Pause };
+            return new Plan { RequeueAfter = PollInterval };
         }
 
         IEnumerable<OwnerReference> owners = item.Metadata.OwnerReferences ?? [];
@@ -64,7 +64,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
             : plan;
     }
 
-    public void Look(KubernetesObject value) => _watches.Add(KindKeys.Of(value));
+    public void Enqueue(KubernetesObject value) => _watches.Add(KindKeys.Of(value));
 
     /// <summary>
     /// Handles a deletion: its dependents lose an owner, and its owners may have been waiting for it.
@@ -72,28 +72,28 @@ internal sealed class GarbageCollector : IController, IKindVisitor
     public void Forget(KubernetesObject value)
     {
         _deleted.Add(value.Metadata.Uid);
-        LookAtDependents(value);
-        LookAtEndingOwners(value);
+        EnqueueDependents(value);
+        EnqueueDeletingOwners(value);
     }
 
     /// <summary>Queues the object's terminating owners, which may be waiting for it.</summary>
-    public void LookAtEndingOwners(KubernetesObject value)
+    public void EnqueueDeletingOwners(KubernetesObject value)
     {
         foreach (OwnerReference reference in value.Metadata.OwnerReferences ?? [])
         {
             if (Find(value, reference) is { Metadata.DeletionTimestamp: not null } owner)
             {
-                Look(owner);
+                Enqueue(owner);
             }
         }
     }
 
     /// <summary>Queues the object's dependents, which have to be handled before it.</summary>
-    public void LookAtDependents(KubernetesObject value)
+    public void EnqueueDependents(KubernetesObject value)
     {
         foreach (KubernetesObject dependent in DependentsOf(value))
         {
-            Look(dependent);
+            Enqueue(dependent);
         }
     }
 
@@ -137,11 +137,11 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         return new OwnerState(
             reference,
             _deleted.Contains(reference.Uid) ? OwnerPresence.Gone : OwnerPresence.Missing,
-            KindKeys.Identity(cache.Kind, new ObjectKey(SpaceOf(cache, item), reference.Name), reference.Uid));
+            KindKeys.Identity(cache.Kind, new ObjectKey(NamespaceOf(cache, item), reference.Name), reference.Uid));
     }
 
     private KubernetesObject? Find(KubernetesObject item, OwnerReference reference) =>
-        CacheOf(reference) is { } cache && cache.Find(SpaceOf(cache, item), reference.Name) is { } owner
+        CacheOf(reference) is { } cache && cache.Find(NamespaceOf(cache, item), reference.Name) is { } owner
         && owner.Metadata.Uid == reference.Uid
             ? owner
             : null;
@@ -152,6 +152,6 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         return _caches.Find(slash < 0 ? "" : reference.ApiVersion[..slash], reference.Kind);
     }
 
-    private static string SpaceOf(IWatchedCache owners, KubernetesObject item) =>
+    private static string NamespaceOf(IWatchedCache owners, KubernetesObject item) =>
         owners.Kind.IsNamespaced ? item.Metadata.Namespace : "";
 }

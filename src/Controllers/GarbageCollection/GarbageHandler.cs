@@ -13,7 +13,7 @@ internal sealed class GarbageHandler<T>(GarbageCollector collector) : IObjectHan
     {
         if (value.Metadata.OwnerReferences is { Count: > 0 } || value.Metadata.DeletionTimestamp is not null)
         {
-            collector.Look(value);
+            collector.Enqueue(value);
         }
     }
 
@@ -24,21 +24,21 @@ internal sealed class GarbageHandler<T>(GarbageCollector collector) : IObjectHan
             collector.Forget(before);
             Added(after);
         }
-        else if (!HaveSameFate(before.Metadata, after.Metadata))
+        else if (!AreEquivalent(before.Metadata, after.Metadata))
         {
-            collector.Look(after);
+            collector.Enqueue(after);
             // Its previous owners may be waiting for it, although it may no longer refer to them.
-            collector.LookAtEndingOwners(before);
+            collector.EnqueueDeletingOwners(before);
             if (after.Metadata.DeletionTimestamp is not null)
             {
-                collector.LookAtDependents(after);
+                collector.EnqueueDependents(after);
             }
         }
     }
 
     public void Deleted(T last) => collector.Forget(last);
 
-    private static bool HaveSameFate(ObjectMeta one, ObjectMeta other) =>
+    private static bool AreEquivalent(ObjectMeta one, ObjectMeta other) =>
         one.DeletionTimestamp is null == other.DeletionTimestamp is null
         && (one.Finalizers ?? []).SequenceEqual(other.Finalizers ?? [])
         && (one.OwnerReferences ?? []).Select(static owner => (owner.Uid, owner.BlockOwnerDeletion))

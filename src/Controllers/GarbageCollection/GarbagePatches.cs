@@ -90,10 +90,10 @@ internal static class GarbagePatches
 
     private static void Write(JsonWriter json, string name, bool? value)
     {
-        if (value is { } isSo)
+        if (value is { } flag)
         {
             json.Property(name);
-            json.Bool(isSo);
+            json.Bool(flag);
         }
     }
 }

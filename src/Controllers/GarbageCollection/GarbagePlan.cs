@@ -15,18 +15,18 @@ internal static class GarbagePlan
     /// An owner that is missing from the caches is checked again after this time: it may be deleted before they ever
     /// see it.
     /// </summary>
-    private static readonly TimeSpan Doubt = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RecheckDelay = TimeSpan.FromSeconds(30);
 
     /// <param name="item">The object to look at.</param>
     /// <param name="owners">Those that it refers to.</param>
     /// <param name="dependents">The objects that refer to it. They are looked for only if they matter.</param>
     public static Plan Of(
         KubernetesObject item, IReadOnlyList<OwnerState> owners, IEnumerable<KubernetesObject> dependents) =>
-        item.Metadata.DeletionTimestamp is not null ? new Plan { Writes = [.. LetGo(item, dependents)] }
+        item.Metadata.DeletionTimestamp is not null ? new Plan { Writes = [.. RunFinalizers(item, dependents)] }
         : owners.Count > 0 ? new Plan
         {
-            Writes = [.. Judge(item, owners, dependents)],
-            Again = owners.Any(static owner => owner.Presence == OwnerPresence.Missing) ? Doubt : null,
+            Writes = [.. CheckOwners(item, owners, dependents)],
+            RequeueAfter = owners.Any(static owner => owner.Presence == OwnerPresence.Missing) ? RecheckDelay : null,
         }
         : Plan.Nothing;
 
@@ -35,7 +35,7 @@ internal static class GarbagePlan
         item.Metadata.DeletionTimestamp is not null && HasFinalizer(item, Foreground);
 
     /// <summary>The finalizers say what shall happen to the dependents of a deleted object.</summary>
-    private static Write[] LetGo(KubernetesObject item, IEnumerable<KubernetesObject> dependents)
+    private static Write[] RunFinalizers(KubernetesObject item, IEnumerable<KubernetesObject> dependents)
     {
         if (HasFinalizer(item, Orphan))
         {
@@ -51,7 +51,7 @@ internal static class GarbagePlan
             : [];
     }
 
-    private static IEnumerable<Write> Judge(
+    private static IEnumerable<Write> CheckOwners(
         KubernetesObject item, IReadOnlyList<OwnerState> owners, IEnumerable<KubernetesObject> dependents)
     {
         OwnerState[] lost = [.. owners.Where(static owner => owner.Presence != OwnerPresence.Present)];

@@ -26,7 +26,7 @@ internal sealed class IndexFailures
             .ToLookup(CompletionIndexes.Of);
         Failed = CompletionIndexes.Read(job.Status.FailedIndexes ?? "", count);
         // Pods terminated after the job's outcome is decided do not count against their indexes.
-        bool isDecided = JobEnding.Known(job.Status) is not null;
+        bool isDecided = JobOutcome.Known(job.Status) is not null;
         Failed.UnionWith(failed.Where(index => !isDecided && index.Key >= 0 && index.Key < count && index.Any(IsLast))
             .Select(static index => index.Key));
         Failed.ExceptWith(succeeded);
@@ -47,13 +47,13 @@ internal sealed class IndexFailures
     public IReadOnlyDictionary<int, Pod> Awaiting { get; }
 
     /// <summary>How long the index's next pod has to wait.</summary>
-    public TimeSpan PauseBefore(int index, Moment now) =>
+    public TimeSpan DelayBefore(int index, Moment now) =>
         Awaiting.TryGetValue(index, out Pod? last)
-            ? JobBackoff.Left(TotalOf(last) + 1, PodEnds.TimeOf(last), now)
+            ? JobBackoff.Remaining(TotalOf(last) + 1, PodEnds.TimeOf(last), now)
             : TimeSpan.Zero;
 
     /// <summary>Writes the numbers into the index's next pod.</summary>
-    public void PassOn(int index, Dictionary<string, string> annotations)
+    public void Annotate(int index, Dictionary<string, string> annotations)
     {
         Pod? last = Awaiting.GetValueOrDefault(index);
         bool isIgnored = last is not null && ActionFor(last) == PodFailureRules.Ignore;

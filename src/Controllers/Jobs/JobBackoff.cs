@@ -8,10 +8,10 @@ namespace Keelson.Controllers.Jobs;
 /// <summary>Failures in a row delay the next pod (kubernetes, pkg/controller/job/backoff_utils.go).</summary>
 internal static class JobBackoff
 {
-    private static readonly GrowingPause Pause = new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(10));
+    private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(10));
 
     /// <summary>The remaining backoff of a job without per-index limits; zero if a pod may start now.</summary>
-    public static TimeSpan Left(IEnumerable<Pod> pods, Moment now)
+    public static TimeSpan Remaining(IEnumerable<Pod> pods, Moment now)
     {
         Pod[] ended = [.. pods.Where(static pod => PodStates.HasEnded(pod) && !IsUnwanted(pod))];
         DateTimeOffset success = ended.Where(static pod => pod.Status.Phase == "Succeeded")
@@ -21,15 +21,15 @@ internal static class JobBackoff
             .. ended.Where(static pod => pod.Status.Phase == "Failed").Select(PodEnds.TimeOf)
                 .Where(end => end > success),
         ];
-        return failures.Length == 0 ? TimeSpan.Zero : Left(failures.Length, failures.Max(), now);
+        return failures.Length == 0 ? TimeSpan.Zero : Remaining(failures.Length, failures.Max(), now);
     }
 
     /// <param name="failures">In a row; at least one.</param>
     /// <param name="last">When the last one was.</param>
     /// <param name="now">The current time.</param>
-    public static TimeSpan Left(int failures, DateTimeOffset last, Moment now)
+    public static TimeSpan Remaining(int failures, DateTimeOffset last, Moment now)
     {
-        TimeSpan left = Pause.AfterFailures(failures) - now.Since(last);
+        TimeSpan left = Backoff.AfterFailures(failures) - now.Since(last);
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 

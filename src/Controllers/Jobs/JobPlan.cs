@@ -23,29 +23,29 @@ internal static class JobPlan
         Claims<Pod> claims = Claims<Pod>.Of(
             job, LabelSelectors.Read(job.Spec.Selector ?? new()), candidates, JobPods.Finalizer);
         var pods = new JobPods(job, claims.Kept);
-        JobEnding? ending = JobEnding.Of(job, pods, now);
-        if (ending is { IsSuccess: false })
+        JobOutcome? outcome = JobOutcome.Of(job, pods, now);
+        if (outcome is { IsSuccess: false })
         {
             pods = new JobPods(job, claims.Kept, isFailing: true);
         }
 
         // Pods that a job no longer needs do not count as failed, however they end.
         IEnumerable<Pod> spared =
-            ending is { IsSuccess: true } || job.Metadata.DeletionTimestamp is not null ? pods.Undecided : [];
-        (JobStatus status, Report? news) = JobProgress.Of(job, pods, ending, now);
+            outcome is { IsSuccess: true } || job.Metadata.DeletionTimestamp is not null ? pods.Undecided : [];
+        (JobStatus status, Report? report) = JobProgress.Of(job, pods, outcome, now);
         (IEnumerable<Write> changes, TimeSpan? again) =
             job.Metadata.DeletionTimestamp is not null ? ([], null)
-            : ending is not null ? (pods.Active.Select(pod => PodWrites.Delete(job, pod)), null)
+            : outcome is not null ? (pods.Active.Select(pod => PodWrites.Delete(job, pod)), null)
             : JobWork.Next(job, pods, now);
         return new Plan
         {
             // The outcome must be stored before the pods that caused it are released.
             Writes =
             [
-                .. claims.Writes, .. WriteStatus(job, status, news), .. spared.Select(JobPods.Release), .. changes,
+                .. claims.Writes, .. WriteStatus(job, status, report), .. spared.Select(JobPods.Release), .. changes,
                 .. pods.Countable.Select(JobPods.Release),
             ],
-            Again = again ?? (ending is null ? JobEnding.UntilDeadline(job, now) : null),
+            RequeueAfter = again ?? (outcome is null ? JobOutcome.UntilDeadline(job, now) : null),
         };
     }
 
@@ -53,7 +53,7 @@ internal static class JobPlan
     public static Plan Release(IEnumerable<Pod> pods) =>
         new() { Writes = [.. pods.Where(JobPods.IsHeld).Select(JobPods.Release)] };
 
-    private static IEnumerable<Write> WriteStatus(Job job, JobStatus status, Report? news)
+    private static IEnumerable<Write> WriteStatus(Job job, JobStatus status, Report? report)
     {
         if (status.DeepEquals(job.Status))
         {
@@ -62,6 +62,6 @@ internal static class JobPlan
 
         Job copy = job.Clone();
         copy.Status = status;
-        return [new Write.UpdateStatus(copy) { Done = news }];
+        return [new Write.UpdateStatus(copy) { Done = report }];
     }
 }

@@ -24,7 +24,7 @@ internal static class JobPodTemplate
             string text = number.ToString(CultureInfo.InvariantCulture);
             (pod.Metadata.Annotations ??= [])[CompletionIndexes.Annotation] = text;
             (pod.Metadata.Labels ??= [])[CompletionIndexes.Annotation] = text;
-            failures?.PassOn(number, pod.Metadata.Annotations);
+            failures?.Annotate(number, pod.Metadata.Annotations);
             string name = job.Metadata.Name;
             pod.Metadata.GenerateName = $"{name[..Math.Min(name.Length, PrefixMax - text.Length - 2)]}-{text}-";
             pod.Spec.Hostname = $"{job.Metadata.Name}-{text}";

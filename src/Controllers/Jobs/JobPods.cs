@@ -31,14 +31,15 @@ internal sealed class JobPods
         _isFailing = isFailing;
         All = pods;
         Active = [.. pods.Where(PodStates.IsActive)];
-        Ending = [.. pods.Where(static pod => !PodStates.HasEnded(pod) && pod.Metadata.DeletionTimestamp is not null)];
+        Terminating =
+            [.. pods.Where(static pod => !PodStates.HasEnded(pod) && pod.Metadata.DeletionTimestamp is not null)];
         UncountedTerminatedPods before = job.Status.UncountedTerminatedPods ?? new UncountedTerminatedPods();
         HashSet<string> held = [.. pods.Where(IsHeld).Select(static pod => pod.Metadata.Uid)];
         _listed = [.. before.Succeeded ?? [], .. before.Failed ?? []];
         _stored = CompletionIndexes.Read(job.Status.CompletedIndexes, job.Spec.Completions ?? 0);
         Indexes = [.. _stored, .. NewIndexes()];
         Failures = job.Spec.BackoffLimitPerIndex is not null ? new IndexFailures(job, pods, Indexes) : null;
-        Pod[] news =
+        Pod[] unrecorded =
         [
             .. pods.Where(pod => IsHeld(pod) && !_listed.Contains(pod.Metadata.Uid) && !IsAwaiting(pod))
                 .Where(pod => HasFailed(pod) || (pod.Status.Phase == "Succeeded" && !IsIndexed))
@@ -46,8 +47,8 @@ internal sealed class JobPods
         ];
         Uncounted = new UncountedTerminatedPods
         {
-            Succeeded = [.. (before.Succeeded ?? []).Where(held.Contains), .. Uids(news, hasFailed: false)],
-            Failed = [.. (before.Failed ?? []).Where(held.Contains), .. Uids(news, hasFailed: true)],
+            Succeeded = [.. (before.Succeeded ?? []).Where(held.Contains), .. Uids(unrecorded, hasFailed: false)],
+            Failed = [.. (before.Failed ?? []).Where(held.Contains), .. Uids(unrecorded, hasFailed: true)],
         };
         SucceededInStatus = IsIndexed
             ? Indexes.Count
@@ -61,7 +62,7 @@ internal sealed class JobPods
     public IReadOnlyList<Pod> Active { get; }
 
     /// <summary>Those that are being deleted, and still run.</summary>
-    public IReadOnlyList<Pod> Ending { get; }
+    public IReadOnlyList<Pod> Terminating { get; }
 
     /// <summary>The uids that the status has to list next.</summary>
     public UncountedTerminatedPods Uncounted { get; }
@@ -89,7 +90,7 @@ internal sealed class JobPods
 
     /// <summary>Ended pods that the stored status has taken account of.</summary>
     public IEnumerable<Pod> Countable => All.Where(pod =>
-        IsHeld(pod) && (HasFailed(pod) || PodStates.HasEnded(pod)) && IsTold(pod) && !IsAwaiting(pod));
+        IsHeld(pod) && (HasFailed(pod) || PodStates.HasEnded(pod)) && IsRecorded(pod) && !IsAwaiting(pod));
 
     /// <summary>Pods that would count, and have neither succeeded nor failed yet.</summary>
     public IEnumerable<Pod> Undecided => All.Where(pod => IsHeld(pod) && !HasFailed(pod) && !PodStates.HasEnded(pod));
@@ -106,7 +107,7 @@ internal sealed class JobPods
     private bool IsAwaiting(Pod pod) =>
         Failures?.Awaiting.GetValueOrDefault(CompletionIndexes.Of(pod))?.Metadata.Uid == pod.Metadata.Uid;
 
-    private bool IsTold(Pod pod) => _listed.Contains(pod.Metadata.Uid)
+    private bool IsRecorded(Pod pod) => _listed.Contains(pod.Metadata.Uid)
         || IsIgnored(pod)
         || (pod.Status.Phase == "Succeeded" && IsIndexed && IsStored(CompletionIndexes.Of(pod)));
 

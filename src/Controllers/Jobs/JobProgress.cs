@@ -17,42 +17,42 @@ internal static class JobProgress
     /// </summary>
     /// <param name="job">With its present status.</param>
     /// <param name="pods">Its pods.</param>
-    /// <param name="ending">Null while it has work to do.</param>
+    /// <param name="outcome">Null while it has work to do.</param>
     /// <param name="now">The current time.</param>
-    public static (JobStatus Status, Report? News) Of(Job job, JobPods pods, JobEnding? ending, DateTimeOffset now)
+    public static (JobStatus Status, Report? News) Of(Job job, JobPods pods, JobOutcome? outcome, DateTimeOffset now)
     {
         JobStatus status = job.Status.Clone();
         status.Active = pods.Active.Count;
         status.Ready = pods.Active.Count(Pods.PodStates.IsReady);
-        status.Terminating = pods.Ending.Count;
+        status.Terminating = pods.Terminating.Count;
         status.Succeeded = pods.SucceededInStatus;
         status.Failed = pods.FailedInStatus;
         status.CompletedIndexes = CompletionIndexes.Write(pods.Indexes);
         status.FailedIndexes = pods.Failures is { } failures ? CompletionIndexes.Write(failures.Failed) : null;
         status.UncountedTerminatedPods = pods.Uncounted;
         status.StartTime ??= job.Spec.Suspend == true ? null : now;
-        return (status, ending is not null ? End(job, pods, status, ending, now) : Suspend(job, status, now));
+        return (status, outcome is not null ? End(job, pods, status, outcome, now) : Suspend(job, status, now));
     }
 
     /// <summary>
     /// The outcome is recorded first. The job finishes once all its pods have terminated and been counted.
     /// </summary>
     private static Report? End(
-        Job job, JobPods pods, JobStatus status, JobEnding ending, DateTimeOffset now)
+        Job job, JobPods pods, JobStatus status, JobOutcome outcome, DateTimeOffset now)
     {
-        (string, string) why = (ending.Reason, ending.Message);
-        Set(status, ending.IsSuccess ? JobEnding.Succeeding : JobEnding.Failing, "True", why, now);
+        (string, string) why = (outcome.Reason, outcome.Message);
+        Set(status, outcome.IsSuccess ? JobOutcome.Succeeding : JobOutcome.Failing, "True", why, now);
         bool isOver = status is { Active: 0, Terminating: 0 } && pods.AreCounted;
         if (!isOver)
         {
             return null;
         }
 
-        Set(status, ending.IsSuccess ? "Complete" : "Failed", "True", why, now);
-        status.CompletionTime = ending.IsSuccess ? now : null;
-        return ending.IsSuccess
+        Set(status, outcome.IsSuccess ? "Complete" : "Failed", "True", why, now);
+        status.CompletionTime = outcome.IsSuccess ? now : null;
+        return outcome.IsSuccess
             ? Report.Normal(job, "Completed", "Job completed")
-            : Report.Warning(job, ending.Reason, ending.Message);
+            : Report.Warning(job, outcome.Reason, outcome.Message);
     }
 
     private static Report? Suspend(Job job, JobStatus status, DateTimeOffset now)

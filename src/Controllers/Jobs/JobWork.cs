@@ -31,8 +31,8 @@ internal static class JobWork
                 null);
         }
 
-        int missing = wanted - pods.Active.Count - (PodEnds.WaitsForEnds(job) ? pods.Ending.Count : 0);
-        return missing > 0 ? Begin(job, pods, Math.Min(missing, ChangesMax), now) : ([], null);
+        int missing = wanted - pods.Active.Count - (PodEnds.WaitsForEnds(job) ? pods.Terminating.Count : 0);
+        return missing > 0 ? StartPods(job, pods, Math.Min(missing, ChangesMax), now) : ([], null);
     }
 
     private static int WantedActive(Job job, JobPods pods)
@@ -61,14 +61,14 @@ internal static class JobWork
     }
 
     /// <summary>After failures, the backoff applies to the whole job or to each index separately.</summary>
-    private static (IEnumerable<Write> Writes, TimeSpan? Again) Begin(
+    private static (IEnumerable<Write> Writes, TimeSpan? Again) StartPods(
         Job job, JobPods pods, int count, Moment now)
     {
-        TimeSpan pause = pods.Failures is null ? JobBackoff.Left(pods.All, now) : TimeSpan.Zero;
+        TimeSpan delay = pods.Failures is null ? JobBackoff.Remaining(pods.All, now) : TimeSpan.Zero;
         (int? Index, TimeSpan Pause)[] next =
         [
             .. IndexesFor(job, pods, count).Select(index =>
-                (index, pods.Failures is { } failures ? failures.PauseBefore(index!.Value, now) : pause)),
+                (index, pods.Failures is { } failures ? failures.DelayBefore(index!.Value, now) : delay)),
         ];
         return (
             next.Where(static one => one.Pause == TimeSpan.Zero).Select(one =>
@@ -86,7 +86,7 @@ internal static class JobWork
         HashSet<int> taken =
         [
             .. pods.Indexes, .. pods.Failures?.Failed ?? [],
-            .. pods.Active.Concat(PodEnds.WaitsForEnds(job) ? pods.Ending : []).Select(CompletionIndexes.Of),
+            .. pods.Active.Concat(PodEnds.WaitsForEnds(job) ? pods.Terminating : []).Select(CompletionIndexes.Of),
         ];
         return Enumerable.Range(0, job.Spec.Completions ?? 0).Where(index => !taken.Contains(index)).Take(count)
             .Select(static index => (int?)index);

@@ -89,7 +89,7 @@ internal sealed class DeletableKinds : IKindFollower
         if (!Whole.ContainsKey(KindKeys.ResourceOf(kind)) && _watches.Find(kind) is { } cache)
         {
             _watches.Forget(kind);
-            _visitor.Leave(cache);
+            _visitor.Remove(cache);
         }
     }
 

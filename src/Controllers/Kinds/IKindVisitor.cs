@@ -12,5 +12,5 @@ internal interface IKindVisitor
         where T : KubernetesObject;
 
     /// <summary>The server no longer has the kind, and the cache gets no more updates.</summary>
-    void Leave(IWatchedCache cache);
+    void Remove(IWatchedCache cache);
 }

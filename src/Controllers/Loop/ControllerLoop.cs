@@ -17,7 +17,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
     /// A key that waits for its writes to reach the caches is normally requeued by their watch events. This delay is
     /// the fallback for events that queue only other keys.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(1);
 
     private readonly string _name;
     private readonly Workqueue<ObjectKey> _queue;
@@ -25,7 +25,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private readonly IController _controller;
     private readonly ApiClient _client;
     private readonly PlanClock _clock;
-    private readonly Questions _questions;
+    private readonly QueryRunner _queries;
     private readonly PlanExecutor _executor;
     private readonly EventRecorder _recorder;
     private readonly ControllerServices _services;
@@ -45,7 +45,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
         ApiClient client = _client = services.ClientOf(name);
         _recorder = new EventRecorder(
             client, new EventSource { Component = _controller.EventSource ?? name }, services.Time, services.Logger);
-        _questions = new Questions(client);
+        _queries = new QueryRunner(client);
         _executor = new PlanExecutor(client, _recorder);
     }
 
@@ -90,7 +90,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
             }
             else
             {
-                _queue.AddAfter(key, Patience);
+                _queue.AddAfter(key, RequeueDelay);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -100,7 +100,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
         catch (Exception exception) when (exception is HttpRequestException or IOException)
         {
             _services.Logger.ServerAway(_name, key.ToString(), exception.Message);
-            _queue.AddAfter(key, Patience);
+            _queue.AddAfter(key, RequeueDelay);
         }
         catch (Exception exception)
         {
@@ -112,7 +112,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private async Task PlanAsync(ObjectKey key, CancellationToken stop)
     {
         await _controller.MeasureAsync(key, _client, stop);
-        Plan plan = await _questions.AnswerAsync(_clock.Ask(_controller, key), stop);
+        Plan plan = await _queries.RunAsync(_clock.PlanFor(_controller, key), stop);
         List<(Write Write, long Version)> written = [];
         Outcome outcome;
         try
@@ -121,14 +121,14 @@ internal sealed class ControllerLoop : IAsyncDisposable
         }
         finally
         {
-            _ownWrites.Note(key, written);
+            _ownWrites.Record(key, written);
         }
 
         stop.ThrowIfCancellationRequested();
         if (outcome == Outcome.Lost)
         {
             _services.Logger.ServerAway(_name, key.ToString(), "the connection broke");
-            _queue.AddAfter(key, Patience);
+            _queue.AddAfter(key, RequeueDelay);
             return;
         }
 
@@ -140,10 +140,10 @@ internal sealed class ControllerLoop : IAsyncDisposable
 
         _queue.Forget(key);
         // What was written may be gone before the cache has seen it, and then there is no event to wait for.
-        TimeSpan? again = written.Count > 0 && !(plan.Again < Patience) ? Patience : plan.Again;
-        if (again is { } pause)
+        TimeSpan? again = written.Count > 0 && !(plan.RequeueAfter < RequeueDelay) ? RequeueDelay : plan.RequeueAfter;
+        if (again is { } delay)
         {
-            _queue.AddAfter(key, pause);
+            _queue.AddAfter(key, delay);
         }
     }
 }

@@ -20,9 +20,9 @@ internal sealed class KindDiscovery(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     /// <summary>A kind whose objects cannot be read must not stop the collection of all others for ever.</summary>
-    private static readonly TimeSpan FillingMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
 
@@ -38,28 +38,28 @@ internal sealed class KindDiscovery(
     }
 
     /// <summary>Returns when the server has said which kinds it has.</summary>
-    public async Task AskAsync(CancellationToken cancellation)
+    public async Task DiscoverAsync(CancellationToken cancellation)
     {
-        while (!await TryAskAsync(cancellation))
+        while (!await TryDiscoverAsync(cancellation))
         {
-            await Task.Delay(Pause, time, cancellation);
+            await Task.Delay(RetryDelay, time, cancellation);
         }
     }
 
     /// <summary>Polls until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        await using ITimer timer = time.CreateTimer(_ => Wake(), null, Interval - Pause, Interval);
+        await using ITimer timer = time.CreateTimer(_ => Wake(), null, Interval - RetryDelay, Interval);
         try
         {
             while (await _due.Reader.WaitToReadAsync(cancellation))
             {
                 // CRDs are usually installed by the dozen, so wait for the rest.
-                await Task.Delay(Pause, time, cancellation);
+                await Task.Delay(RetryDelay, time, cancellation);
                 _due.Reader.TryRead(out _);
-                if (await TryAskAsync(cancellation) && !kinds.AreCached)
+                if (await TryDiscoverAsync(cancellation) && !kinds.AreCached)
                 {
-                    await FillAsync(cancellation);
+                    await SyncAsync(cancellation);
                 }
             }
         }
@@ -74,7 +74,7 @@ internal sealed class KindDiscovery(
 
     private void Wake() => _due.Writer.TryWrite(true);
 
-    private async Task<bool> TryAskAsync(CancellationToken cancellation)
+    private async Task<bool> TryDiscoverAsync(CancellationToken cancellation)
     {
         try
         {
@@ -93,9 +93,9 @@ internal sealed class KindDiscovery(
     }
 
     /// <summary>Gives the caches of new kinds some time to be filled.</summary>
-    public async Task FillAsync(CancellationToken cancellation)
+    public async Task SyncAsync(CancellationToken cancellation)
     {
-        using var limit = new CancellationTokenSource(FillingMax, time);
+        using var limit = new CancellationTokenSource(SyncTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
         informers.Start();
         try

@@ -16,7 +16,7 @@ internal sealed class OwnWrites(Watches caches)
 
     /// <param name="key">Whose plan it was.</param>
     /// <param name="written">Successful writes, with the versions that they made.</param>
-    public void Note(ObjectKey key, IReadOnlyCollection<(Write Write, long Version)> written)
+    public void Record(ObjectKey key, IReadOnlyCollection<(Write Write, long Version)> written)
     {
         if (written.Count > 0)
         {

@@ -25,7 +25,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     {
         foreach (Report next in plan.Reports)
         {
-            Tell(next);
+            RecordEvent(next);
         }
 
         Write[] writes = [.. plan.Writes.Take(WritesMax)];
@@ -34,13 +34,13 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
             Answer[] answers = await Task.WhenAll(batch.Select(write => SendAsync(write, cancellation)));
             foreach ((Write write, Answer answer) in batch.Zip(answers))
             {
-                Note(write, answer, written);
+                TrackWrite(write, answer, written);
             }
 
             Answer worst = answers.MaxBy(static answer => answer.Outcome);
-            if (worst is { Outcome: Outcome.Refused, Refusal: { } refusal } && plan.WhenRefused is { } answerTo)
+            if (worst is { Outcome: Outcome.Refused, Refusal: { } refusal } && plan.WhenRefused is { } onRefusal)
             {
-                await RunAsync(answerTo(refusal), written, cancellation);
+                await RunAsync(onRefusal(refusal), written, cancellation);
             }
 
             if (worst.Outcome != Outcome.Done)
@@ -62,14 +62,14 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         return long.Parse(list.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
     }
 
-    private void Note(Write write, Answer answer, ICollection<(Write Write, long Version)> written)
+    private void TrackWrite(Write write, Answer answer, ICollection<(Write Write, long Version)> written)
     {
         if (answer.Outcome == Outcome.Lost)
         {
             written.Add((write, OwnWrites.UnknownVersion));
         }
 
-        if (answer.Outcome == Outcome.Done && !IsQuestion(write))
+        if (answer.Outcome == Outcome.Done && !IsReadOnly(write))
         {
             _ = long.TryParse(
                 answer.Value?.Metadata.ResourceVersion, CultureInfo.InvariantCulture, out long version);
@@ -85,11 +85,11 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         };
         if (told is not null)
         {
-            Tell(told);
+            RecordEvent(told);
         }
     }
 
-    private void Tell(Report report) => recorder.Record(
+    private void RecordEvent(Report report) => recorder.Record(
         EventRecorder.ReferenceTo(report.Subject), report.Type, report.Reason, report.Message);
 
     private async Task<Answer> SendAsync(Write write, CancellationToken cancellation)
@@ -211,7 +211,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         return new Answer(isExpected ? Outcome.Done : Outcome.Void, null, null);
     }
 
-    private static bool IsQuestion(Write write) =>
+    private static bool IsReadOnly(Write write) =>
         write is Write.Confirm or Write.ConfirmAbsence or Write.ConfirmKinds or Write.ConfirmNone;
 
     private static ApiRequest At(ApiVerb verb, KubernetesObject target) =>

@@ -26,20 +26,20 @@ internal static class NamespaceConditions
             .Select(static name => $"{name.Key} in {name.Count()} resource instances").Order(StringComparer.Ordinal));
         return
         [
-            Choose(before, now, "NamespaceDeletionDiscoveryFailure", isSo: false,
+            Choose(before, now, "NamespaceDeletionDiscoveryFailure", isTrue: false,
                 ("ResourcesDiscovered", "All resources successfully discovered")),
-            Choose(before, now, "NamespaceDeletionGroupVersionParsingFailure", isSo: false,
+            Choose(before, now, "NamespaceDeletionGroupVersionParsingFailure", isTrue: false,
                 ("ParsedGroupVersions", "All legacy kube types successfully parsed")),
-            Choose(before, now, "NamespaceDeletionContentFailure", isSo: failure is not null, failure is null
+            Choose(before, now, "NamespaceDeletionContentFailure", isTrue: failure is not null, failure is null
                 ? ("ContentDeleted", "All content successfully deleted, may be waiting on finalization")
                 : ("ContentDeletionFailed", $"Failed to delete all resource types, 1 remaining: {failure}")),
-            Choose(before, now, "NamespaceContentRemaining", isSo: content.Count > 0, content.Count == 0
+            Choose(before, now, "NamespaceContentRemaining", isTrue: content.Count > 0, content.Count == 0
                 ? ("ContentRemoved", "All content successfully removed")
                 : ("SomeResourcesRemain", $"Some resources are remaining: {resources}")),
             finalizers.Length == 0
-                ? Choose(before, now, "NamespaceFinalizersRemaining", isSo: false,
+                ? Choose(before, now, "NamespaceFinalizersRemaining", isTrue: false,
                     ("ContentHasNoFinalizers", "All content-preserving finalizers finished"))
-                : Choose(before, now, "NamespaceFinalizersRemaining", isSo: true,
+                : Choose(before, now, "NamespaceFinalizersRemaining", isTrue: true,
                     ("SomeFinalizersRemain", $"Some content in the namespace has finalizers remaining: {finalizers}")),
         ];
     }
@@ -48,10 +48,10 @@ internal static class NamespaceConditions
         List<NamespaceCondition> before,
         DateTimeOffset now,
         string type,
-        bool isSo,
+        bool isTrue,
         (string Reason, string Message) why)
     {
-        string status = isSo ? "True" : "False";
+        string status = isTrue ? "True" : "False";
         NamespaceCondition? old = before.Find(condition => condition.Type == type);
         return new NamespaceCondition
         {

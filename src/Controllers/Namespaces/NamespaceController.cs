@@ -10,13 +10,13 @@ namespace Keelson.Controllers.Namespaces;
 internal sealed class NamespaceController : IController, IKindVisitor
 {
     private readonly Watches _watches;
-    private readonly ILister<Namespace> _spaces;
+    private readonly ILister<Namespace> _namespaces;
     private readonly KindCaches _caches = new();
 
     public NamespaceController(Watches watches)
     {
         _watches = watches;
-        _spaces = watches.Follow<Namespace>();
+        _namespaces = watches.Follow<Namespace>();
         DeletableKinds.Follow(watches, this);
     }
 
@@ -25,15 +25,15 @@ internal sealed class NamespaceController : IController, IKindVisitor
     {
         if (cache.Kind.IsNamespaced)
         {
-            _watches.Follow(informer, SpaceThatEnds);
+            _watches.Follow(informer, TerminatingKeysOf);
             _caches.Add(cache);
         }
     }
 
-    public void Leave(IWatchedCache cache) => _caches.Remove(cache);
+    public void Remove(IWatchedCache cache) => _caches.Remove(cache);
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
-        _spaces.Find("", key.Name) is { Metadata.DeletionTimestamp: not null } space
+        _namespaces.Find("", key.Name) is { Metadata.DeletionTimestamp: not null } space
             ? NamespacePlan.Of(
                 space,
                 [.. _caches.All.SelectMany(cache => cache.List(key.Name))],
@@ -43,8 +43,8 @@ internal sealed class NamespaceController : IController, IKindVisitor
 
     private static bool IsInNamespaces(KindDescription kind) => kind.IsNamespaced && DeletableKinds.Contains(kind);
 
-    private IEnumerable<ObjectKey> SpaceThatEnds(KubernetesObject value) =>
-        _spaces.Find("", value.Metadata.Namespace) is { Metadata.DeletionTimestamp: not null }
+    private IEnumerable<ObjectKey> TerminatingKeysOf(KubernetesObject value) =>
+        _namespaces.Find("", value.Metadata.Namespace) is { Metadata.DeletionTimestamp: not null }
             ? [new ObjectKey("", value.Metadata.Namespace)]
             : [];
 }

@@ -31,13 +31,13 @@ internal static class NamespacePlan
         Pod[] pods = [.. content.OfType<Pod>()];
         if (pods.Length > 0)
         {
-            return EndPods(space, pods, now);
+            return DeletePods(space, pods, now);
         }
 
         Write[] status = WriteStatus(space, content, failure: null, now);
         if (content.Count > 0)
         {
-            Write noPods = new Write.ConfirmNone(KindKeys.Identity(Pod.Definition, PlaceOf(space), ""));
+            Write noPods = new Write.ConfirmNone(KindKeys.Identity(Pod.Definition, ScopeOf(space), ""));
             Write[] deletions = [.. Delete(content)];
             return new Plan { Writes = deletions.Length > 0 ? [noPods, .. deletions, .. status] : status };
         }
@@ -47,7 +47,7 @@ internal static class NamespacePlan
         return new Plan { Writes = stays && status.Length > 0 ? status : [.. Finish(space, kinds)] };
     }
 
-    private static ObjectKey PlaceOf(Namespace space) => new(space.Metadata.Name, "");
+    private static ObjectKey ScopeOf(Namespace space) => new(space.Metadata.Name, "");
 
     private static IEnumerable<Write> Delete(IEnumerable<KubernetesObject> content) => content
         .Where(static value => value.Metadata.DeletionTimestamp is null)
@@ -58,7 +58,7 @@ internal static class NamespacePlan
     /// them. During this phase upstream lists no content, and reports a failure if pods outlast their grace period for
     /// no visible reason.
     /// </summary>
-    private static Plan EndPods(Namespace space, Pod[] pods, Moment now)
+    private static Plan DeletePods(Namespace space, Pod[] pods, Moment now)
     {
         long grace = pods.Max(static pod => PodStates.HasEnded(pod) ? 0 : pod.Spec.TerminationGracePeriodSeconds) ?? 0;
         TimeSpan left = Seconds.ToTimeSpan(grace) - now.Since(space.Metadata.DeletionTimestamp!.Value);
@@ -70,7 +70,7 @@ internal static class NamespacePlan
         return new Plan
         {
             Writes = [.. Delete(pods), .. WriteStatus(space, [], failure, now)],
-            Again = left > TimeSpan.Zero ? left : null,
+            RequeueAfter = left > TimeSpan.Zero ? left : null,
         };
     }
 
@@ -78,15 +78,15 @@ internal static class NamespacePlan
     private static IEnumerable<Write> Finish(Namespace space, IReadOnlyCollection<KindDescription> kinds)
     {
         HashSet<string> known = [.. kinds.Select(KindKeys.ResourceOf)];
-        ObjectKey place = PlaceOf(space);
+        ObjectKey scope = ScopeOf(space);
         Namespace copy = space.Clone();
         copy.Spec.Finalizers!.Remove(Finalizer);
         return
         [
             new Write.ConfirmKinds(space, kind =>
                 !kind.IsNamespaced || !DeletableKinds.Contains(kind) || known.Contains(KindKeys.ResourceOf(kind))),
-            .. kinds.Select(kind => new Write.ConfirmNone(KindKeys.Identity(kind, place, ""))),
-            new Write.DeleteCollection(KindKeys.Identity(Event.Definition, place, "")),
+            .. kinds.Select(kind => new Write.ConfirmNone(KindKeys.Identity(kind, scope, ""))),
+            new Write.DeleteCollection(KindKeys.Identity(Event.Definition, scope, "")),
             new Write.UpdateFinalizers(copy),
         ];
     }

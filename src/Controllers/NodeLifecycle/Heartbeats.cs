@@ -12,27 +12,27 @@ namespace Keelson.Controllers.NodeLifecycle;
 /// </summary>
 internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IObjectHandler<Node>
 {
-    private const string Space = "kube-node-lease";
+    private const string LeaseNamespace = "kube-node-lease";
 
     private readonly ConcurrentDictionary<string, long> _lastSeen = new(StringComparer.Ordinal);
 
     /// <summary>For a node without a lease, the time counts from the first call.</summary>
-    public TimeSpan SilenceOf(string node) => time.GetElapsedTime(_lastSeen.GetOrAdd(node, time.GetTimestamp()));
+    public TimeSpan AgeOf(string node) => time.GetElapsedTime(_lastSeen.GetOrAdd(node, time.GetTimestamp()));
 
     /// <summary>Restarts the grace period of all nodes.</summary>
     public void Renew()
     {
         foreach (string node in _lastSeen.Keys)
         {
-            See(node);
+            MarkSeen(node);
         }
     }
 
     public void Added(Lease value)
     {
-        if (value.Metadata.Namespace == Space)
+        if (value.Metadata.Namespace == LeaseNamespace)
         {
-            See(value.Metadata.Name);
+            MarkSeen(value.Metadata.Name);
         }
     }
 
@@ -48,13 +48,13 @@ internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IOb
     {
     }
 
-    public void Added(Node value) => See(value.Metadata.Name);
+    public void Added(Node value) => MarkSeen(value.Metadata.Name);
 
     public void Updated(Node before, Node after)
     {
         if (TimeOf(before) != TimeOf(after))
         {
-            See(after.Metadata.Name);
+            MarkSeen(after.Metadata.Name);
         }
     }
 
@@ -63,5 +63,5 @@ internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IOb
     private static DateTimeOffset? TimeOf(Node node) =>
         node.Status.Conditions?.Find(static condition => condition.Type == "Ready")?.LastHeartbeatTime;
 
-    private void See(string node) => _lastSeen[node] = time.GetTimestamp();
+    private void MarkSeen(string node) => _lastSeen[node] = time.GetTimestamp();
 }

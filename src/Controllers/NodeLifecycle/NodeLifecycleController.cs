@@ -16,7 +16,7 @@ internal sealed class NodeLifecycleController : IController
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly Heartbeats _heartbeats;
-    private readonly EvictionTurns _turns;
+    private readonly EvictionLimiter _limiter;
     private readonly ILister<Node> _nodes;
     private readonly ILister<Pod> _pods;
 
@@ -27,7 +27,7 @@ internal sealed class NodeLifecycleController : IController
     {
         _heartbeats = new Heartbeats(time);
         _nodes = watches.Follow<Node>();
-        _turns = new EvictionTurns(_nodes, _heartbeats, limits);
+        _limiter = new EvictionLimiter(_nodes, _heartbeats, limits);
         _pods = watches.ReadBy<Pod>(PodsByNode.Name, PodsByNode.ValuesOf);
         watches.Read<Lease>().AddHandler(_heartbeats);
         watches.Read<Node>().AddHandler(_heartbeats);
@@ -38,25 +38,25 @@ internal sealed class NodeLifecycleController : IController
         if (_nodes.Find("", key.Name) is not { } node)
         {
             return _known.TryRemove(key.Name, out string? uid)
-                ? new Plan { Reports = [Tell(key.Name, uid, "RemovingNode", $"Removing Node {key.Name} from")] }
+                ? new Plan { Reports = [EventOf(key.Name, uid, "RemovingNode", $"Removing Node {key.Name} from")] }
                 : Plan.Nothing;
         }
 
         bool isDown = NodeTaints.IsDown(node);
-        Eviction eviction = isDown ? _turns.For(node, now.Elapsed) : Eviction.Later;
+        Eviction eviction = isDown ? _limiter.For(node, now.Elapsed) : Eviction.Later;
         Plan plan = NodePlan.Of(
-            node, _pods.ByIndex(PodsByNode.Name, key.Name), _heartbeats.SilenceOf(key.Name), eviction, now);
+            node, _pods.ByIndex(PodsByNode.Name, key.Name), _heartbeats.AgeOf(key.Name), eviction, now);
         if (_known.TryAdd(key.Name, node.Metadata.Uid))
         {
-            Report news = Tell(key.Name, node.Metadata.Uid, "RegisteredNode", $"Registered Node {key.Name} in");
-            plan = plan with { Reports = [news] };
+            Report report = EventOf(key.Name, node.Metadata.Uid, "RegisteredNode", $"Registered Node {key.Name} in");
+            plan = plan with { Reports = [report] };
         }
 
         // What happens to a node that is not ready also depends on the others.
-        return isDown && !(plan.Again < Interval) ? plan with { Again = Interval } : plan;
+        return isDown && !(plan.RequeueAfter < Interval) ? plan with { RequeueAfter = Interval } : plan;
     }
 
-    private static Report Tell(string name, string uid, string reason, string what) => Report.Normal(
+    private static Report EventOf(string name, string uid, string reason, string what) => Report.Normal(
         new Node { Metadata = new ObjectMeta { Name = name, Uid = uid } },
         reason,
         $"Node {name} event: {what} Controller");

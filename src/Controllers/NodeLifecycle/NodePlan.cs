@@ -24,17 +24,17 @@ internal static class NodePlan
 
     /// <param name="node">To look after.</param>
     /// <param name="pods">On the node.</param>
-    /// <param name="silence">Since its last sign of life.</param>
+    /// <param name="heartbeatAge">Since its last sign of life.</param>
     /// <param name="eviction">Whether it may lose its pods if it is not ready.</param>
     /// <param name="now">The current time.</param>
     public static Plan Of(
-        Node node, IEnumerable<Pod> pods, TimeSpan silence, Eviction eviction, DateTimeOffset now)
+        Node node, IEnumerable<Pod> pods, TimeSpan heartbeatAge, Eviction eviction, DateTimeOffset now)
     {
-        TimeSpan left = (NodeTaints.StatusOf(node, "Ready").Length == 0 ? StartGrace : Grace) - silence;
+        TimeSpan left = (NodeTaints.StatusOf(node, "Ready").Length == 0 ? StartGrace : Grace) - heartbeatAge;
         if (left <= TimeSpan.Zero && Array.Exists(Reported, type => NodeTaints.StatusOf(node, type) != "Unknown"))
         {
             // The taints follow once the cache shows the new status.
-            return new Plan { Writes = [GiveUp(node, now)] };
+            return new Plan { Writes = [MarkUnknown(node, now)] };
         }
 
         return new Plan
@@ -46,11 +46,11 @@ internal static class NodePlan
                     ? pods.Where(PodStates.IsReady).Select(pod => MarkNotReady(pod, now))
                     : [],
             ],
-            Again = left > TimeSpan.Zero ? left : null,
+            RequeueAfter = left > TimeSpan.Zero ? left : null,
         };
     }
 
-    private static Write.UpdateStatus GiveUp(Node node, DateTimeOffset now)
+    private static Write.UpdateStatus MarkUnknown(Node node, DateTimeOffset now)
     {
         Node copy = node.Clone();
         List<NodeCondition> conditions = copy.Status.Conditions ??= [];

@@ -16,7 +16,7 @@ internal static class PodRangePlan
     private const string SimulatedLabel = "simulated.keelson/node";
 
     /// <summary>How often to check whether a range has become free for a waiting node.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(30);
 
     public static bool NeedsRange(Node node) => node.Spec.PodCIDR.Length == 0
         && node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(SimulatedLabel) != true;
@@ -31,7 +31,7 @@ internal static class PodRangePlan
         IEnumerable<IPNetwork[]> free = secondary is { } second
             ? Free(cluster, taken).Zip(Free(second, taken), static (one, other) => new[] { one, other })
             : Free(cluster, taken).Select(static one => new[] { one });
-        Write[] writes = [.. waiting.Zip(free, Give)];
+        Write[] writes = [.. waiting.Zip(free, Assign)];
         return new Plan
         {
             Writes = writes,
@@ -40,7 +40,7 @@ internal static class PodRangePlan
                 .. waiting.Skip(writes.Length).Select(static node => Report.Normal(
                     node, "CIDRNotAvailable", $"Node {node.Metadata.Name} status is now: CIDRNotAvailable")),
             ],
-            Again = writes.Length < waiting.Length ? Pause : null,
+            RequeueAfter = writes.Length < waiting.Length ? PollInterval : null,
         };
     }
 
@@ -49,7 +49,7 @@ internal static class PodRangePlan
         .OfType<IPNetwork>();
 
     private static IEnumerable<IPNetwork> Free(IPNetwork cluster, IPNetwork[] taken) =>
-        Divide(cluster).Where(range => !Array.Exists(taken, other => Overlap(range, other)));
+        Split(cluster).Where(range => !Array.Exists(taken, other => Overlap(range, other)));
 
     private static bool Overlap(IPNetwork one, IPNetwork other) =>
         one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
@@ -57,7 +57,7 @@ internal static class PodRangePlan
     /// <summary>
     /// Splits the network into upstream's sizes, /24 and /64, and like upstream into at most 65,536 ranges.
     /// </summary>
-    private static IEnumerable<IPNetwork> Divide(IPNetwork cluster)
+    private static IEnumerable<IPNetwork> Split(IPNetwork cluster)
     {
         (int bits, int prefix) = cluster.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? (32, 24) : (128, 64);
         prefix = Math.Max(prefix, cluster.PrefixLength);
@@ -69,6 +69,6 @@ internal static class PodRangePlan
         }
     }
 
-    private static Write Give(Node node, IPNetwork[] ranges) => new Write.Patch(
+    private static Write Assign(Node node, IPNetwork[] ranges) => new Write.Patch(
         node, $$"""{"spec":{"podCIDR":"{{ranges[0]}}","podCIDRs":["{{string.Join("\",\"", ranges)}}"]} }""");
 }

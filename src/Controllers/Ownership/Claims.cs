@@ -23,7 +23,7 @@ internal sealed record Claims<T>(IReadOnlyList<T> Kept, IReadOnlyList<Write> Wri
         IEnumerable<T> candidates,
         string? finalizer = null)
     {
-        bool isEnding = owner.Metadata.DeletionTimestamp is not null;
+        bool isDeleting = owner.Metadata.DeletionTimestamp is not null;
         List<T> kept = [];
         List<Write> adoptions = [];
         List<Write> releases = [];
@@ -31,7 +31,7 @@ internal sealed record Claims<T>(IReadOnlyList<T> Kept, IReadOnlyList<Write> Wri
         {
             bool matches = selector.All(requirement => requirement.Matches(value.Metadata.Labels));
             OwnerReference? controller = Owners.ControllerOf(value);
-            if (controller is null && matches && !isEnding && value.Metadata.DeletionTimestamp is null)
+            if (controller is null && matches && !isDeleting && value.Metadata.DeletionTimestamp is null)
             {
                 adoptions.Add(Adopt(owner, value, finalizer));
                 kept.Add(With(finalizer, value));
@@ -40,7 +40,7 @@ internal sealed record Claims<T>(IReadOnlyList<T> Kept, IReadOnlyList<Write> Wri
             {
                 kept.Add(value);
             }
-            else if (controller?.Uid == owner.Metadata.Uid && !isEnding)
+            else if (controller?.Uid == owner.Metadata.Uid && !isDeleting)
             {
                 releases.Add(Release(owner, value, finalizer));
             }

@@ -7,11 +7,11 @@ namespace Keelson.Controllers.Plans;
 internal sealed class Moment
 {
     private readonly IReadOnlyDictionary<DateTimeOffset, TimeSpan>? _known;
-    private Dictionary<DateTimeOffset, TimeSpan>? _asked;
+    private Dictionary<DateTimeOffset, TimeSpan>? _queried;
 
     /// <param name="date">By the clock that can be set.</param>
     /// <param name="elapsed">By the other one.</param>
-    /// <param name="known">The <see cref="Asked"/> of the last plan for the same object.</param>
+    /// <param name="known">The <see cref="Queried"/> of the last plan for the same object.</param>
     public Moment(DateTimeOffset date, TimeSpan elapsed, IReadOnlyDictionary<DateTimeOffset, TimeSpan>? known = null) =>
         (Date, Elapsed, _known) = (date, elapsed, known);
 
@@ -21,7 +21,7 @@ internal sealed class Moment
     public TimeSpan Elapsed { get; }
 
     /// <summary>The dates whose age was asked for, with their <see cref="Elapsed"/>; null if there are none.</summary>
-    public IReadOnlyDictionary<DateTimeOffset, TimeSpan>? Asked => _asked;
+    public IReadOnlyDictionary<DateTimeOffset, TimeSpan>? Queried => _queried;
 
     public static implicit operator DateTimeOffset(Moment moment) => moment.Date;
 
@@ -39,7 +39,7 @@ internal sealed class Moment
             then = stored < Date ? Elapsed - (Date - stored) : Elapsed;
         }
 
-        (_asked ??= [])[stored] = then;
+        (_queried ??= [])[stored] = then;
         return Elapsed - then;
     }
 }

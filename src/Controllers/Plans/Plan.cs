@@ -12,10 +12,10 @@ internal sealed record Plan
     public IReadOnlyList<Report> Reports { get; init; } = [];
 
     /// <summary>When to plan again although no object has changed; null for never.</summary>
-    public TimeSpan? Again { get; init; }
+    public TimeSpan? RequeueAfter { get; init; }
 
     /// <summary>If there is one, the plan that follows from its answer takes the place of this one.</summary>
-    public ServerQuestion? Question { get; init; }
+    public ServerQuery? Query { get; init; }
 
     /// <summary>What to do if the server refuses a write or the question: usually a condition that says why.</summary>
     public Func<ApiException, Plan>? WhenRefused { get; init; }

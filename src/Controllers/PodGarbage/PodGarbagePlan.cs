@@ -42,7 +42,7 @@ internal static class PodGarbagePlan
                 .. orphans.SelectMany(node => node.SelectMany(pod => RemoveOrphan(pod, now)).Prepend(
                     new Write.ConfirmAbsence(new Node { Metadata = new ObjectMeta { Name = node.Key } }))),
             ],
-            Again = Interval,
+            RequeueAfter = Interval,
         };
     }
 

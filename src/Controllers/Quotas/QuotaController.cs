@@ -15,14 +15,14 @@ internal sealed class QuotaController : IController, IKindVisitor
     /// How long to wait for the caches to agree, which normally takes far less. Also limits how often a quota's objects
     /// are listed.
     /// </summary>
-    private static readonly TimeSpan DoubtMax = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MismatchTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly Watches _watches;
     private readonly ILister<ResourceQuota> _quotas;
     private readonly KindCaches _caches = new();
 
     /// <summary>By <see cref="Moment.Elapsed"/>.</summary>
-    private readonly ConcurrentDictionary<ObjectKey, TimeSpan> _inDoubtSince = new();
+    private readonly ConcurrentDictionary<ObjectKey, TimeSpan> _mismatchSince = new();
 
     public QuotaController(Watches watches)
     {
@@ -42,11 +42,11 @@ internal sealed class QuotaController : IController, IKindVisitor
         }
     }
 
-    public void Leave(IWatchedCache cache) => _caches.Remove(cache);
+    public void Remove(IWatchedCache cache) => _caches.Remove(cache);
 
     public Plan PlanFor(ObjectKey key, Moment now)
     {
-        TimeSpan since = _inDoubtSince.TryRemove(key, out TimeSpan known) ? known : now.Elapsed;
+        TimeSpan since = _mismatchSince.TryRemove(key, out TimeSpan known) ? known : now.Elapsed;
         if (_quotas.Find(key.Namespace, key.Name) is not { } quota)
         {
             return Plan.Nothing;
@@ -59,24 +59,24 @@ internal sealed class QuotaController : IController, IKindVisitor
         IEnumerable<CountedKind> kinds = isFilled[true]
             .Select(cache => new CountedKind(cache.Kind, cache.HasReached(version), cache.List(key.Namespace)));
         var count = new QuotaPlan(quota, kinds, now);
-        TimeSpan patience = DoubtMax - (now.Elapsed - since);
-        if (count.IsInDoubt && patience > TimeSpan.Zero)
+        TimeSpan timeLeft = MismatchTimeout - (now.Elapsed - since);
+        if (count.HasMismatch && timeLeft > TimeSpan.Zero)
         {
-            _inDoubtSince[key] = since;
+            _mismatchSince[key] = since;
         }
 
-        Plan plan = count.Decide(patience);
-        return isFilled.Contains(false) ? plan with { Again = DoubtMax } : plan;
+        Plan plan = count.Decide(timeLeft);
+        return isFilled.Contains(false) ? plan with { RequeueAfter = MismatchTimeout } : plan;
     }
 
     private static bool Counts(ResourceQuota quota, KindDescription kind) =>
         quota.Spec.Hard?.Keys.Any(resource => QuotaUsage.Counts(kind, resource)) == true;
 
-    private void Wake(string space, KindDescription kind, Func<ResourceQuotaSpec, bool> isConcerned)
+    private void Wake(string space, KindDescription kind, Func<ResourceQuotaSpec, bool> isAffected)
     {
         foreach (ResourceQuota quota in _quotas.List(space))
         {
-            if (Counts(quota, kind) && isConcerned(quota.Spec))
+            if (Counts(quota, kind) && isAffected(quota.Spec))
             {
                 _watches.Add(ObjectKey.Of(quota));
             }

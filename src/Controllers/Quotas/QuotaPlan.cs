@@ -14,7 +14,7 @@ namespace Keelson.Controllers.Quotas;
 internal sealed class QuotaPlan
 {
     /// <summary>A grace period can be longer than a timer's maximum.</summary>
-    private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
+    private static readonly TimeSpan DelayMax = TimeSpan.FromHours(1);
 
     private readonly ResourceQuota _quota;
     private readonly Moment _now;
@@ -22,7 +22,7 @@ internal sealed class QuotaPlan
     private readonly Dictionary<string, Quantity> _used;
 
     /// <summary>Kinds whose caches say that less is used, and may be behind.</summary>
-    private readonly Queue<KindDescription> _doubted = [];
+    private readonly Queue<KindDescription> _unconfirmed = [];
 
     private bool _isDue;
     private TimeSpan? _again;
@@ -44,31 +44,31 @@ internal sealed class QuotaPlan
     /// <summary>
     /// The count and the status disagree, as they briefly do after each new object until both caches have it.
     /// </summary>
-    public bool IsInDoubt => _doubted.Count > 0 || (!_isDue && !AreEqual(_used, _quota.Status.Used));
+    public bool HasMismatch => _unconfirmed.Count > 0 || (!_isDue && !AreEqual(_used, _quota.Status.Used));
 
     public static bool AreEqual(Dictionary<string, Quantity> one, Dictionary<string, Quantity>? other) =>
         one.Count == (other?.Count ?? 0)
         && one.All(amount => other!.TryGetValue(amount.Key, out Quantity found) && found == amount.Value);
 
-    /// <param name="patience">How long a doubt may still last before the server has to settle it.</param>
-    public Plan Decide(TimeSpan patience)
+    /// <param name="timeLeft">How long a doubt may still last before the server has to settle it.</param>
+    public Plan Decide(TimeSpan timeLeft)
     {
-        if (IsInDoubt && patience > TimeSpan.Zero)
+        if (HasMismatch && timeLeft > TimeSpan.Zero)
         {
-            return new Plan { Writes = _isDue ? WriteStatus() : [], Again = patience };
+            return new Plan { Writes = _isDue ? WriteStatus() : [], RequeueAfter = timeLeft };
         }
 
-        if (!_doubted.TryDequeue(out KindDescription? kind))
+        if (!_unconfirmed.TryDequeue(out KindDescription? kind))
         {
-            return new Plan { Writes = WriteStatus(), Again = _again };
+            return new Plan { Writes = WriteStatus(), RequeueAfter = _again };
         }
 
         return new Plan
         {
-            Question = new ServerQuestion.ObjectsOf(kind, _quota.Metadata.Namespace, objects =>
+            Query = new ServerQuery.ObjectsOf(kind, _quota.Metadata.Namespace, objects =>
             {
                 Count(new CountedKind(kind, IsCurrent: true, objects));
-                return Decide(patience);
+                return Decide(timeLeft);
             }),
         };
     }
@@ -93,9 +93,9 @@ internal sealed class QuotaPlan
                 _used[resource] = sum;
                 _isDue |= !isKnown || sum < before;
             }
-            else if (sum < before && !_doubted.Contains(kind.Kind))
+            else if (sum < before && !_unconfirmed.Contains(kind.Kind))
             {
-                _doubted.Enqueue(kind.Kind);
+                _unconfirmed.Enqueue(kind.Kind);
             }
         }
     }
@@ -121,7 +121,7 @@ internal sealed class QuotaPlan
         TimeSpan left = (2 * grace) - _now.Since(end - grace);
         if (left > TimeSpan.Zero && !(_again < left))
         {
-            _again = left < LongestPause ? left : LongestPause;
+            _again = left < DelayMax ? left : DelayMax;
         }
 
         return left <= TimeSpan.Zero;

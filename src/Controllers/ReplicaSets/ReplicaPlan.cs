@@ -25,7 +25,7 @@ internal static class ReplicaPlan
             ? new Plan
             {
                 Writes = [.. claims.Writes, .. WriteStatus(owner, ReplicaCounts.Of(owner, claims.Kept, now))],
-                Again = NextAvailability(owner, claims.Kept, now),
+                RequeueAfter = NextAvailability(owner, claims.Kept, now),
             }
             // The changes come back as events, and the status is written when they have.
             : new Plan

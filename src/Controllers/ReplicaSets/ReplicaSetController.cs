@@ -25,11 +25,11 @@ internal sealed class ReplicaSetController : IController
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
         _sets.Find(key.Namespace, key.Name) is { } set
-            ? ReplicaPlan.Of(ReplicaOwner.Of(set), _pods.WithOrphans(set), PodsBeside(set), now)
+            ? ReplicaPlan.Of(ReplicaOwner.Of(set), _pods.WithOrphans(set), RelatedPods(set), now)
             : Plan.Nothing;
 
     /// <summary>All pods of the Deployment that the ReplicaSet belongs to.</summary>
-    private IEnumerable<Pod> PodsBeside(ReplicaSet set) =>
+    private IEnumerable<Pod> RelatedPods(ReplicaSet set) =>
         Owners.ControllerOf(set) is { } deployment
             ? _siblings.ByIndex(ControllerIndex.Name, deployment.Uid).SelectMany(_pods.Of)
             : _pods.Of(set);

@@ -21,7 +21,7 @@ internal sealed class RootCertificatePublisher : IController
         + "internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of "
         + "Kubernetes clusters.";
 
-    private readonly ILister<Namespace> _spaces;
+    private readonly ILister<Namespace> _namespaces;
     private readonly ILister<ConfigMap> _maps;
     private readonly string _certificates;
 
@@ -30,12 +30,12 @@ internal sealed class RootCertificatePublisher : IController
     public RootCertificatePublisher(Watches watches, string certificates)
     {
         _certificates = certificates;
-        _spaces = watches.Follow<Namespace>();
+        _namespaces = watches.Follow<Namespace>();
         _maps = watches.FollowNamed<ConfigMap>(Name, static map => [new ObjectKey("", map.Metadata.Namespace)]);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
-        _spaces.Find("", key.Name) is { } space
+        _namespaces.Find("", key.Name) is { } space
             ? Of(space, _maps.Find(key.Name, Name), _certificates)
             : Plan.Nothing;
 

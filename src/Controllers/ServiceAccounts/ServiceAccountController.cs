@@ -14,18 +14,18 @@ internal sealed class ServiceAccountController : IController
 {
     private const string Default = "default";
 
-    private readonly ILister<Namespace> _spaces;
+    private readonly ILister<Namespace> _namespaces;
     private readonly ILister<ServiceAccount> _accounts;
 
     public ServiceAccountController(Watches watches)
     {
-        _spaces = watches.Follow<Namespace>();
+        _namespaces = watches.Follow<Namespace>();
         _accounts = watches.FollowNamed<ServiceAccount>(
             Default, static account => [new ObjectKey("", account.Metadata.Namespace)]);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
-        _spaces.Find("", key.Name) is { } space ? Of(space, _accounts.Find(key.Name, Default)) : Plan.Nothing;
+        _namespaces.Find("", key.Name) is { } space ? Of(space, _accounts.Find(key.Name, Default)) : Plan.Nothing;
 
     public static Plan Of(Namespace space, ServiceAccount? account) =>
         account is not null || space.Status.Phase != "Active" ? Plan.Nothing : new Plan

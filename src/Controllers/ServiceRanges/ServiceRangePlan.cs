@@ -41,7 +41,7 @@ internal static class ServiceRangePlan
 
         TimeSpan left = Grace - now.Since(deleted);
         return !isProtected ? Plan.Nothing
-            : left > TimeSpan.Zero ? new Plan { Again = left }
+            : left > TimeSpan.Zero ? new Plan { RequeueAfter = left }
             : SetFinalizers(range, range.Metadata.Finalizers!.FindAll(static one => one != Finalizer));
     }
 
@@ -54,12 +54,12 @@ internal static class ServiceRangePlan
         return addresses.Any(one =>
             one.Metadata.Labels?.GetValueOrDefault("ipaddress.kubernetes.io/managed-by") == "ipallocator.k8s.io"
             && NetAddress.TryParse(one.Metadata.Name, out NetAddress? address)
-            && Array.Exists(own, network => Gives(network, address))
-            && !Array.Exists(staying, network => Gives(network, address)));
+            && Array.Exists(own, network => CanAllocate(network, address))
+            && !Array.Exists(staying, network => CanAllocate(network, address)));
     }
 
     /// <summary>The network address is never allocated, nor is the IPv4 broadcast address.</summary>
-    private static bool Gives(IPNetwork network, NetAddress address) =>
+    private static bool CanAllocate(IPNetwork network, NetAddress address) =>
         network.Contains(address) && !address.Equals(network.BaseAddress)
         && (address.GetAddressBytes() is not { Length: 4 } bytes
             || (BinaryPrimitives.ReadUInt32BigEndian(bytes) | ~(uint.MaxValue >> network.PrefixLength))

@@ -17,18 +17,18 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
     private IEnumerable<PersistentVolumeClaim> Templates =>
         (set.Spec.VolumeClaimTemplates ?? []).DistinctBy(static template => template.Metadata.Name);
 
-    private bool GoWithSet => set.Spec.PersistentVolumeClaimRetentionPolicy?.WhenDeleted == "Delete";
+    private bool DeletesWithSet => set.Spec.PersistentVolumeClaimRetentionPolicy?.WhenDeleted == "Delete";
 
-    private bool GoWithPod => set.Spec.PersistentVolumeClaimRetentionPolicy?.WhenScaled == "Delete";
+    private bool DeletesWithPod => set.Spec.PersistentVolumeClaimRetentionPolicy?.WhenScaled == "Delete";
 
     public static string NameOf(PersistentVolumeClaim template, Pod pod) =>
         $"{template.Metadata.Name}-{pod.Metadata.Name}";
 
     /// <summary>A claim belongs to an earlier pod of this name, and will be collected.</summary>
-    public bool AreStale(Pod pod) => GoWithPod && Existing(pod).Any(claim => IsOfEarlier(claim, pod));
+    public bool AreStale(Pod pod) => DeletesWithPod && Existing(pod).Any(claim => HasStaleOwner(claim, pod));
 
     /// <summary>The name of a claim that is being deleted; null if none is.</summary>
-    public string? Ending(Pod pod) =>
+    public string? FindTerminating(Pod pod) =>
         Existing(pod).FirstOrDefault(static claim => claim.Metadata.DeletionTimestamp is not null)?.Metadata.Name;
 
     public IEnumerable<Write> CreateMissing(Pod pod) =>
@@ -37,7 +37,7 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
     /// <summary>Gives the claims the owner that the policy asks for, unless another controller has them.</summary>
     public IEnumerable<Write> Retain(Pod pod)
     {
-        bool IsCurrent(PersistentVolumeClaim claim) => !IsOfEarlier(claim, set) && !IsOfEarlier(claim, pod);
+        bool IsCurrent(PersistentVolumeClaim claim) => !HasStaleOwner(claim, set) && !HasStaleOwner(claim, pod);
         foreach (PersistentVolumeClaim claim in Existing(pod).Where(IsCurrent))
         {
             List<OwnerReference> before = claim.Metadata.OwnerReferences ?? [];
@@ -58,7 +58,7 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
 
     /// <summary>A warning for each claim that the policy cannot apply to.</summary>
     public IEnumerable<Report> Conflicts(Pod pod) => Existing(pod)
-        .Where(claim => (GoWithSet || GoWithPod)
+        .Where(claim => (DeletesWithSet || DeletesWithPod)
             && Owners.ControllerOf(claim) is { } other && !Refers(other, set) && !Refers(other, pod))
         .Select(claim => Report.Warning(
             set,
@@ -70,15 +70,15 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
         reference.Kind == owner.Kind.Name && reference.ApiVersion == owner.Kind.ApiVersion
         && reference.Name == owner.Metadata.Name;
 
-    private static bool IsOfEarlier(PersistentVolumeClaim claim, KubernetesObject owner) =>
+    private static bool HasStaleOwner(PersistentVolumeClaim claim, KubernetesObject owner) =>
         claim.Metadata.OwnerReferences?.Exists(one => Refers(one, owner) && one.Uid != owner.Metadata.Uid) == true;
 
     private IEnumerable<PersistentVolumeClaim> Existing(Pod pod) =>
         Templates.Select(template => find(NameOf(template, pod))).OfType<PersistentVolumeClaim>();
 
     private List<OwnerReference> OwnersFor(Pod pod) =>
-        GoWithPod && !Ordinals.Of(set).Has(Ordinals.In(set, pod)) ? [Owners.ReferenceTo(pod)]
-        : GoWithSet ? [Owners.ReferenceTo(set)]
+        DeletesWithPod && !Ordinals.Of(set).Has(Ordinals.In(set, pod)) ? [Owners.ReferenceTo(pod)]
+        : DeletesWithSet ? [Owners.ReferenceTo(set)]
         : [];
 
     private Write.Create Create(PersistentVolumeClaim template, Pod pod)
@@ -91,7 +91,7 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
             (claim.Metadata.Labels ??= [])[key] = value;
         }
 
-        if (GoWithSet && Owners.ControllerOf(claim) is null)
+        if (DeletesWithSet && Owners.ControllerOf(claim) is null)
         {
             (claim.Metadata.OwnerReferences ??= []).AddRange(OwnersFor(pod));
         }

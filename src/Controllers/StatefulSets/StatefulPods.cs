@@ -26,9 +26,9 @@ internal static class StatefulPods
         return pod;
     }
 
-    public static Write Create(StatefulSet set, Pod pod) => Told(new Write.Create(pod), set, pod, "Create");
+    public static Write Create(StatefulSet set, Pod pod) => WithEvents(new Write.Create(pod), set, pod, "Create");
 
-    public static Write Delete(StatefulSet set, Pod pod) => Told(new Write.Delete(pod), set, pod, "Delete");
+    public static Write Delete(StatefulSet set, Pod pod) => WithEvents(new Write.Delete(pod), set, pod, "Delete");
 
     /// <summary>
     /// For a pod that was adopted or relabelled. The server refuses other volumes, and the event says so.
@@ -50,11 +50,11 @@ internal static class StatefulPods
             Mount(set, copy);
         }
 
-        return [Told(new Write.Update(copy), set, pod, "Update")];
+        return [WithEvents(new Write.Update(copy), set, pod, "Update")];
     }
 
     /// <summary>The write, with the events that say what was done to the pod: "Create", "Update" or "Delete".</summary>
-    public static Write Told(Write write, StatefulSet set, Pod pod, string verb)
+    public static Write WithEvents(Write write, StatefulSet set, Pod pod, string verb)
     {
         string what = $"{char.ToLowerInvariant(verb[0])}{verb[1..]} Pod {pod.Metadata.Name} "
             + $"in StatefulSet {set.Metadata.Name}";

@@ -31,12 +31,12 @@ internal static class StatefulSetPlan
         ControllerRevision current =
             history.Older.FirstOrDefault(old => old.Metadata.Name == set.Status.CurrentRevision) ?? history.Latest;
         StatefulSetStatus status = StatusOf(set, history, current.Metadata.Name, own.Kept, now);
-        IEnumerable<Write> telling = status.DeepEquals(set.Status)
+        IEnumerable<Write> statusWrites = status.DeepEquals(set.Status)
             ? []
             : [new Write.UpdateStatus(new StatefulSet { Metadata = set.Metadata, Spec = set.Spec, Status = status })];
         if (set.Metadata.DeletionTimestamp is not null)
         {
-            return new Plan { Writes = [.. telling] };
+            return new Plan { Writes = [.. statusWrites] };
         }
 
         // Pods below the partition keep their revision; without a partition, so do those not yet updated.
@@ -55,10 +55,10 @@ internal static class StatefulSetPlan
         {
             Writes =
             [
-                .. history.Writes, .. telling, .. own.Writes.Count > 0 ? own.Writes : work.Writes,
+                .. history.Writes, .. statusWrites, .. own.Writes.Count > 0 ? own.Writes : work.Writes,
                 .. Prune(set, history, status.CurrentRevision, own.Kept),
             ],
-            Again = own.Kept.Select(pod => PodStates.UntilAvailable(pod, set.Spec.MinReadySeconds, now))
+            RequeueAfter = own.Kept.Select(pod => PodStates.UntilAvailable(pod, set.Spec.MinReadySeconds, now))
                 .Where(static left => left > TimeSpan.Zero).Min(),
         };
     }

@@ -44,7 +44,7 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
         {
             if (pods.TryGetValue(ordinal, out Pod? pod))
             {
-                Tend(pod);
+                SyncPod(pod);
             }
             else
             {
@@ -68,9 +68,9 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
         }
 
         Write creation = StatefulPods.Create(set, pod);
-        if (claims.Ending(pod) is { } ending)
+        if (claims.FindTerminating(pod) is { } terminating)
         {
-            _reports.Add(creation.Refused!.With($"pvc {ending} is being deleted"));
+            _reports.Add(creation.Refused!.With($"pvc {terminating} is being deleted"));
             return;
         }
 
@@ -79,7 +79,7 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
         _creations.Add(creation);
     }
 
-    private void Tend(Pod pod)
+    private void SyncPod(Pod pod)
     {
         if (PodStates.HasEnded(pod))
         {
@@ -91,7 +91,7 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
         }
         else if (!_isOrdered || IsAvailable(pod))
         {
-            _writes.AddRange(claims.Retain(pod).Select(write => StatefulPods.Told(write, set, pod, "Update")));
+            _writes.AddRange(claims.Retain(pod).Select(write => StatefulPods.WithEvents(write, set, pod, "Update")));
             _writes.AddRange(StatefulPods.Repair(set, pod));
         }
     }

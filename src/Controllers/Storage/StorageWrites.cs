@@ -10,9 +10,9 @@ internal static class StorageWrites
     /// <summary>
     /// How often to repeat an event: events expire after an hour, and a waiting object should always show why.
     /// </summary>
-    public static readonly TimeSpan Reminder = TimeSpan.FromMinutes(20);
+    public static readonly TimeSpan EventInterval = TimeSpan.FromMinutes(20);
 
-    public static bool WantsMore(PersistentVolumeClaim claim) => claim.Status.Phase == "Bound"
+    public static bool NeedsExpansion(PersistentVolumeClaim claim) => claim.Status.Phase == "Bound"
         && VolumeMatching.RequestOf(claim) > (claim.Status.Capacity?.GetValueOrDefault("storage") ?? default);
 
     public static Write.Update Change<T>(T value, Action<T> change)

@@ -47,7 +47,7 @@ internal static class TaintEvictionPlan
                 .. cancelled.Select(static one =>
                     Report.Normal(one.Pod, Reason, $"Cancelling deletion of Pod {ObjectKey.Of(one.Pod)}")),
             ],
-            Again = running.Where(one => one.End > now.Elapsed).Min(one => (TimeSpan?)(one.End - now.Elapsed)),
+            RequeueAfter = running.Where(one => one.End > now.Elapsed).Min(one => (TimeSpan?)(one.End - now.Elapsed)),
         };
         return (plan, running);
     }

@@ -12,10 +12,10 @@ namespace Keelson.Controllers.Tokens;
 internal sealed class BootstrapTokenCleaner(Watches watches) : IController
 {
     /// <summary>Tokens expire by the wall clock, and timers do not notice when it is set.</summary>
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(5);
 
     private readonly ILister<Secret> _tokens = watches.FollowSelected<Secret>(
-        BootstrapToken.Space, $"type={BootstrapToken.Type}", static secret => [ObjectKey.Of(secret)]);
+        BootstrapToken.SystemNamespace, $"type={BootstrapToken.Type}", static secret => [ObjectKey.Of(secret)]);
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
         _tokens.Find(key.Namespace, key.Name) is { Metadata.DeletionTimestamp: null } secret
@@ -23,10 +23,11 @@ internal sealed class BootstrapTokenCleaner(Watches watches) : IController
             : Plan.Nothing;
 
     /// <summary>The expiration may have been extended meanwhile, so any change must prevent the deletion.</summary>
-    public static Plan Of(Secret secret, DateTimeOffset now) => new BootstrapToken(secret).End is var end && end <= now
-        ? new Plan { Writes = [new Write.Delete(secret) { IsOfThisVersion = true }] }
-        : new Plan { Again = PauseUntil(end, now) };
+    public static Plan Of(Secret secret, DateTimeOffset now) =>
+        new BootstrapToken(secret).Expiration is var end && end <= now
+            ? new Plan { Writes = [new Write.Delete(secret) { IsOfThisVersion = true }] }
+            : new Plan { RequeueAfter = DelayUntil(end, now) };
 
-    public static TimeSpan? PauseUntil(DateTimeOffset? end, DateTimeOffset now) =>
-        end - now > LongestPause ? LongestPause : end - now;
+    public static TimeSpan? DelayUntil(DateTimeOffset? end, DateTimeOffset now) =>
+        end - now > DelayMax ? DelayMax : end - now;
 }

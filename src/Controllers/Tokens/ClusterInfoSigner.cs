@@ -26,7 +26,7 @@ internal sealed class ClusterInfoSigner : IController
     {
         _maps = watches.FollowSelected<ConfigMap>(Info.Namespace, $"metadata.name={Info.Name}", static _ => [Info]);
         _tokens = watches.FollowSelected<Secret>(
-            BootstrapToken.Space, $"type={BootstrapToken.Type}", static _ => [Info]);
+            BootstrapToken.SystemNamespace, $"type={BootstrapToken.Type}", static _ => [Info]);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
@@ -40,7 +40,7 @@ internal sealed class ClusterInfoSigner : IController
         }
 
         BootstrapToken[] tokens =
-            [.. secrets.Select(static one => new BootstrapToken(one)).Where(token => token.IsGoodFor("signing", now))];
+            [.. secrets.Select(static one => new BootstrapToken(one)).Where(token => token.IsValidFor("signing", now))];
         ConfigMap signed = map.Clone();
         signed.Data = map.Data.Where(static one => !one.Key.StartsWith(SignaturePrefix, StringComparison.Ordinal))
             .Concat(tokens.Select(token => KeyValuePair.Create(SignaturePrefix + token.Id, Sign(content, token))))
@@ -48,7 +48,7 @@ internal sealed class ClusterInfoSigner : IController
         return new Plan
         {
             Writes = signed.DeepEquals(map) ? [] : [new Write.Update(signed)],
-            Again = tokens.Min(token => BootstrapTokenCleaner.PauseUntil(token.End, now)),
+            RequeueAfter = tokens.Min(token => BootstrapTokenCleaner.DelayUntil(token.Expiration, now)),
         };
     }
 

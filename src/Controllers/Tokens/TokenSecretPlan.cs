@@ -85,7 +85,7 @@ internal sealed class TokenSecretPlan(RSA key, string rootCertificates)
         string content = Encode(new JsonObject { ["alg"] = "RS256", ["kid"] = keyId }) + "." + Encode(new JsonObject
         {
             ["iss"] = TokenSecrets.Issuer,
-            [TokenSecrets.SpaceClaim] = account.Metadata.Namespace,
+            [TokenSecrets.NamespaceClaim] = account.Metadata.Namespace,
             [TokenSecrets.SecretClaim] = secret.Metadata.Name,
             [TokenSecrets.AccountClaim] = account.Metadata.Name,
             [TokenSecrets.UidClaim] = account.Metadata.Uid,

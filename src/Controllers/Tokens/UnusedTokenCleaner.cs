@@ -13,7 +13,7 @@ namespace Keelson.Controllers.Tokens;
 /// </summary>
 internal sealed class UnusedTokenCleaner : IController
 {
-    private static readonly Plan Tomorrow = new() { Again = TimeSpan.FromDays(1) };
+    private static readonly Plan Tomorrow = new() { RequeueAfter = TimeSpan.FromDays(1) };
 
     private readonly TokenSecretCaches _caches;
     private readonly ILister<ConfigMap> _tracking;
@@ -28,13 +28,13 @@ internal sealed class UnusedTokenCleaner : IController
         _caches = new TokenSecretCaches(watches);
         _pods = watches.Read<Pod>().Lister;
         _tracking = watches.FollowSelected<ConfigMap>(
-            TokenSecrets.TrackingSpace, $"metadata.name={TokenSecrets.TrackingName}", _ => _caches.Keys);
+            TokenSecrets.TrackingNamespace, $"metadata.name={TokenSecrets.TrackingName}", _ => _caches.Keys);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
         _caches.Find(key) is (var name, { Metadata.DeletionTimestamp: null } secret, var account)
         && TokenSecretPlan.BelongsTo(secret, account) && account.Secrets?.Exists(one => one.Name == name) == true
-        && _tracking.Find(TokenSecrets.TrackingSpace, TokenSecrets.TrackingName) is { } tracking
+        && _tracking.Find(TokenSecrets.TrackingNamespace, TokenSecrets.TrackingName) is { } tracking
             ? Of(secret, _pods.List(key.Namespace), tracking, _period, now)
             : Plan.Nothing;
 

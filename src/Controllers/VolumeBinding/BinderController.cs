@@ -30,8 +30,9 @@ internal sealed class BinderController : IController
         _podsOf = PodsByClaim.Read(watches);
         watches.Follow<PersistentVolumeClaim>(claim =>
             _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()).Select(ObjectKey.Of).Append(ObjectKey.Of(claim)));
-        watches.Follow<PersistentVolume>(volume => ClaimsAround(volume).Append(ObjectKey.Of(volume)));
-        watches.Follow<StorageClass>(one => Seekers(one.Metadata.Name).Concat(Seekers("")).Select(ObjectKey.Of));
+        watches.Follow<PersistentVolume>(volume => RelatedClaims(volume).Append(ObjectKey.Of(volume)));
+        watches.Follow<StorageClass>(
+            one => UnboundClaimsOf(one.Metadata.Name).Concat(UnboundClaimsOf("")).Select(ObjectKey.Of));
         // Only for the event that names the pods which a claim waits for.
         watches.Follow<Pod>(static pod =>
             pod is { Spec.NodeName: "", Status.Conditions.Count: > 0 } ? PodsByClaim.ClaimsOf(pod) : []);
@@ -48,7 +49,7 @@ internal sealed class BinderController : IController
         }
 
         return _claims.Find(key.Namespace, key.Name) is { } claim
-            ? ClaimPlan.Of(claim, new ClaimSurroundings(VolumesAround(claim), _classes.List(), _podsOf(claim)), now)
+            ? ClaimPlan.Of(claim, new ClaimContext(RelatedVolumes(claim), _classes.List(), _podsOf(claim)), now)
             : Plan.Nothing;
     }
 
@@ -65,10 +66,10 @@ internal sealed class BinderController : IController
             : OfClass(VolumeMatching.ClassOf(volume)),
     ];
 
-    private IReadOnlyList<PersistentVolumeClaim> Seekers(string storageClass) =>
+    private IReadOnlyList<PersistentVolumeClaim> UnboundClaimsOf(string storageClass) =>
         _claims.ByIndex(Index, OfClass(storageClass));
 
-    private IReadOnlyList<PersistentVolume> VolumesAround(PersistentVolumeClaim claim) =>
+    private IReadOnlyList<PersistentVolume> RelatedVolumes(PersistentVolumeClaim claim) =>
         claim.Spec.VolumeName.Length > 0
             ? _volumes.Find("", claim.Spec.VolumeName) is { } named ? [named] : []
             :
@@ -78,12 +79,13 @@ internal sealed class BinderController : IController
                 .. _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()),
             ];
 
-    private IEnumerable<ObjectKey> ClaimsAround(PersistentVolume volume)
+    private IEnumerable<ObjectKey> RelatedClaims(PersistentVolume volume)
     {
         IEnumerable<ObjectKey> naming = _claims.ByIndex(Index, volume.Metadata.Name).Select(ObjectKey.Of);
         string storageClass = VolumeMatching.ClassOf(volume);
         return volume.Spec.ClaimRef is { } named ? naming.Append(new ObjectKey(named.Namespace, named.Name))
             : _classes.Find("", storageClass)?.VolumeBindingMode == "WaitForFirstConsumer" ? naming
-            : naming.Concat(Seekers(storageClass).Where(one => VolumeMatching.Suits(volume, one)).Select(ObjectKey.Of));
+            : naming.Concat(
+                UnboundClaimsOf(storageClass).Where(one => VolumeMatching.Suits(volume, one)).Select(ObjectKey.Of));
     }
 }

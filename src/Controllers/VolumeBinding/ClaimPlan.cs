@@ -20,12 +20,12 @@ internal static class ClaimPlan
     /// </summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
 
-    public static Plan Of(PersistentVolumeClaim claim, ClaimSurroundings around, Moment now)
+    public static Plan Of(PersistentVolumeClaim claim, ClaimContext context, Moment now)
     {
-        PersistentVolume? named = around.Volumes.FirstOrDefault(one => one.Metadata.Name == claim.Spec.VolumeName);
+        PersistentVolume? named = context.Volumes.FirstOrDefault(one => one.Metadata.Name == claim.Spec.VolumeName);
         return claim.Annotation(VolumeMatching.CompletedAnnotation) is not null ? Keep(claim, named)
             : claim.Spec.VolumeName.Length > 0 ? BindNamed(claim, named)
-            : Search(claim, around, now);
+            : Search(claim, context, now);
     }
 
     private static Plan Keep(PersistentVolumeClaim claim, PersistentVolume? volume)
@@ -33,19 +33,19 @@ internal static class ClaimPlan
         const string Data = "Data on the volume is lost!";
         if (claim.Spec.VolumeName.Length == 0)
         {
-            return Lose(claim, "ClaimLost", $"Bound claim has lost reference to PersistentVolume. {Data}");
+            return SetLost(claim, "ClaimLost", $"Bound claim has lost reference to PersistentVolume. {Data}");
         }
 
         if (volume is null)
         {
             var absent = new Write.ConfirmAbsence(new PersistentVolume { Metadata = { Name = claim.Spec.VolumeName } });
-            Plan lost = Lose(claim, "ClaimLost", $"Bound claim has lost its PersistentVolume. {Data}");
+            Plan lost = SetLost(claim, "ClaimLost", $"Bound claim has lost its PersistentVolume. {Data}");
             return lost.Writes.Count == 0 ? lost : new Plan { Writes = [absent, .. lost.Writes] };
         }
 
         return volume.Spec.ClaimRef is not { } named || named.Uid == claim.Metadata.Uid
             ? Bind(claim, volume)
-            : Lose(claim, "ClaimMisbound", "Two claims are bound to the same volume, this one is bound incorrectly");
+            : SetLost(claim, "ClaimMisbound", "Two claims are bound to the same volume, this one is bound incorrectly");
     }
 
     private static Plan BindNamed(PersistentVolumeClaim claim, PersistentVolume? volume)
@@ -73,32 +73,35 @@ internal static class ClaimPlan
         : (claim.Spec.AccessModes ?? []).Except(volume.Spec.AccessModes ?? []).Any() ? "incompatible accessMode"
         : null;
 
-    private static Plan Search(PersistentVolumeClaim claim, ClaimSurroundings around, Moment now)
+    private static Plan Search(PersistentVolumeClaim claim, ClaimContext context, Moment now)
     {
         string? name = VolumeMatching.ClassOf(claim);
-        StorageClass? found = around.Classes.FirstOrDefault(one => one.Metadata.Name == name);
+        StorageClass? found = context.Classes.FirstOrDefault(one => one.Metadata.Name == name);
         bool awaitsPod = found?.VolumeBindingMode == "WaitForFirstConsumer";
         // For such a claim it is the scheduler that chooses among free volumes.
-        if (Choose(claim, around.Volumes.Where(one => !awaitsPod || one.Spec.ClaimRef is not null)) is { } volume)
+        if (Choose(claim, context.Volumes.Where(one => !awaitsPod || one.Spec.ClaimRef is not null)) is { } volume)
         {
             return Bind(claim, volume);
         }
 
         // A volume that came with the claim gets its phase in a moment, and wakes the claim then.
-        if (!awaitsPod && around.Volumes.Any(one => one is { Status.Phase: "Pending", Spec.ClaimRef: null }
+        if (!awaitsPod && context.Volumes.Any(one => one is { Status.Phase: "Pending", Spec.ClaimRef: null }
             && VolumeMatching.ClassOf(one) == (name ?? "")))
         {
-            return new Plan { Again = Grace };
+            return new Plan { RequeueAfter = Grace };
         }
 
-        if (name is null && VolumeMatching.DefaultOf(around.Classes) is { Metadata.Name: var usual })
+        if (name is null && VolumeMatching.DefaultOf(context.Classes) is { Metadata.Name: var defaultClass })
         {
-            return new Plan { Writes = [StorageWrites.Change(claim, copy => copy.Spec.StorageClassName = usual)] };
+            return new Plan
+            {
+                Writes = [StorageWrites.Change(claim, copy => copy.Spec.StorageClassName = defaultClass)],
+            };
         }
 
         const string NoClass = "no persistent volumes available for this claim and no storage class is set";
         return awaitsPod && claim.Annotation(VolumeMatching.SelectedNodeAnnotation) is null
-                ? AwaitPod(claim, around.Pods, now)
+                ? AwaitPod(claim, context.Pods, now)
             : name is not { Length: > 0 } ? Wait(claim, Report.Normal(claim, "FailedBinding", NoClass))
             : found is null ? FailProvisioning(claim, $"storageclass.storage.k8s.io \"{name}\" not found")
             : HandOver(claim, found.Provisioner);
@@ -124,7 +127,7 @@ internal static class ClaimPlan
         TimeSpan left = Grace - now.Since(claim.Metadata.CreationTimestamp ?? now.Date);
         if (left > TimeSpan.Zero && !Array.Exists(waiting, static pod => pod.Status.Conditions is { Count: > 0 }))
         {
-            return new Plan { Again = left };
+            return new Plan { RequeueAfter = left };
         }
 
         string names = string.Join(',', waiting.Select(static pod => pod.Metadata.Name).Order(StringComparer.Ordinal));
@@ -230,9 +233,9 @@ internal static class ClaimPlan
         Wait(claim, Report.Warning(claim, "ProvisioningFailed", why));
 
     private static Plan Wait(PersistentVolumeClaim claim, Report why) =>
-        new() { Writes = SetUnbound(claim, "Pending"), Reports = [why], Again = StorageWrites.Reminder };
+        new() { Writes = SetUnbound(claim, "Pending"), Reports = [why], RequeueAfter = StorageWrites.EventInterval };
 
-    private static Plan Lose(PersistentVolumeClaim claim, string reason, string message) => new()
+    private static Plan SetLost(PersistentVolumeClaim claim, string reason, string message) => new()
     {
         Writes =
             [.. SetUnbound(claim, "Lost").Select(one => one with { Done = Report.Warning(claim, reason, message) })],

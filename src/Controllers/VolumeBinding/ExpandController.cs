@@ -13,14 +13,14 @@ namespace Keelson.Controllers.VolumeBinding;
 internal sealed class ExpandController(Watches watches) : IController
 {
     private readonly ILister<PersistentVolumeClaim> _claims = watches.Follow<PersistentVolumeClaim>(
-        static claim => StorageWrites.WantsMore(claim) ? [ObjectKey.Of(claim)] : []);
+        static claim => StorageWrites.NeedsExpansion(claim) ? [ObjectKey.Of(claim)] : []);
 
     public string EventSource => "volume_expand";
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
         _claims.Find(key.Namespace, key.Name) is { } claim ? Of(claim) : Plan.Nothing;
 
-    public static Plan Of(PersistentVolumeClaim claim) => !StorageWrites.WantsMore(claim) ? Plan.Nothing : new Plan
+    public static Plan Of(PersistentVolumeClaim claim) => !StorageWrites.NeedsExpansion(claim) ? Plan.Nothing : new Plan
     {
         Reports = [Report.Normal(claim, "ExternalExpanding", "waiting for an external controller to expand this PVC")],
     };

@@ -17,7 +17,7 @@ internal static class ProtectionPlan
     public const string AttributesFinalizer = "kubernetes.io/vac-protection";
 
     /// <summary>The object lacks the finalizer, or waits for its removal.</summary>
-    public static bool Concerns(KubernetesObject value, string finalizer) =>
+    public static bool AppliesTo(KubernetesObject value, string finalizer) =>
         value.HasFinalizer(finalizer) == value.Metadata.DeletionTimestamp is not null;
 
     public static Plan Of(PersistentVolume volume) =>
@@ -68,7 +68,7 @@ internal static class ProtectionPlan
                 && VolumeMatching.FaultOfEphemeral(pod, claim) is null));
 
     private static Write[] WritesFor(KubernetesObject value, string finalizer, Func<bool> isUsed) =>
-        !Concerns(value, finalizer) ? []
+        !AppliesTo(value, finalizer) ? []
         : value.Metadata.DeletionTimestamp is null
             ? [StorageWrites.Change(value, copy => (copy.Metadata.Finalizers ??= []).Add(finalizer))]
         : isUsed() ? []

@@ -9,7 +9,7 @@ namespace Keelson.Controllers.VolumeProtection;
 internal sealed class VolumeProtectionController(Watches watches) : IController
 {
     private readonly ILister<PersistentVolume> _volumes = watches.Follow<PersistentVolume>(static volume =>
-        ProtectionPlan.Concerns(volume, ProtectionPlan.VolumeFinalizer) ? [ObjectKey.Of(volume)] : []);
+        ProtectionPlan.AppliesTo(volume, ProtectionPlan.VolumeFinalizer) ? [ObjectKey.Of(volume)] : []);
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
         _volumes.Find("", key.Name) is { } volume ? ProtectionPlan.Of(volume) : Plan.Nothing;

@@ -46,13 +46,13 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
             {
                 RpcStatus status = CallStatus.Of(exception);
                 if (!RetryPolicy.MayRetry(options.Retry, status, !CallStatus.WasNeverSent(exception), tries)
-                    && !RetryPolicy.MayAskAnother(options.Retry, status, tries, _endpoints.Length))
+                    && !RetryPolicy.MayTryAnother(options.Retry, status, tries, _endpoints.Length))
                 {
                     return status;
                 }
             }
 
-            if (!await PauseAsync(tries, cancellationToken))
+            if (!await BackOffAsync(tries, cancellationToken))
             {
                 return RpcStatus.Canceled;
             }
@@ -63,10 +63,10 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
     /// For streams, which a learner refuses before its first response. Returns whether to retry, which then reaches the
     /// next server.
     /// </summary>
-    internal async ValueTask<bool> MovesOnAsync(
+    internal async ValueTask<bool> ShouldFailOverAsync(
         RetryRule rule, RpcStatus refusal, int tries, CancellationToken cancellationToken) =>
-        RetryPolicy.MayAskAnother(rule, refusal, tries, _endpoints.Length)
-        && await PauseAsync(tries, cancellationToken);
+        RetryPolicy.MayTryAnother(rule, refusal, tries, _endpoints.Length)
+        && await BackOffAsync(tries, cancellationToken);
 
     /// <summary>Signs a user in. Returns the options with the token that the server wants in every call.</summary>
     public async ValueTask<RpcResult<EtcdCallOptions>> SignInAsync(
@@ -100,7 +100,7 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
     public void Dispose() => Array.ForEach(_endpoints, static endpoint => endpoint.Dispose());
 
     /// <summary>Pauses between two attempts; false if the caller cancelled.</summary>
-    private async ValueTask<bool> PauseAsync(int tries, CancellationToken cancellationToken)
+    private async ValueTask<bool> BackOffAsync(int tries, CancellationToken cancellationToken)
     {
         try
         {
@@ -123,7 +123,7 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
         for (uint step = 0; step < _endpoints.Length; step++)
         {
             EtcdEndpoint endpoint = At(turn + (ulong)step);
-            if (!endpoint.IsPassedOver)
+            if (!endpoint.IsSkipped)
             {
                 return endpoint.Invoker;
             }

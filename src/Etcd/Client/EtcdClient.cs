@@ -50,7 +50,7 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
             await foreach (WatchReply reply in WatchOneAsync(command, cancellationToken))
             {
                 isRefused = reply.End is { } end
-                    && await _channel.MovesOnAsync(_read.Retry, end, tries, cancellationToken);
+                    && await _channel.ShouldFailOverAsync(_read.Retry, end, tries, cancellationToken);
                 if (!isRefused)
                 {
                     yield return reply;
@@ -65,7 +65,8 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
         for (int tries = 1; ; tries++)
         {
             RpcResult<LeaseReply> result = await KeepAliveOnceAsync(lease, cancellationToken);
-            if (result.IsOK || !await _channel.MovesOnAsync(_read.Retry, result.Status, tries, cancellationToken))
+            if (result.IsOK
+                || !await _channel.ShouldFailOverAsync(_read.Retry, result.Status, tries, cancellationToken))
             {
                 return result;
             }
@@ -85,7 +86,7 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
             Watch, null, (_read with { Timeout = null }).ToCallOptions(cancellationToken));
         await CallStatus.TrySendAsync(call.RequestStream, MessageMapping.ToMessage(command));
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task asking = AskForProgressAsync(call.RequestStream, command.ProgressInterval, ended.Token);
+        Task requesting = RequestProgressAsync(call.RequestStream, command.ProgressInterval, ended.Token);
         try
         {
             WatchReply reply;
@@ -102,7 +103,7 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
             await ended.CancelAsync();
             // Aborts a send that is blocked.
             call.Dispose();
-            await asking;
+            await requesting;
         }
     }
 
@@ -118,7 +119,7 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
             : fault;
     }
 
-    private async Task AskForProgressAsync(
+    private async Task RequestProgressAsync(
         IClientStreamWriter<WatchRequest> requests, TimeSpan? interval, CancellationToken ended)
     {
         if (interval is null)

@@ -34,7 +34,7 @@ internal sealed class EtcdEndpoint : IDisposable
 
     public CallInvoker Invoker { get; }
 
-    public bool IsPassedOver => _reachability.IsPassedOver;
+    public bool IsSkipped => _reachability.IsSkipped;
 
     public void Dispose()
     {

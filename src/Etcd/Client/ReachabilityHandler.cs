@@ -14,38 +14,38 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
     : DelegatingHandler(transport)
 {
     /// <summary>A server may need as long for its first answer while others are asked as well.</summary>
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan ProbePause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _disposed = new();
     private long _penaltyEndTimestamp;
-    private long _askedTimestamp;
+    private long _sentTimestamp;
     private int _givenUp;
 
-    public bool IsPassedOver =>
-        Volatile.Read(ref _penaltyEndTimestamp) > options.Time.GetTimestamp() || IsSilent;
+    public bool IsSkipped =>
+        Volatile.Read(ref _penaltyEndTimestamp) > options.Time.GetTimestamp() || IsUnresponsive;
 
     /// <summary>Whether the oldest call since the server's last response has waited too long.</summary>
-    private bool IsSilent => Volatile.Read(ref _askedTimestamp) is not 0 and var asked
-        && options.Time.GetElapsedTime(asked) > SilenceMax;
+    private bool IsUnresponsive => Volatile.Read(ref _sentTimestamp) is not 0 and var sent
+        && options.Time.GetElapsedTime(sent) > ResponseTimeout;
 
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        Interlocked.CompareExchange(ref _askedTimestamp, options.Time.GetTimestamp(), 0);
+        Interlocked.CompareExchange(ref _sentTimestamp, options.Time.GetTimestamp(), 0);
         try
         {
             HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
             Volatile.Write(ref _penaltyEndTimestamp, 0);
-            Volatile.Write(ref _askedTimestamp, 0);
+            Volatile.Write(ref _sentTimestamp, 0);
             return response;
         }
         catch (HttpRequestException exception) when (CallStatus.NeverConnected(exception))
         {
             long penalty = (long)(options.PenaltyTime.TotalSeconds * options.Time.TimestampFrequency);
             Volatile.Write(ref _penaltyEndTimestamp, options.Time.GetTimestamp() + penalty);
-            Volatile.Write(ref _askedTimestamp, 0);
+            Volatile.Write(ref _sentTimestamp, 0);
             throw;
         }
         catch
@@ -77,19 +77,19 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
         while (!isOver && !_disposed.IsCancellationRequested)
         {
             // Wait first: most calls are cancelled for other reasons, and other calls are answered meanwhile.
-            await Task.Delay(ProbePause, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(ProbeInterval, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             int known = Volatile.Read(ref _givenUp);
-            if (Volatile.Read(ref _askedTimestamp) == 0
-                || await IsAnsweredAsync(new Uri(address, "/grpc.health.v1.Health/Check")))
+            if (Volatile.Read(ref _sentTimestamp) == 0
+                || await RespondsAsync(new Uri(address, "/grpc.health.v1.Health/Check")))
             {
-                Volatile.Write(ref _askedTimestamp, 0);
+                Volatile.Write(ref _sentTimestamp, 0);
                 isOver = Interlocked.Add(ref _givenUp, -known) == 0;
             }
         }
     }
 
     /// <summary>Any response will do, even that the method does not exist.</summary>
-    private async Task<bool> IsAnsweredAsync(Uri method)
+    private async Task<bool> RespondsAsync(Uri method)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, method)
         {
@@ -99,11 +99,11 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
             Content = new ByteArrayContent(new byte[5]),
         };
         request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/grpc");
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
-        late.CancelAfter(SilenceMax);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
+        deadline.CancelAfter(ResponseTimeout);
         try
         {
-            using HttpResponseMessage response = await base.SendAsync(request, late.Token);
+            using HttpResponseMessage response = await base.SendAsync(request, deadline.Token);
             return true;
         }
         catch (Exception exception) when (

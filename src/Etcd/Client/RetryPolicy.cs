@@ -22,7 +22,7 @@ internal static class RetryPolicy
         };
 
     /// <summary>Whether another server would do what a learner refuses. The code differs between releases.</summary>
-    public static bool MayAskAnother(RetryRule rule, RpcStatus status, int tries, int endpoints) =>
+    public static bool MayTryAnother(RetryRule rule, RpcStatus status, int tries, int endpoints) =>
         endpoints > 1
         && tries < TriesMax
         && rule != RetryRule.Never

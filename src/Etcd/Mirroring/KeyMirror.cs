@@ -9,14 +9,14 @@ namespace Keelson.Etcd.Mirroring;
 public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, MirrorOptions options)
 {
     /// <summary>How long to wait for changes before checking the leases and whether to finish.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly MirroredLeases _leases = new(source, target, options);
-    private readonly OppositeMirror _opposite = new(source, target, options.Keys);
+    private readonly ReverseMirror _reverse = new(source, target, options.Keys);
     private MirrorTarget _target = new(target, default);
     private Revision _reached;
     private bool _isUpToDate;
-    private bool _isOther;
+    private bool _isDistinct;
 
     /// <summary>
     /// Returns when the target has what the source had: at the beginning or, with <see cref="MirrorOptions.Follows"/>,
@@ -25,7 +25,7 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
     /// <exception cref="MirrorException">A server refused or was not reached.</exception>
     public async Task<MirrorProgress> RunAsync(Task finish, CancellationToken cancellationToken)
     {
-        bool isCopied = await BeginAsync(cancellationToken);
+        bool isCopied = await ResumeAsync(cancellationToken);
         IReadOnlyList<ReadOnlyMemory<byte>> lost = await _leases.GrantAllAsync(cancellationToken);
         if (isCopied)
         {
@@ -45,10 +45,10 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
     }
 
     /// <summary>Finds out where to resume. Returns whether the existing keys are already copied.</summary>
-    private async Task<bool> BeginAsync(CancellationToken cancellationToken)
+    private async Task<bool> ResumeAsync(CancellationToken cancellationToken)
     {
-        using RangeReply now = await AskSourceAsync(cancellationToken);
-        _opposite.Since = now.Header.Revision;
+        using RangeReply now = await QuerySourceAsync(cancellationToken);
+        _reverse.Since = now.Header.Revision;
         _target = new MirrorTarget(target, MirrorPosition.KeyOf(now.Header.Cluster, options.Keys));
         await _target.LoadAsync(cancellationToken);
         if (_target.Position is null && !options.Replaces)
@@ -59,7 +59,7 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
         _reached = _target.Position?.Revision ?? new Revision(options.Start.Value - 1);
         if (_target.Position is null && options is { Start.Value: 0, Replaces: false })
         {
-            await RequireRoomAsync(cancellationToken);
+            await RequireEmptyAsync(cancellationToken);
         }
 
         if (!options.Follows && _target.Position is { IsCopied: true } && !options.Replaces)
@@ -91,11 +91,11 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
         long count = await _target.CountAsync(keys.Target, cancellationToken);
         if (count > 0 && count == reply?.Count)
         {
-            _target.GoOnFrom(position);
+            _target.ResumeFrom(position);
         }
     }
 
-    private async Task RequireRoomAsync(CancellationToken cancellationToken)
+    private async Task RequireEmptyAsync(CancellationToken cancellationToken)
     {
         long count = await _target.CountAsync(options.Keys.Target, cancellationToken);
         if (count > 0)
@@ -108,10 +108,10 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
 
     private async Task CopyAsync(CancellationToken cancellationToken)
     {
-        using RangeReply now = await AskSourceAsync(cancellationToken);
+        using RangeReply now = await QuerySourceAsync(cancellationToken);
         _reached = now.Header.Revision;
         await _target.WriteAsync([], new MirrorPosition(_reached, IsCopied: false), cancellationToken);
-        await RequireOtherAsync(cancellationToken);
+        await RequireDistinctAsync(cancellationToken);
         var batch = new ChangeBatch(options.OperationsMax);
         long compared = 0;
         await foreach (TxnOperation? change in KeyDifference.FindAsync(
@@ -144,13 +144,13 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
         {
             Start = _reached.Next(),
             ProgressNotify = true,
-            ProgressInterval = Patience,
+            ProgressInterval = PollInterval,
         };
         await using var watch = new WatchReader(source, command, options.Time, cancellationToken);
         Revision? end = null;
         for (bool isCreated = false; end is null || _reached < end;)
         {
-            if (await watch.TryReadAsync(Patience) is { } reply)
+            if (await watch.TryReadAsync(PollInterval) is { } reply)
             {
                 // The first reply only says that the watch exists.
                 await TakeAsync(reply, isCreated, cancellationToken);
@@ -160,7 +160,7 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
             await RestoreAsync(await _leases.RenewAsync(cancellationToken), cancellationToken);
             if (end is null && finish.IsCompleted)
             {
-                using RangeReply last = await AskSourceAsync(cancellationToken);
+                using RangeReply last = await QuerySourceAsync(cancellationToken);
                 end = last.Header.Revision;
             }
         }
@@ -173,7 +173,7 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
             await GiveUpAsync(end, cancellationToken);
         }
 
-        await _opposite.RequireNoneAsync(reply.Events, cancellationToken);
+        await _reverse.RequireNoneAsync(reply.Events, cancellationToken);
         _isUpToDate = reply.Events.Count == 0 && isCreated;
         bool keepsRevisions = options.KeepsRevisions && HasSameRevisions;
         foreach (MirrorStep step in ChangePlan.Make(
@@ -239,15 +239,15 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
 
         if (position is not null)
         {
-            await RequireOtherAsync(cancellationToken);
+            await RequireDistinctAsync(cancellationToken);
         }
     }
 
     /// <summary>Refuses to mirror a store onto itself, which would repeat its last change forever.</summary>
-    private async ValueTask RequireOtherAsync(CancellationToken cancellationToken)
+    private async ValueTask RequireDistinctAsync(CancellationToken cancellationToken)
     {
         bool mayReturn = options.Keys.TargetPrefix.Span.StartsWith(options.Keys.Prefix.Span);
-        if (mayReturn && !_isOther && await _target.IsAtAsync(source, cancellationToken))
+        if (mayReturn && !_isDistinct && await _target.IsAtAsync(source, cancellationToken))
         {
             // The source may be a mirror's target itself and have such a position, but then it does not see this new
             // write.
@@ -259,10 +259,10 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
             }
         }
 
-        _isOther = true;
+        _isDistinct = true;
     }
 
-    private async ValueTask<RangeReply> AskSourceAsync(CancellationToken cancellationToken)
+    private async ValueTask<RangeReply> QuerySourceAsync(CancellationToken cancellationToken)
     {
         RpcResult<RangeReply> result = await source.RangeAsync(
             new RangeCommand(options.Keys.Source) { CountOnly = true }, cancellationToken);

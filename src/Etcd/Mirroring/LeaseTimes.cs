@@ -24,6 +24,6 @@ internal static class LeaseTimes
         remainingAtSource > remainingAtTarget;
 
     /// <summary>When to compare both again: early enough to renew the target's.</summary>
-    public static TimeSpan UntilNextLook(long remainingAtTarget) =>
+    public static TimeSpan UntilNextCheck(long remainingAtTarget) =>
         TimeSpan.FromSeconds(Math.Max(remainingAtTarget, 1) / 2.0);
 }

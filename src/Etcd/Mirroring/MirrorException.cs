@@ -26,10 +26,10 @@ public sealed class MirrorException : IOException
     internal static MirrorException Of(string server, RpcStatus status) =>
         new($"{server}: {status.Message ?? status.Code.ToString()}{Advise(status)}")
         {
-            IsTransient = MayPass(status),
+            IsTransient = IsRetryable(status),
         };
 
-    private static bool MayPass(RpcStatus status) =>
+    private static bool IsRetryable(RpcStatus status) =>
         status == EtcdErrors.AuthRevisionOld || status == EtcdErrors.Compacted || status.Code
         is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Canceled or StatusCode.Aborted
             or StatusCode.Unknown or StatusCode.Internal or StatusCode.ResourceExhausted or StatusCode.NotFound

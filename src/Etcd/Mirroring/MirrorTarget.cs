@@ -23,7 +23,7 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
 
     public async ValueTask LoadAsync(CancellationToken cancellationToken)
     {
-        using RangeReply reply = await AskAsync(new RangeCommand(KeyBounds.Single(positionKey)), cancellationToken);
+        using RangeReply reply = await RangeAsync(new RangeCommand(KeyBounds.Single(positionKey)), cancellationToken);
         _stored = reply.Values is [var value] ? (ReadOnlyMemory<byte>?)value.Value.ToArray() : null;
         Position = _stored is { } text ? MirrorPosition.Parse(text.Span) : null;
     }
@@ -31,19 +31,19 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
     /// <summary>The position of another mirror; null if there is none.</summary>
     public async ValueTask<MirrorPosition?> ReadPositionAsync(byte[] key, CancellationToken cancellationToken)
     {
-        using RangeReply reply = await AskAsync(new RangeCommand(KeyBounds.Single(key)), cancellationToken);
+        using RangeReply reply = await RangeAsync(new RangeCommand(KeyBounds.Single(key)), cancellationToken);
         return reply.Values is [var value] ? MirrorPosition.Parse(value.Value.Span) : null;
     }
 
     /// <summary>Takes over a position that was stored elsewhere. The next write stores it here.</summary>
-    public void GoOnFrom(MirrorPosition position) => Position = position;
+    public void ResumeFrom(MirrorPosition position) => Position = position;
 
     /// <summary>How many keys there are, positions aside.</summary>
     public async ValueTask<long> CountAsync(KeyBounds keys, CancellationToken cancellationToken)
     {
         // There are few positions, and they are in the range only if it covers all keys.
         var command = new RangeCommand(keys) { Limit = 100, KeysOnly = true };
-        using RangeReply reply = await AskAsync(command, cancellationToken);
+        using RangeReply reply = await RangeAsync(command, cancellationToken);
         return reply.Count - reply.Values.Count(static value => MirrorPosition.IsKey(value.Key));
     }
 
@@ -94,7 +94,7 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
         }
         : TxnCompare.CreateRevisionIs(positionKey, default);
 
-    private async ValueTask<RangeReply> AskAsync(RangeCommand command, CancellationToken cancellationToken)
+    private async ValueTask<RangeReply> RangeAsync(RangeCommand command, CancellationToken cancellationToken)
     {
         RpcResult<RangeReply> result = await store.RangeAsync(command, cancellationToken);
         RangeReply reply = result.Value ?? throw MirrorException.Of(Name, result.Status);

@@ -10,7 +10,7 @@ internal sealed class MirroredLeases(IKeyValueStore source, IKeyValueStore targe
 {
     private readonly TimeProvider _time = options.Time;
     private readonly HashSet<LeaseId> _known = [];
-    private readonly PriorityQueue<LeaseId, DateTimeOffset> _looks = new();
+    private readonly PriorityQueue<LeaseId, DateTimeOffset> _checks = new();
 
     /// <summary>Grants the leases that the changes need.</summary>
     public async ValueTask GrantAsync(IEnumerable<TxnOperation> changes, CancellationToken cancellationToken)
@@ -19,7 +19,7 @@ internal sealed class MirroredLeases(IKeyValueStore source, IKeyValueStore targe
         {
             if (change is TxnOperation.Put { Command.Lease: { Value: not 0 } lease } && !_known.Contains(lease))
             {
-                LeaseReply original = await LookAsync("source", source, lease, cancellationToken);
+                LeaseReply original = await TimeToLiveAsync("source", source, lease, cancellationToken);
                 await GrantAsync(original, cancellationToken);
             }
         }
@@ -42,7 +42,7 @@ internal sealed class MirroredLeases(IKeyValueStore source, IKeyValueStore targe
         List<ReadOnlyMemory<byte>> keys = [];
         foreach (LeaseId lease in all.Leases.Where(lease => !_known.Contains(lease)))
         {
-            LeaseReply original = await LookAsync("source", source, lease, cancellationToken);
+            LeaseReply original = await TimeToLiveAsync("source", source, lease, cancellationToken);
             if (original.TtlSeconds > 0 && IsWanted(original))
             {
                 keys.AddRange(await GrantAsync(original, cancellationToken));
@@ -56,17 +56,17 @@ internal sealed class MirroredLeases(IKeyValueStore source, IKeyValueStore targe
     public async ValueTask<IReadOnlyList<ReadOnlyMemory<byte>>> RenewAsync(CancellationToken cancellationToken)
     {
         List<ReadOnlyMemory<byte>> lost = [];
-        while (_looks.TryPeek(out LeaseId lease, out DateTimeOffset due) && due <= _time.GetUtcNow())
+        while (_checks.TryPeek(out LeaseId lease, out DateTimeOffset due) && due <= _time.GetUtcNow())
         {
-            _looks.Dequeue();
+            _checks.Dequeue();
             _known.Remove(lease);
-            LeaseReply original = await LookAsync("source", source, lease, cancellationToken);
+            LeaseReply original = await TimeToLiveAsync("source", source, lease, cancellationToken);
             if (original.TtlSeconds <= 0)
             {
                 continue;
             }
 
-            LeaseReply copy = await LookAsync("target", target, lease, cancellationToken);
+            LeaseReply copy = await TimeToLiveAsync("target", target, lease, cancellationToken);
             if (copy.TtlSeconds <= 0)
             {
                 lost.AddRange(await GrantAsync(original, cancellationToken));
@@ -92,7 +92,7 @@ internal sealed class MirroredLeases(IKeyValueStore source, IKeyValueStore targe
         RpcResult<LeaseReply> granted = await target.LeaseGrantAsync(lease, seconds, cancellationToken);
         bool wasThere = granted.Status == EtcdErrors.LeaseExists;
         LeaseReply copy = wasThere
-            ? await LookAsync("target", target, lease, cancellationToken)
+            ? await TimeToLiveAsync("target", target, lease, cancellationToken)
             : Require("target", granted);
         Remember(lease, copy.TtlSeconds);
         return wasThere ? [] : original.Keys;
@@ -106,11 +106,11 @@ internal sealed class MirroredLeases(IKeyValueStore source, IKeyValueStore targe
     {
         if (_known.Add(lease))
         {
-            _looks.Enqueue(lease, _time.GetUtcNow() + LeaseTimes.UntilNextLook(remainingSeconds));
+            _checks.Enqueue(lease, _time.GetUtcNow() + LeaseTimes.UntilNextCheck(remainingSeconds));
         }
     }
 
-    private static async ValueTask<LeaseReply> LookAsync(
+    private static async ValueTask<LeaseReply> TimeToLiveAsync(
         string name, IKeyValueStore store, LeaseId lease, CancellationToken cancellationToken) =>
         Require(name, await store.LeaseTimeToLiveAsync(lease, withKeys: true, cancellationToken));
 

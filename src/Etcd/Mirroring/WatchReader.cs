@@ -16,14 +16,14 @@ internal sealed class WatchReader : IAsyncDisposable
         _replies = store.WatchAsync(command, _end.Token).GetAsyncEnumerator(_end.Token);
     }
 
-    /// <summary>The next reply; null if there is none within <paramref name="patience"/>.</summary>
-    public async ValueTask<WatchReply?> TryReadAsync(TimeSpan patience)
+    /// <summary>The next reply; null if there is none within <paramref name="timeout"/>.</summary>
+    public async ValueTask<WatchReply?> TryReadAsync(TimeSpan timeout)
     {
         _next ??= _replies.MoveNextAsync().AsTask();
         if (!_next.IsCompleted)
         {
             using var delay = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-            await Task.WhenAny(_next, Task.Delay(patience, _time, delay.Token));
+            await Task.WhenAny(_next, Task.Delay(timeout, _time, delay.Token));
             await delay.CancelAsync();
             _end.Token.ThrowIfCancellationRequested();
         }

@@ -38,7 +38,7 @@ internal static class AnnouncementPlan
         select new Announcement(link, address);
 
     /// <summary>All that matters of a node here. A heartbeat changes none of it.</summary>
-    public static IEnumerable<object?> FieldsOf(Node node) => [IsWilling(node), .. AddressesOf(node)];
+    public static IEnumerable<object?> FieldsOf(Node node) => [IsEligible(node), .. AddressesOf(node)];
 
     /// <param name="own">The node's name.</param>
     /// <param name="machine">Its addresses.</param>
@@ -53,7 +53,7 @@ internal static class AnnouncementPlan
         Node[] real = [.. nodes.Where(static one => !RoutedNode.IsSimulated(one))];
         HashSet<IPAddress> ofNodes = [.. real.SelectMany(AddressesOf)];
         Dictionary<int, string[]> byLink = machine.GroupBy(static one => one.Link, static one => one.Network)
-            .ToDictionary(static link => link.Key, link => WillingAt([.. link], real));
+            .ToDictionary(static link => link.Key, link => EligibleAt([.. link], real));
         return
         [
             .. from one in services
@@ -67,7 +67,7 @@ internal static class AnnouncementPlan
         ];
     }
 
-    private static bool IsWilling(Node node) =>
+    private static bool IsEligible(Node node) =>
         node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(ExcludedLabel) != true
         && node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
 
@@ -78,11 +78,11 @@ internal static class AnnouncementPlan
     /// A node is on a link if it has an address in one of its networks. If no node reports one, as with a second NIC,
     /// all are assumed to be on it.
     /// </summary>
-    private static string[] WillingAt(IPNetwork[] link, Node[] nodes)
+    private static string[] EligibleAt(IPNetwork[] link, Node[] nodes)
     {
         Node[] known = Array.FindAll(
             nodes, node => AddressesOf(node).Any(address => Array.Exists(link, one => one.Contains(address))));
-        return [.. (known.Length > 0 ? known : nodes).Where(IsWilling).Select(static one => one.Metadata.Name)];
+        return [.. (known.Length > 0 ? known : nodes).Where(IsEligible).Select(static one => one.Metadata.Name)];
     }
 
     private static IEnumerable<string> NodesOf(IEnumerable<EndpointSlice> slices, IPFamily family) =>

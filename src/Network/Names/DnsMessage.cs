@@ -17,7 +17,7 @@ internal sealed record DnsMessage
     public Question? Question { get; init; }
 
     /// <summary>The question's name as it came. Some clients mix its case, and refuse answers that do not.</summary>
-    public byte[]? Spelling { get; init; }
+    public byte[]? RawName { get; init; }
 
     public IReadOnlyList<ResourceRecord> Answers { get; init; } = [];
 

@@ -65,8 +65,8 @@ internal ref struct DnsReader
     private DnsMessage ReadQuestion(DnsMessage header)
     {
         string name = ReadName();
-        byte[] spelling = _bytes[DnsMessage.HeaderBytes.._at].ToArray();
-        return header with { Spelling = spelling, Question = new Question(name, (RecordType)ReadWord(), ReadWord()) };
+        byte[] rawName = _bytes[DnsMessage.HeaderBytes.._at].ToArray();
+        return header with { RawName = rawName, Question = new Question(name, (RecordType)ReadWord(), ReadWord()) };
     }
 
     private List<ResourceRecord> ReadSection(int count, bool mayHaveEdns)

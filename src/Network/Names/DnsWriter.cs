@@ -6,23 +6,23 @@ namespace Keelson.Network.Names;
 internal ref struct DnsWriter
 {
     /// <summary>The size that every client accepts. A header, a question and the EDNS record always fit.</summary>
-    public const int RoomMin = 512;
+    public const int BufferMin = 512;
 
     private const int EdnsBytes = 11;
     private const int PointerBits = 0xc000;
     private const int PointerTargetMax = 0x3fff;
 
     /// <summary>The offsets of names and suffixes already written, for compression.</summary>
-    private readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> _places =
+    private readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> _offsets =
         new Dictionary<string, int>(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
 
-    private Span<byte> _room;
+    private Span<byte> _buffer;
     private int _at = DnsMessage.HeaderBytes;
     private bool _isFull;
 
-    private DnsWriter(Span<byte> room)
+    private DnsWriter(Span<byte> buffer)
     {
-        _room = room;
+        _buffer = buffer;
     }
 
     /// <summary>
@@ -30,10 +30,10 @@ internal ref struct DnsWriter
     /// courtesy: they are left out together and silently.
     /// </summary>
     /// <returns>The length of the message.</returns>
-    public static int Write(DnsMessage message, Span<byte> room)
+    public static int Write(DnsMessage message, Span<byte> buffer)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(room.Length, RoomMin);
-        return new DnsWriter(room[..^(message.Edns is null ? 0 : EdnsBytes)]).WriteAll(message, room);
+        ArgumentOutOfRangeException.ThrowIfLessThan(buffer.Length, BufferMin);
+        return new DnsWriter(buffer[..^(message.Edns is null ? 0 : EdnsBytes)]).WriteAll(message, buffer);
     }
 
     private int WriteAll(DnsMessage message, Span<byte> whole)
@@ -41,7 +41,7 @@ internal ref struct DnsWriter
         if (message.Question is { } question)
         {
             WriteName(question.Name, mayCompress: false);
-            message.Spelling?.CopyTo(_room[DnsMessage.HeaderBytes..]);
+            message.RawName?.CopyTo(_buffer[DnsMessage.HeaderBytes..]);
             WriteWord((int)question.Type);
             WriteWord(question.Class);
         }
@@ -56,7 +56,7 @@ internal ref struct DnsWriter
             (_at, additional, _isFull) = (needed, 0, false);
         }
 
-        _room = whole;
+        _buffer = whole;
         if (message.Edns is { } edns)
         {
             WriteEdns(edns, message.Code);
@@ -109,7 +109,7 @@ internal ref struct DnsWriter
         WriteBytes(record.Tail);
         if (!_isFull)
         {
-            BinaryPrimitives.WriteUInt16BigEndian(_room[(start - sizeof(ushort))..], (ushort)(_at - start));
+            BinaryPrimitives.WriteUInt16BigEndian(_buffer[(start - sizeof(ushort))..], (ushort)(_at - start));
         }
     }
 
@@ -127,15 +127,15 @@ internal ref struct DnsWriter
     {
         while (!name.IsEmpty)
         {
-            if (mayCompress && _places.TryGetValue(name, out int place))
+            if (mayCompress && _offsets.TryGetValue(name, out int offset))
             {
-                WriteWord(PointerBits | place);
+                WriteWord(PointerBits | offset);
                 return;
             }
 
             if (_at <= PointerTargetMax)
             {
-                _places.TryAdd(name, _at);
+                _offsets.TryAdd(name, _at);
             }
 
             int dot = name.IndexOf('.');
@@ -162,13 +162,13 @@ internal ref struct DnsWriter
 
     private Span<byte> Take(int count)
     {
-        _isFull |= count > _room.Length - _at;
+        _isFull |= count > _buffer.Length - _at;
         if (_isFull)
         {
             return [];
         }
 
         _at += count;
-        return _room.Slice(_at - count, count);
+        return _buffer.Slice(_at - count, count);
     }
 }

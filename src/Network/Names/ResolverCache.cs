@@ -73,7 +73,7 @@ internal sealed class ResolverCache(long bytesMax)
         bool isFound = answer.Code == ResponseCode.NoError
             && answer.Answers.Any(record => record.Type == type || type == RecordType.Any);
         uint ttl = isFound ? TtlMax : answer.Authority.Min(static record => record.NegativeTtl) ?? 0;
-        return RecordsOf(answer).Aggregate(Math.Min(ttl, TtlMax), static (least, one) => Math.Min(least, one.Ttl));
+        return RecordsOf(answer).Aggregate(Math.Min(ttl, TtlMax), static (min, one) => Math.Min(min, one.Ttl));
     }
 
     private static IEnumerable<ResourceRecord> RecordsOf(DnsMessage answer) =>

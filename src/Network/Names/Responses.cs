@@ -29,8 +29,8 @@ internal static class Responses
     };
 
     /// <summary>The longest UDP response that the sender of a query accepts.</summary>
-    public static int RoomOf(DnsMessage query) =>
-        Math.Clamp((int)(query.Edns?.DatagramBytesMax ?? 0), DnsWriter.RoomMin, DatagramBytesMax);
+    public static int BytesMaxOf(DnsMessage query) =>
+        Math.Clamp((int)(query.Edns?.DatagramBytesMax ?? 0), DnsWriter.BufferMin, DatagramBytesMax);
 
     /// <summary>Puts the cluster's aliases, if any led outside, before what the resolvers said.</summary>
     public static DnsMessage Join(DnsMessage known, DnsMessage outside) => known.Answers.Count == 0
@@ -43,8 +43,8 @@ internal static class Responses
 
     /// <param name="query">As it came.</param>
     /// <param name="answer">The code and the records.</param>
-    /// <param name="turn">Any number from 0, which chooses the first of several addresses or servers.</param>
-    public static DnsMessage To(DnsMessage query, DnsMessage answer, int turn)
+    /// <param name="rotation">Any number from 0, which chooses the first of several addresses or servers.</param>
+    public static DnsMessage To(DnsMessage query, DnsMessage answer, int rotation)
     {
         // RFC 6840, section 5.8: only a client that knows the bit gets it.
         bool knowsAuthentic = query.Has(HeaderBits.AuthenticData) || query.Edns?.WantsSignatures == true;
@@ -56,14 +56,14 @@ internal static class Responses
             Bits = HeaderBits.Response | HeaderBits.RecursionAvailable | (query.Bits & Repeated)
                 | (answer.Bits & passed),
             Question = query.Question,
-            Spelling = query.Spelling,
-            Answers = Rotate(answer.Answers, turn),
+            RawName = query.RawName,
+            Answers = Rotate(answer.Answers, rotation),
             Edns = query.Edns is null ? null : new Edns(DatagramBytesMax, query.Edns.WantsSignatures),
         };
     }
 
     /// <summary>Most clients take the first address. Aliases stay in front, where the C library expects them.</summary>
-    private static IReadOnlyList<ResourceRecord> Rotate(IReadOnlyList<ResourceRecord> records, int turn)
+    private static IReadOnlyList<ResourceRecord> Rotate(IReadOnlyList<ResourceRecord> records, int rotation)
     {
         if (records is not [.., _, { Type: RecordType.A or RecordType.Aaaa or RecordType.Srv } last])
         {
@@ -80,7 +80,7 @@ internal static class Responses
         int count = records.Count - first;
         for (int index = 0; index < count; index++)
         {
-            rotated[first + index] = records[first + ((index + (turn % count)) % count)];
+            rotated[first + index] = records[first + ((index + (rotation % count)) % count)];
         }
 
         return rotated;

@@ -43,8 +43,8 @@ internal sealed class PeerSets
     /// <summary>The ports that a pod has under a name.</summary>
     public static IEnumerable<int> PortsOf(Pod pod, string protocol, string name) =>
         from port in PodAddresses.PortsOf(pod)
-        where port.Name == name && NftWords.ProtocolOf(port.Protocol) == protocol
-            && NftWords.IsPort(port.ContainerPortValue)
+        where port.Name == name && NftKeywords.ProtocolOf(port.Protocol) == protocol
+            && NftKeywords.IsPort(port.ContainerPortValue)
         select port.ContainerPortValue;
 
     /// <summary>The name of the set with the pods that a peer of a policy in the namespace selects.</summary>

@@ -118,7 +118,7 @@ internal sealed class PolicyPlan
 
     private IEnumerable<string> Match(NetworkPolicyPort port, Pod pod, Direction direction)
     {
-        if (NftWords.ProtocolOf(port.Protocol) is not { } protocol)
+        if (NftKeywords.ProtocolOf(port.Protocol) is not { } protocol)
         {
             return [];
         }
@@ -130,8 +130,8 @@ internal sealed class PolicyPlan
             { Text: { } name } when direction == Direction.Ingress =>
                 PeerSets.PortsOf(pod, protocol, name).Select(static number => $"th dport {number} "),
             { Text: { } name } => [$"{_ip} daddr . th dport @{_peers.Named(protocol, name)} "],
-            { Number: var first } when !NftWords.IsPort(first) => [],
-            { Number: var first } when NftWords.IsPort(port.EndPort) && port.EndPort > first =>
+            { Number: var first } when !NftKeywords.IsPort(first) => [],
+            { Number: var first } when NftKeywords.IsPort(port.EndPort) && port.EndPort > first =>
                 [$"th dport {first}-{port.EndPort} "],
             { Number: var only } => [$"th dport {only} "],
         };

@@ -11,8 +11,8 @@ internal static class PodRanges
     /// <summary>
     /// Treats overlapping networks as equal, so that a sorted set of disjoint ones finds an overlap quickly.
     /// </summary>
-    public static Comparer<IPNetwork> ByPlace { get; } = Comparer<IPNetwork>.Create(static (one, other) =>
-        Overlap(one, other) ? 0 : PlaceOf(one.BaseAddress).CompareTo(PlaceOf(other.BaseAddress)));
+    public static Comparer<IPNetwork> ByAddress { get; } = Comparer<IPNetwork>.Create(static (one, other) =>
+        Overlap(one, other) ? 0 : SortKeyOf(one.BaseAddress).CompareTo(SortKeyOf(other.BaseAddress)));
 
     public static bool Overlap(IPNetwork one, IPNetwork other) => one.BaseAddress.Family == other.BaseAddress.Family
         && (one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress));
@@ -40,7 +40,8 @@ internal static class PodRanges
 
     private static int BitsOf(IPAddress address) => address.Family == IPFamily.IPv4 ? 32 : 128;
 
-    private static (IPFamily Family, UInt128 Number) PlaceOf(IPAddress address) => (address.Family, NumberOf(address));
+    private static (IPFamily Family, UInt128 Number) SortKeyOf(IPAddress address) =>
+        (address.Family, NumberOf(address));
 
     private static UInt128 NumberOf(IPAddress address)
     {

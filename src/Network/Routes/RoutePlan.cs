@@ -89,9 +89,9 @@ internal sealed class RoutePlan
 
     private void AddOthers(RoutedNode[] others)
     {
-        var taken = new SortedSet<IPNetwork>(_own.Ranges, PodRanges.ByPlace);
+        var taken = new SortedSet<IPNetwork>(_own.Ranges, PodRanges.ByAddress);
         var nodes = new SortedSet<IPNetwork>(
-            others.SelectMany(static node => node.Addresses).Select(PodRanges.Only), PodRanges.ByPlace);
+            others.SelectMany(static node => node.Addresses).Select(PodRanges.Only), PodRanges.ByAddress);
         HashSet<IPFamily> families = [.. _own.Ranges.Select(static range => range.BaseAddress.Family)];
         // A node gets its range when it registers, and reports its addresses a moment later.
         foreach (RoutedNode node in others.Where(static node => node.Addresses.Count > 0))
@@ -101,7 +101,7 @@ internal sealed class RoutePlan
                 string? reason = FindOverlap(range)
                     ?? (nodes.TryGetValue(range, out IPNetwork met) ? $"has the address of a node, {met.BaseAddress}"
                     : taken.TryGetValue(range, out met) ? $"overlaps {met} of another node"
-                    : AddWay(node, range));
+                    : AddRoute(node, range));
                 if (reason is null)
                 {
                     taken.Add(range);
@@ -123,7 +123,7 @@ internal sealed class RoutePlan
     /// Only the addresses that the two nodes announce count, not what other links they share, so that the other node
     /// comes to the same choice. Returns why there is no way; null if there is one.
     /// </summary>
-    private string? AddWay(RoutedNode node, IPNetwork range)
+    private string? AddRoute(RoutedNode node, IPNetwork range)
     {
         if (node.Addresses.Any(address => _machine.Any(one => one.Address.Equals(address))))
         {

@@ -64,7 +64,7 @@ internal static class ForwardingRules
         {
             NamedSet[] clients = [.. backends.Select(one => ClientsOf(forwarding, one, family))];
             chain = Chain.Shared("sticky", [
-                .. Marking(lookup), .. Stick(forwarding.Destination.Protocol, backends, clients, family),
+                .. Marking(lookup), .. AffinityRules(forwarding.Destination.Protocol, backends, clients, family),
                 $"goto {chain.Name}"]);
             items.AddRange([.. clients, chain]);
         }
@@ -106,7 +106,7 @@ internal static class ForwardingRules
     /// Session affinity: a known client gets its backend, a new one a random backend. No rule matches if the sets are
     /// full.
     /// </summary>
-    private static IEnumerable<string> Stick(
+    private static IEnumerable<string> AffinityRules(
         string protocol, IReadOnlyList<ServiceBackend> backends, NamedSet[] clients, IPFamily family)
     {
         string client = $"{family.Keyword} saddr";

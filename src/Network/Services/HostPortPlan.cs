@@ -18,9 +18,10 @@ internal static class HostPortPlan
         Forwarding[] forwardings =
         [
             .. from port in PodAddresses.PortsOf(pod)
-               let protocol = NftWords.ProtocolOf(port.Protocol)
+               let protocol = NftKeywords.ProtocolOf(port.Protocol)
                let host = Addresses.Parse(port.HostIP)
-               where protocol is not null && NftWords.IsPort(port.HostPort) && NftWords.IsPort(port.ContainerPortValue)
+               where protocol is not null && NftKeywords.IsPort(port.HostPort)
+                   && NftKeywords.IsPort(port.ContainerPortValue)
                    && (host is null || host.Family == node.Family)
                let isAny = IPAddress.Any.Equals(host) || IPAddress.IPv6Any.Equals(host)
                select Forward(

@@ -9,7 +9,7 @@ internal sealed class PortEndpoints
 {
     private readonly ProxyNode _node;
     private readonly List<Candidate> _ready;
-    private readonly List<Candidate> _ending;
+    private readonly List<Candidate> _terminating;
 
     /// <param name="all">With their addresses.</param>
     /// <param name="node">The node that chooses.</param>
@@ -22,14 +22,14 @@ internal sealed class PortEndpoints
             .. all.Select(static one => new Candidate(one.Address, one.Endpoint))
                 .OrderBy(static one => one.Address.ToString(), StringComparer.Ordinal)
                 .ThenByDescending(static one => one.IsReady)
-                .ThenByDescending(static one => one.IsEnding)
+                .ThenByDescending(static one => one.IsTerminating)
                 .DistinctBy(static one => one.Address),
         ];
         _ready = [.. candidates.Where(static one => one.IsReady)];
-        _ending = [.. candidates.Where(static one => !one.IsReady && one.IsEnding)];
+        _terminating = [.. candidates.Where(static one => !one.IsReady && one.IsTerminating)];
     }
 
-    public bool HasAny => _ready.Count + _ending.Count > 0;
+    public bool HasAny => _ready.Count + _terminating.Count > 0;
 
     public IEnumerable<IPAddress> ReadyOnNode => _ready.Where(IsLocal).Select(static one => one.Address.Address);
 
@@ -37,21 +37,21 @@ internal sealed class PortEndpoints
     public IReadOnlyList<ServiceBackend> InCluster() => ToBackends(
         Hinted(static hints => hints.ForNodes?.Select(static one => one.Name), _node.Name)
         ?? Hinted(static hints => hints.ForZones?.Select(static one => one.Name), _node.Zone)
-        ?? (_ready.Count > 0 ? _ready : _ending));
+        ?? (_ready.Count > 0 ? _ready : _terminating));
 
     /// <summary>For the traffic policy Local.</summary>
     public IReadOnlyList<ServiceBackend> OnNode() =>
-        ToBackends((_ready.Exists(IsLocal) ? _ready : _ending).Where(IsLocal));
+        ToBackends((_ready.Exists(IsLocal) ? _ready : _terminating).Where(IsLocal));
 
     private bool IsLocal(Candidate one) => one.Endpoint.NodeName == _node.Name;
 
     /// <summary>Null unless all ready endpoints have such hints, and some are for this place.</summary>
-    private List<Candidate>? Hinted(Func<EndpointHints, IEnumerable<string>?> placesOf, string place)
+    private List<Candidate>? Hinted(Func<EndpointHints, IEnumerable<string>?> hintsOf, string location)
     {
-        IEnumerable<string> PlacesOf(Candidate one) => (one.Endpoint.Hints is { } hints ? placesOf(hints) : null) ?? [];
+        IEnumerable<string> HintsOf(Candidate one) => (one.Endpoint.Hints is { } hints ? hintsOf(hints) : null) ?? [];
 
-        return _ready.TrueForAll(one => PlacesOf(one).Any())
-            && _ready.FindAll(one => PlacesOf(one).Contains(place)) is { Count: > 0 } hinted ? hinted : null;
+        return _ready.TrueForAll(one => HintsOf(one).Any())
+            && _ready.FindAll(one => HintsOf(one).Contains(location)) is { Count: > 0 } hinted ? hinted : null;
     }
 
     private ServiceBackend[] ToBackends(IEnumerable<Candidate> chosen) =>
@@ -62,6 +62,7 @@ internal sealed class PortEndpoints
         public bool IsReady => Endpoint.Conditions.Ready ?? true;
 
         /// <summary>Terminating but still serving: used as a last resort.</summary>
-        public bool IsEnding => (Endpoint.Conditions.Serving ?? true) && (Endpoint.Conditions.Terminating ?? false);
+        public bool IsTerminating =>
+            (Endpoint.Conditions.Serving ?? true) && (Endpoint.Conditions.Terminating ?? false);
     }
 }

@@ -31,7 +31,7 @@ internal static class ServiceChains
         return
         [
             NamedSet.OfNetworks(NodePods, family, pods.OfNode),
-            NamedSet.OfNetworks("cluster-pods", family, pods.OfCluster?.Concat(pods.OfNode) ?? [family.Everywhere]),
+            NamedSet.OfNetworks("cluster-pods", family, pods.OfCluster?.Concat(pods.OfNode) ?? [family.AnyNetwork]),
             new NamedSet(ClusterIPs, address),
             new NamedSet(Hairpins, $"{address} . {address}"),
             new NamedSet(Firewalls, $"{address} . inet_proto . inet_service : verdict"),

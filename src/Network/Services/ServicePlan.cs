@@ -11,7 +11,7 @@ internal sealed class ServicePlan
     private const string OtherProxyLabel = "service.kubernetes.io/service-proxy-name";
 
     private const string Local = "Local";
-    private const int UsualAffinitySeconds = 10800;
+    private const int DefaultAffinitySeconds = 10800;
 
     private readonly Service _service;
     private readonly ProxyNode _node;
@@ -33,7 +33,7 @@ internal sealed class ServicePlan
 
     private int AffinitySeconds => Spec.SessionAffinity != "ClientIP" ? 0
         : Spec.SessionAffinityConfig?.ClientIP?.TimeoutSeconds is > 0 and int seconds ? seconds
-        : UsualAffinitySeconds;
+        : DefaultAffinitySeconds;
 
     /// <param name="service">Null if there is none.</param>
     /// <param name="slices">Those of the service.</param>
@@ -50,7 +50,7 @@ internal sealed class ServicePlan
         var plan = new ServicePlan(service, node, address);
         foreach (ServicePort port in service.Spec.Ports ?? [])
         {
-            if (NftWords.ProtocolOf(port.Protocol) is { } protocol && NftWords.IsPort(port.Port))
+            if (NftKeywords.ProtocolOf(port.Protocol) is { } protocol && NftKeywords.IsPort(port.Port))
             {
                 plan.AddPort(port, protocol, new PortEndpoints(plan.FindEndpoints(port, slices), node));
             }
@@ -58,7 +58,7 @@ internal sealed class ServicePlan
 
         return new ProxyPlan([.. plan._forwardings], [.. plan._relays])
         {
-            HealthCheckPort = !NftWords.IsPort(service.Spec.HealthCheckNodePort) ? null : new HealthCheckPort(
+            HealthCheckPort = !NftKeywords.IsPort(service.Spec.HealthCheckNodePort) ? null : new HealthCheckPort(
                 service.Spec.HealthCheckNodePort,
                 service.Metadata.Namespace,
                 service.Metadata.Name,
@@ -70,8 +70,8 @@ internal sealed class ServicePlan
         from slice in slices
         where slice.AddressType != "FQDN"
         from target in slice.Ports ?? []
-        where (target.Name ?? "") == port.Name && NftWords.IsPort(target.Port)
-            && NftWords.ProtocolOf(target.Protocol) == NftWords.ProtocolOf(port.Protocol)
+        where (target.Name ?? "") == port.Name && NftKeywords.IsPort(target.Port)
+            && NftKeywords.ProtocolOf(target.Protocol) == NftKeywords.ProtocolOf(port.Protocol)
         from endpoint in slice.Endpoints ?? []
         from address in Addresses.ParseAll(endpoint.Addresses?.Take(1))
         let reached = Reach(new IPEndPoint(address, target.Port!.Value))
@@ -121,7 +121,7 @@ internal sealed class ServicePlan
         };
         AddAddresses(outer with { Kind = DestinationKind.ExternalIP }, Spec.ExternalIPs);
         AddAddresses(outer with { Kind = DestinationKind.LoadBalancer, Sources = FindSources() }, FindBalancers());
-        if (NftWords.IsPort(port.NodePort))
+        if (NftKeywords.IsPort(port.NodePort))
         {
             var destination = new Destination(null, protocol, port.NodePort);
             _forwardings.Add(outer with { Kind = DestinationKind.NodePort, Destination = destination });

@@ -11,7 +11,7 @@ internal static class CriticalPreemption
     /// <returns>Null if the end of all of them would not be enough.</returns>
     public static IReadOnlyList<Pod>? Choose(Pod pod, IEnumerable<Pod> running, IReadOnlyList<Shortage> shortages)
     {
-        List<Pod> candidates = [.. running.Where(other => PodImportance.MayPreempt(pod, other))];
+        List<Pod> candidates = [.. running.Where(other => CriticalPods.MayPreempt(pod, other))];
         if (Subtract(shortages, candidates).Count > 0)
         {
             return null;

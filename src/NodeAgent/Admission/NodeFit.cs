@@ -20,7 +20,7 @@ internal static class NodeFit
     /// <param name="node">With its labels, its taints, and what pods can have of it.</param>
     /// <param name="others">Those that the node has taken.</param>
     /// <returns>Empty if the node takes the pod. The first one is for the pod's status.</returns>
-    public static IReadOnlyList<Misfit> Check(Pod pod, bool isStatic, Node node, IReadOnlyCollection<Pod> others) =>
+    public static IReadOnlyList<Rejection> Check(Pod pod, bool isStatic, Node node, IReadOnlyCollection<Pod> others) =>
         FindUnsupported(pod, node) is { } unsupported
             ? [unsupported]
             : [.. FindShortages(pod, node, others), .. FindBrokenRules(pod, isStatic, node, others)];
@@ -48,20 +48,20 @@ internal static class NodeFit
             : null;
     }
 
-    private static Misfit? FindUnsupported(Pod pod, Node node) =>
+    private static Rejection? FindUnsupported(Pod pod, Node node) =>
         pod.Metadata.Labels?.TryGetValue(SystemLabel, out string? system) == true && system != System
-            ? new Misfit(
+            ? new Rejection(
                 "PodOSSelectorNodeLabelDoesNotMatch",
                 "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label")
         : pod.Spec.Os is { Name: not System }
-            ? new Misfit("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS")
+            ? new Rejection("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS")
         : pod.Spec.SecurityContext?.SupplementalGroupsPolicy == "Strict"
             && node.Status.Features?.SupplementalGroupsPolicy != true
-            ? new Misfit(
+            ? new Rejection(
                 "SupplementalGroupsPolicyNotSupported", "SupplementalGroupsPolicy=Strict is not supported in this node")
         : null;
 
-    private static IEnumerable<Misfit> FindShortages(Pod pod, Node node, IReadOnlyCollection<Pod> others)
+    private static IEnumerable<Rejection> FindShortages(Pod pod, Node node, IReadOnlyCollection<Pod> others)
     {
         Dictionary<string, Quantity> capacity = node.Status.Allocatable ?? [];
         Dictionary<string, Quantity> requests = PodResources.SumRequests(pod.Spec);
@@ -80,7 +80,7 @@ internal static class NodeFit
             long whole = PodResources.Count(resource, capacity.GetValueOrDefault(resource));
             if (requested > 0 && requested > whole - used)
             {
-                yield return new Misfit($"OutOf{resource}", string.Create(
+                yield return new Rejection($"OutOf{resource}", string.Create(
                     CultureInfo.InvariantCulture,
                     $"Node didn't have enough resource: {resource}, requested: {requested}, used: {used}, "
                     + $"capacity: {whole}"))
@@ -91,7 +91,7 @@ internal static class NodeFit
         }
     }
 
-    private static IEnumerable<Misfit> FindBrokenRules(
+    private static IEnumerable<Rejection> FindBrokenRules(
         Pod pod, bool isStatic, Node node, IReadOnlyCollection<Pod> others)
     {
         if (!new RequiredNodes(pod.Spec).Has(node))
@@ -119,6 +119,6 @@ internal static class NodeFit
         }
     }
 
-    private static Misfit Broken(string rule, string why, bool ofNode = false) =>
+    private static Rejection Broken(string rule, string why, bool ofNode = false) =>
         new(rule, $"Predicate {rule} failed: {why}") { DependsOnNode = ofNode };
 }

@@ -7,11 +7,11 @@ namespace Keelson.NodeAgent.Admission;
 internal static class PodSupport
 {
     /// <returns>Null if the pod can have all that it asks for.</returns>
-    public static Misfit? FindMisfit(Pod pod, MachineSupport machine, NodeSettings settings) =>
+    public static Rejection? FindRejection(Pod pod, MachineSupport machine, NodeSettings settings) =>
         Sysctls.FaultOf(pod.Spec, settings.AllowedUnsafeSysctls) is { } fault
-            ? new Misfit("SysctlForbidden", $"forbidden sysctl: {fault}")
+            ? new Rejection("SysctlForbidden", $"forbidden sysctl: {fault}")
         : !machine.HasAppArmor && NeedsAppArmor(pod)
-            ? new Misfit("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host")
+            ? new Rejection("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host")
         : null;
 
     private static bool NeedsAppArmor(Pod pod) => ContainerRules.AllOf(pod.Spec)

@@ -16,7 +16,7 @@ internal sealed class WakeSignal(TimeProvider time, SteadyClock clock)
     public async Task WaitAsync(DateTimeOffset? until, CancellationToken cancellation)
     {
         Waiter<bool> current = Volatile.Read(ref _next);
-        TimeSpan delay = until is { } at ? LongTimes.Limit(at - clock.Now) : Timeout.InfiniteTimeSpan;
+        TimeSpan delay = until is { } at ? TimerDelays.Limit(at - clock.Now) : Timeout.InfiniteTimeSpan;
         if (until is not null && delay < TimeSpan.Zero)
         {
             delay = TimeSpan.Zero;

@@ -19,7 +19,7 @@ internal static class DnsSettings
     public static IEnumerable<(string Reason, string Message)> WarningsOf(
         Pod pod, NodeSettings settings, DnsConfig node)
     {
-        if (AsksCluster(pod.Spec) && settings.ClusterDns.Count == 0)
+        if (UsesClusterDns(pod.Spec) && settings.ClusterDns.Count == 0)
         {
             yield return ("MissingClusterDNS", $"pod: \"{PodIdentity.Of(pod)}\". kubelet does not have ClusterDNS IP "
                 + "configured and cannot create Pod using \"ClusterFirst\" policy. "
@@ -54,14 +54,14 @@ internal static class DnsSettings
             [.. all["options"].SelectMany(static words => words)]);
     }
 
-    private static bool AsksCluster(PodSpec spec) =>
+    private static bool UsesClusterDns(PodSpec spec) =>
         spec.DnsPolicy == "ClusterFirstWithHostNet" || (spec.DnsPolicy == "ClusterFirst" && !spec.HostNetwork);
 
     private static DnsConfig Wanted(Pod pod, NodeSettings settings, DnsConfig node)
     {
         string domain = settings.ClusterDomain;
         DnsConfig common = pod.Spec.DnsPolicy == "None" ? new DnsConfig([], [], [])
-            : !AsksCluster(pod.Spec) || settings.ClusterDns.Count == 0 ? node
+            : !UsesClusterDns(pod.Spec) || settings.ClusterDns.Count == 0 ? node
             : new DnsConfig(
                 settings.ClusterDns,
                 [$"{pod.Metadata.Namespace}.svc.{domain}", $"svc.{domain}", domain, .. node.Searches],

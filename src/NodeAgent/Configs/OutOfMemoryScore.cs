@@ -23,8 +23,8 @@ internal static class OutOfMemoryScore
     /// <summary>A sidecar is killed no sooner than the containers that it serves.</summary>
     private static double RequestOf(PodSpec spec, Container container)
     {
-        double least = ContainerRules.IsSidecar(container) ? (spec.Containers ?? []).Min(OwnRequestOf) : 0;
-        return Math.Max(OwnRequestOf(container), least) + ShareOfPod(spec);
+        double min = ContainerRules.IsSidecar(container) ? (spec.Containers ?? []).Min(OwnRequestOf) : 0;
+        return Math.Max(OwnRequestOf(container), min) + ShareOfPod(spec);
     }
 
     /// <summary>What the pod requests beyond its containers is divided among them.</summary>

@@ -11,13 +11,13 @@ namespace Keelson.NodeAgent.Configs;
 internal static class ResourceLimits
 {
     private const long SharesPerCpu = 1024;
-    private const long SharesLeast = 2;
-    private const long SharesMost = 262144;
+    private const long SharesMin = 2;
+    private const long SharesMax = 262144;
     private const long Period = 100_000;
-    private const long QuotaLeast = 1000;
+    private const long QuotaMin = 1000;
 
     /// <summary>A million CPUs. Larger amounts could overflow the quota.</summary>
-    private const long CpuMost = 1_000_000_000;
+    private const long CpuMax = 1_000_000_000;
 
     private static readonly Dictionary<string, string> WholeGroup = new() { ["memory.oom.group"] = "1" };
 
@@ -73,12 +73,12 @@ internal static class ResourceLimits
 
     private static ContainerResources Of(Quantity cpuRequest, Quantity cpuLimit, long memoryLimit)
     {
-        long request = Math.Min(cpuRequest.MilliValue, CpuMost);
-        long limit = Math.Min(cpuLimit.MilliValue, CpuMost);
+        long request = Math.Min(cpuRequest.MilliValue, CpuMax);
+        long limit = Math.Min(cpuLimit.MilliValue, CpuMax);
         return new ContainerResources
         {
-            CpuShares = Math.Clamp(request * SharesPerCpu / 1000, SharesLeast, SharesMost),
-            CpuQuota = limit == 0 ? 0 : Math.Max(limit * Period / 1000, QuotaLeast),
+            CpuShares = Math.Clamp(request * SharesPerCpu / 1000, SharesMin, SharesMax),
+            CpuQuota = limit == 0 ? 0 : Math.Max(limit * Period / 1000, QuotaMin),
             CpuPeriod = Period,
             MemoryLimit = memoryLimit,
         };

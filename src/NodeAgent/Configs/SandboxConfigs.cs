@@ -47,7 +47,7 @@ internal static class SandboxConfigs
 
     private static List<PortMapping> PortsOf(PodSpec spec) =>
     [
-        .. ContainerRules.LastingOf(spec)
+        .. ContainerRules.LongRunningOf(spec)
             .SelectMany(static one => one.Ports ?? [])
             .Where(static port => port.HostPort > 0)
             .Select(static port => new PortMapping(port.Protocol, port.ContainerPortValue, port.HostPort, port.HostIP)),

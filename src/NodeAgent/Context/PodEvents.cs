@@ -37,21 +37,21 @@ internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
     }
 
     /// <summary>Records events for status changes that have had none: a missed deadline, and backoffs.</summary>
-    public void Changes(Pod pod, PodStatus after)
+    public void RecordChanges(Pod pod, PodStatus after)
     {
-        if (after.Reason == PodEnding.Expired.Reason && after.Reason != pod.Status.Reason)
+        if (after.Reason == PodTermination.Expired.Reason && after.Reason != pod.Status.Reason)
         {
             Normal(pod, "", after.Reason, after.Message);
         }
 
-        Pauses(pod, after);
+        RecordBackoffs(pod, after);
     }
 
     /// <summary>All containers of a pod have their new resources.</summary>
     public void Resized(Pod pod) =>
         Normal(pod, "", "ResizeCompleted", $"Pod resize completed: {ResizeText.Of(pod.Spec)}");
 
-    private void Pauses(Pod pod, PodStatus after)
+    private void RecordBackoffs(Pod pod, PodStatus after)
     {
         foreach (ContainerStatus status in ContainerRules.StatusesIn(after))
         {

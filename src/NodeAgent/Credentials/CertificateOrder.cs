@@ -21,7 +21,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
     /// <summary>The kubelet's.</summary>
     private static readonly TimeSpan ApprovalMax = TimeSpan.FromMinutes(15);
 
-    private static readonly TimeSpan UsualApproval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ApprovalLogDelay = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Waits while no API server answers.</summary>
@@ -36,7 +36,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
         {
             try
             {
-                if (await AskAsync(request, cancellation) is { } certificate)
+                if (await SubmitAsync(request, cancellation) is { } certificate)
                 {
                     string pair = $"{certificate.TrimEnd()}\n{key.ExportECPrivateKeyPem()}\n";
                     _ = ClientCertificate.Of(pair, pair);
@@ -81,7 +81,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
     }
 
     /// <returns>Null if the watch ended first.</returns>
-    private async Task<string?> AskAsync(CertificateSigningRequest request, CancellationToken cancellation)
+    private async Task<string?> SubmitAsync(CertificateSigningRequest request, CancellationToken cancellation)
     {
         string name = request.Metadata.Name;
         try
@@ -98,7 +98,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
         using ITimer hint = time.CreateTimer(
             _ => logger.CertificateAwaited($"kubectl certificate approve {name}"),
             null,
-            UsualApproval,
+            ApprovalLogDelay,
             Timeout.InfiniteTimeSpan);
         try
         {

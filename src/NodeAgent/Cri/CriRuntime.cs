@@ -58,18 +58,18 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         {
             RuntimeConfigResponse config = await CallAsync(
                 _runtime.RuntimeConfigAsync, new RuntimeConfigRequest(), cancellation);
-            return CriAnswers.Of(status, config.Linux?.CgroupDriver);
+            return CriResponses.Of(status, config.Linux?.CgroupDriver);
         }
         catch (RuntimeException exception)
             when (exception.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
         {
-            return CriAnswers.Of(status, driver: null);
+            return CriResponses.Of(status, driver: null);
         }
     }
 
     /// <summary>Where it looks for network plugins; the usual folders if it does not say.</summary>
     /// <exception cref="RuntimeException">It cannot be reached.</exception>
-    public async Task<CniFolders> ReadCniFoldersAsync(CancellationToken cancellation) => CriAnswers.CniFoldersOf(
+    public async Task<CniFolders> ReadCniFoldersAsync(CancellationToken cancellation) => CriResponses.CniFoldersOf(
         await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
 
     public async Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation)
@@ -94,14 +94,14 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         Select(filter.LabelSelector, podUid);
         ListPodSandboxResponse answer = await CallAsync(
             _runtime.ListPodSandboxAsync, new ListPodSandboxRequest { Filter = filter }, cancellation);
-        return [.. answer.Items.Select(CriAnswers.Of)];
+        return [.. answer.Items.Select(CriResponses.Of)];
     }
 
     public async Task<RuntimeSandbox?> PodSandboxStatusAsync(string id, CancellationToken cancellation)
     {
         PodSandboxStatusResponse? answer = await FindAsync(
             _runtime.PodSandboxStatusAsync, new PodSandboxStatusRequest { PodSandboxId = id }, cancellation);
-        return answer is null ? null : CriAnswers.Of(answer.Status);
+        return answer is null ? null : CriResponses.Of(answer.Status);
     }
 
     public async Task<string> CreateContainerAsync(
@@ -141,14 +141,14 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         Select(filter.LabelSelector, podUid);
         ListContainersResponse answer = await CallAsync(
             _runtime.ListContainersAsync, new ListContainersRequest { Filter = filter }, cancellation);
-        return [.. answer.Containers.Select(CriAnswers.Of)];
+        return [.. answer.Containers.Select(CriResponses.Of)];
     }
 
     public async Task<RuntimeContainer?> ContainerStatusAsync(RuntimeContainer listed, CancellationToken cancellation)
     {
         ContainerStatusResponse? answer = await FindAsync(
             _runtime.ContainerStatusAsync, new ContainerStatusRequest { ContainerId = listed.Id }, cancellation);
-        return answer is null ? null : CriAnswers.Of(answer.Status, listed, TerminationMessage.Of(answer.Status));
+        return answer is null ? null : CriResponses.Of(answer.Status, listed, TerminationMessage.Of(answer.Status));
     }
 
     public async Task<ExecSyncResult> ExecSyncAsync(
@@ -241,7 +241,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     {
         var request = new ImageStatusRequest { Image = new ImageSpec { Image = image } };
         ImageStatusResponse answer = await CallAsync(_images.ImageStatusAsync, request, cancellation);
-        return answer.Image is { Id.Length: > 0 } found ? CriAnswers.Of(found, "") : null;
+        return answer.Image is { Id.Length: > 0 } found ? CriResponses.Of(found, "") : null;
     }
 
     public Task PullImageAsync(string image, RegistryLogin? login, CancellationToken cancellation)
@@ -258,9 +258,9 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     {
         StatusResponse status = await CallAsync(
             _runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation);
-        string sandbox = CriAnswers.SandboxImageIn(status.Info);
+        string sandbox = CriResponses.SandboxImageIn(status.Info);
         ListImagesResponse answer = await CallAsync(_images.ListImagesAsync, new ListImagesRequest(), cancellation);
-        return [.. answer.Images.Select(one => CriAnswers.Of(one, sandbox))];
+        return [.. answer.Images.Select(one => CriResponses.Of(one, sandbox))];
     }
 
     public Task RemoveImageAsync(string id, CancellationToken cancellation) => FindAsync(
@@ -277,7 +277,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     {
         ListContainerStatsResponse answer =
             await CallAsync(_runtime.ListContainerStatsAsync, new ListContainerStatsRequest(), cancellation);
-        return [.. answer.Stats.Select(CriAnswers.Of)];
+        return [.. answer.Stats.Select(CriResponses.Of)];
     }
 
     public void Dispose() => _channel.Dispose();

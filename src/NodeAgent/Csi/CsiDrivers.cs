@@ -5,7 +5,7 @@ namespace Keelson.NodeAgent.Csi;
 /// <summary>The CSI drivers of a node, and what its pods' workers share when they use them.</summary>
 internal sealed class CsiDrivers
 {
-    private readonly ConcurrentDictionary<string, DriverLink> _links = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, DriverClient> _clients = new(StringComparer.Ordinal);
 
     /// <summary>Held per volume during driver calls, and while counting the pods that use it.</summary>
     public NamedLocks Locks { get; } = new();
@@ -14,16 +14,16 @@ internal sealed class CsiDrivers
     public ConcurrentDictionary<string, bool> Staged { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Publishes and grows volumes while their pods run.</summary>
-    public NamedLoops Upkeep { get; } = new();
+    public NamedLoops Loops { get; } = new();
 
     /// <exception cref="IOException">It is not registered.</exception>
-    public DriverLink Get(string name) => _links.GetValueOrDefault(name)
+    public DriverClient Get(string name) => _clients.GetValueOrDefault(name)
         ?? throw new IOException($"driver name {name} not found in the list of registered CSI drivers");
 
-    public void Add(DriverLink link) => _links[link.Name] = link;
+    public void Add(DriverClient client) => _clients[client.Name] = client;
 
     /// <summary>False if a later driver of its name has taken its place.</summary>
-    public bool Remove(DriverLink link) => _links.TryRemove(KeyValuePair.Create(link.Name, link));
+    public bool Remove(DriverClient client) => _clients.TryRemove(KeyValuePair.Create(client.Name, client));
 
-    public bool Has(string name) => _links.ContainsKey(name);
+    public bool Has(string name) => _clients.ContainsKey(name);
 }

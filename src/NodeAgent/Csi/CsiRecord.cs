@@ -36,10 +36,10 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
     public string UniqueName => CsiNames.OfVolume(Driver, Handle);
 
     /// <summary>The folder with the record.</summary>
-    public string Place => Path.Combine(Folder.VolumeOf(Type), Name);
+    public string RecordFolder => Path.Combine(Folder.VolumeOf(Type), Name);
 
     public string Target => IsBlock
-        ? Path.Combine(Plugins, "volumeDevices/publish", Name, Folder.Uid) : Path.Combine(Place, "mount");
+        ? Path.Combine(Plugins, "volumeDevices/publish", Name, Folder.Uid) : Path.Combine(RecordFolder, "mount");
 
     public string Staging => IsBlock
         ? Path.Combine(Plugins, "volumeDevices/staging", Name)
@@ -49,7 +49,7 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
     private string Plugins => Path.Combine(Folder.Data, "plugins/kubernetes.io/csi");
 
     public static IEnumerable<CsiRecord> AllOf(PodFolder folder) =>
-        folder.VolumesOf(Type).Select(place => Read(folder, place)).OfType<CsiRecord>();
+        folder.VolumesOf(Type).Select(recordFolder => Read(folder, recordFolder)).OfType<CsiRecord>();
 
     /// <summary>Those of all pods of a node.</summary>
     public static IEnumerable<CsiRecord> AllOf(string data) => PodFolder.All(data).SelectMany(AllOf);
@@ -60,7 +60,7 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
             .Order(StringComparer.Ordinal).ToList() is { Count: > 0 } names ? names : null;
 
     /// <summary>As it is on the disk; null if it is not.</summary>
-    public CsiRecord? Find() => Read(Folder, Place);
+    public CsiRecord? Find() => Read(Folder, RecordFolder);
 
     /// <summary>A loss of power leaves the old record or the new one.</summary>
     public void Write()
@@ -74,8 +74,8 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
             ["attached"] = IsAttached ? "true" : "false",
             ["published"] = MayBePublished ? "true" : "false",
         };
-        string path = Path.Combine(Place, FileName);
-        Directory.CreateDirectory(Place);
+        string path = Path.Combine(RecordFolder, FileName);
+        Directory.CreateDirectory(RecordFolder);
         using (FileStream file = File.Create($"{path}.new"))
         {
             file.Write(Encoding.UTF8.GetBytes(json.ToJsonString()));
@@ -85,15 +85,16 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
         NativeFiles.Rename($"{path}.new", path);
     }
 
-    public void Remove() => MountPoints.RemoveTree(Place);
+    public void Remove() => MountPoints.RemoveTree(RecordFolder);
 
     /// <summary>Null if there is none: its pod's worker may be making it, or removing it.</summary>
-    private static CsiRecord? Read(PodFolder folder, string place)
+    private static CsiRecord? Read(PodFolder folder, string recordFolder)
     {
         try
         {
-            JsonNode? json = JsonNode.Parse(File.ReadAllBytes(Path.Combine(place, FileName)));
-            return new CsiRecord(folder, Path.GetFileName(place), $"{json?["driverName"]}", $"{json?["volumeHandle"]}")
+            JsonNode? json = JsonNode.Parse(File.ReadAllBytes(Path.Combine(recordFolder, FileName)));
+            return new CsiRecord(
+                folder, Path.GetFileName(recordFolder), $"{json?["driverName"]}", $"{json?["volumeHandle"]}")
             {
                 IsBlock = $"{json?["volumeMode"]}" == "Block",
                 IsAttached = $"{json?["attached"]}" == "true",

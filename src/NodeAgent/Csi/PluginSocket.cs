@@ -23,8 +23,8 @@ internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider t
             HttpHandler = new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false },
             DisposeHttpClient = true,
         });
-        using var patience = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, patience.Token);
+        using var expiry = new CancellationTokenSource(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, expiry.Token);
         // Drivers pass the deadline on to what they call. gRPC compares it with the machine's clock.
         var options = new CallOptions(
             deadline: TimeProvider.System.GetUtcNow().UtcDateTime + timeout, cancellationToken: either.Token);
@@ -35,7 +35,7 @@ internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider t
         catch (RpcException exception)
         {
             cancellation.ThrowIfCancellationRequested();
-            throw patience.IsCancellationRequested || exception.StatusCode == StatusCode.DeadlineExceeded
+            throw expiry.IsCancellationRequested || exception.StatusCode == StatusCode.DeadlineExceeded
                 ? new DriverException(StatusCode.DeadlineExceeded, "context deadline exceeded")
                 // A connection that broke says nothing of what the driver has done.
                 : exception.Status.DebugException is { } cause

@@ -20,7 +20,7 @@ internal static class EvictionPlan
     /// request. Null if no pod may be evicted.
     /// </summary>
     public static PodUsage? Choose(string resource, IEnumerable<PodUsage> pods) => pods
-        .Where(static one => !PodImportance.IsCritical(one.Pod))
+        .Where(static one => !CriticalPods.IsCritical(one.Pod))
         .OrderByDescending(one => one.Of(resource) > PodAmounts.Of(resource, one.Pod))
         .ThenBy(static one => one.Pod.Spec.Priority ?? 0)
         .ThenByDescending(one => one.Of(resource) - PodAmounts.Of(resource, one.Pod))
@@ -32,9 +32,9 @@ internal static class EvictionPlan
     public static string Explain(PodUsage pod, EvictionThreshold threshold, ResourceSignal signal)
     {
         string resource = ResourceOf(signal.Name);
-        IEnumerable<string> greedy = pod.Containers.Select(one => Explain(pod.Pod, one, resource));
+        IEnumerable<string> overuse = pod.Containers.Select(one => Explain(pod.Pod, one, resource));
         return $"The node was low on resource: {resource}. Threshold quantity: {threshold.Of(signal.Capacity)}, "
-            + $"available: {Text(signal.Available / 1024 * 1024)}. {string.Concat(greedy)}";
+            + $"available: {Text(signal.Available / 1024 * 1024)}. {string.Concat(overuse)}";
     }
 
     /// <summary>Empty for a container that takes no more than it requested.</summary>

@@ -20,7 +20,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
 
     private readonly NodeResources _resources = new(agent);
     private readonly EvictionThreshold[] _thresholds = EvictionThreshold.ParseAll(agent.Settings.EvictionHard);
-    private PodWorker? _ending;
+    private PodWorker? _evicting;
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -31,7 +31,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
                 await EnforceLimitsAsync(cancellation);
                 if (_thresholds.Length > 0)
                 {
-                    await LookAsync(cancellation);
+                    await CheckAsync(cancellation);
                 }
             }
             catch (Exception exception) when (exception is RuntimeException or IOException)
@@ -48,8 +48,9 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     {
         PodWorker[] limited =
         [
-            .. workers.List().Where(static one => one is { IsAdmitted: true, HasFinished: false, IsBeingEnded: false }
-                && StorageLimits.HasAny(one.Pod.Spec) && !PodImportance.IsCritical(one.Pod)),
+            .. workers.List().Where(static one =>
+                one is { IsAdmitted: true, HasFinished: false, IsTerminatedByNode: false }
+                && StorageLimits.HasAny(one.Pod.Spec) && !CriticalPods.IsCritical(one.Pod)),
         ];
         IReadOnlyList<PodUsage> pods = limited.Length == 0 ? []
             : await _resources.ReadPodsAsync(limited.Select(static one => one.Pod), cancellation);
@@ -59,18 +60,18 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
             {
                 agent.Events.Warning(usage.Pod, "", "Evicted", message);
                 worker.FreeDisk();
-                worker.End(new PodEnding("Evicted", message) { Grace = Grace });
+                worker.Terminate(new PodTermination("Evicted", message) { Grace = Grace });
             }
         }
     }
 
-    private async Task LookAsync(CancellationToken cancellation)
+    private async Task CheckAsync(CancellationToken cancellation)
     {
         (EvictionThreshold Threshold, ResourceSignal Signal)[] met = await FindMetAsync(cancellation);
         agent.Pressure.Observe(
             met.Select(static one => PressureRules.ConditionOf(one.Signal.Name)), agent.Clock.Now);
         IReadOnlyList<PodWorker> pods = workers.List();
-        if (met.Length == 0 || pods.Any(one => one == _ending && !HasMadeRoom(one)))
+        if (met.Length == 0 || pods.Any(one => one == _evicting && !IsReclaimed(one)))
         {
             return;
         }
@@ -85,7 +86,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         }
     }
 
-    private static bool HasMadeRoom(PodWorker pod) => pod.HasFinished && (pod.HasFreedDisk || !pod.FreesDisk);
+    private static bool IsReclaimed(PodWorker pod) => pod.HasFinished && (pod.HasFreedDisk || !pod.FreesDisk);
 
     /// <summary>Removes what no pod needs any more. False if there was nothing.</summary>
     private async Task<bool> FreeDiskAsync(IEnumerable<PodWorker> pods, CancellationToken cancellation)
@@ -125,14 +126,14 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         if (EvictionPlan.Choose(resource, await _resources.ReadPodsAsync(running, cancellation)) is { } chosen)
         {
             string message = EvictionPlan.Explain(chosen, threshold, signal);
-            _ending = pods.First(one => one.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);
+            _evicting = pods.First(one => one.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);
             agent.Events.Warning(chosen.Pod, "", "Evicted", message);
             if (resource == EvictionPlan.Disk)
             {
-                _ending.FreeDisk();
+                _evicting.FreeDisk();
             }
 
-            _ending.End(new PodEnding("Evicted", message) { Grace = Grace, Disruption = message });
+            _evicting.Terminate(new PodTermination("Evicted", message) { Grace = Grace, Disruption = message });
         }
     }
 }

@@ -32,7 +32,7 @@ internal static class StorageLimits
             : [];
 
     private static IEnumerable<string> ContainerExcesses(PodUsage usage) =>
-        from container in ContainerRules.LastingOf(usage.Pod.Spec)
+        from container in ContainerRules.LongRunningOf(usage.Pod.Spec)
         let limit = container.Resources.Limits?.GetValueOrDefault(EvictionPlan.Disk) ?? default
         let written = usage.Containers.Where(one => one.Name == container.Name).Sum(static one => one.Disk)
         where !limit.IsZero && written + usage.Logs.GetValueOrDefault(container.Name) > limit.Value

@@ -3,9 +3,9 @@ namespace Keelson.NodeAgent.Files;
 /// <summary>A line of /proc/self/mountinfo (proc_pid_mountinfo(5)).</summary>
 /// <param name="Device">Of the file system.</param>
 /// <param name="Root">The folder of that file system that is shown.</param>
-/// <param name="Place">Where it is shown.</param>
+/// <param name="MountPoint">Where it is shown.</param>
 /// <param name="IsShared">Mounts below it appear in its copies, and theirs in it.</param>
-internal sealed record MountEntry(string Device, string Root, string Place, bool IsShared)
+internal sealed record MountEntry(string Device, string Root, string MountPoint, bool IsShared)
 {
     /// <summary>In the order in which they were made.</summary>
     public static MountEntry[] ReadAll() =>
@@ -19,9 +19,9 @@ internal sealed record MountEntry(string Device, string Root, string Place, bool
     ];
 
     /// <summary>The mount that a path lies on.</summary>
-    public static MountEntry? Around(string path, IEnumerable<MountEntry> all) => all
-        .Where(one => $"{path}/".StartsWith($"{one.Place.TrimEnd('/')}/", StringComparison.Ordinal))
-        .Reverse().MaxBy(static one => one.Place.Length);
+    public static MountEntry? Containing(string path, IEnumerable<MountEntry> all) => all
+        .Where(one => $"{path}/".StartsWith($"{one.MountPoint.TrimEnd('/')}/", StringComparison.Ordinal))
+        .Reverse().MaxBy(static one => one.MountPoint.Length);
 
     private static string PathOf(string text) =>
         text.Replace(@"\040", " ").Replace(@"\011", "\t").Replace(@"\012", "\n").Replace(@"\134", @"\");

@@ -15,12 +15,12 @@ internal static class MountPoints
         }
 
         Array.ForEach(Directory.GetFileSystemEntries(path), RemoveTree);
-        RemovePlace(path);
+        RemoveMountPoint(path);
     }
 
     /// <summary>Unmounts a path and removes the mount point.</summary>
     /// <exception cref="IOException">It has files of its own.</exception>
-    public static void RemovePlace(string path)
+    public static void RemoveMountPoint(string path)
     {
         if (!NativeFiles.TryRemove(path))
         {
@@ -32,26 +32,26 @@ internal static class MountPoints
     public static void UnmountVolumes(string folder)
     {
         folder = NativeFiles.Resolve(folder) ?? folder;
-        foreach (string place in PlacesBelow(folder))
+        foreach (string point in MountsBelow(folder))
         {
-            NativeFiles.Unmount(place);
+            NativeFiles.Unmount(point);
         }
 
         MountEntry[] all = MountEntry.ReadAll();
-        if (Array.FindLast(all, one => one.Place == folder) is { } own
-            && MountEntry.Around(folder, all.Where(one => one.Place != folder)) is { } outer
+        if (Array.FindLast(all, one => one.MountPoint == folder) is { } own
+            && MountEntry.Containing(folder, all.Where(one => one.MountPoint != folder)) is { } outer
             && own.Device == outer.Device
-            && own.Root == Path.Join(outer.Root, Path.GetRelativePath(outer.Place, folder)))
+            && own.Root == Path.Join(outer.Root, Path.GetRelativePath(outer.MountPoint, folder)))
         {
             NativeFiles.Unmount(folder);
         }
     }
 
     /// <summary>Whether the path is a mount point. Does not touch that file system, whose server may hang.</summary>
-    public static bool IsListed(string place) =>
-        NativeFiles.Resolve(Path.GetDirectoryName(place)!) is { } folder
-        && Path.Join(folder, Path.GetFileName(place)) is var path
-        && Array.Exists(MountEntry.ReadAll(), one => one.Place == path);
+    public static bool IsListed(string point) =>
+        NativeFiles.Resolve(Path.GetDirectoryName(point)!) is { } folder
+        && Path.Join(folder, Path.GetFileName(point)) is var path
+        && Array.Exists(MountEntry.ReadAll(), one => one.MountPoint == path);
 
     /// <summary>
     /// Enables mount propagation between a node's folder and containers that mount it. Under systemd it is already on;
@@ -62,13 +62,13 @@ internal static class MountPoints
         folder = NativeFiles.Resolve(folder) ?? folder;
         lock (Sharing)
         {
-            MountEntry? around = MountEntry.Around(folder, MountEntry.ReadAll());
+            MountEntry? around = MountEntry.Containing(folder, MountEntry.ReadAll());
             if (around?.IsShared == true)
             {
                 return;
             }
 
-            if (around?.Place != folder)
+            if (around?.MountPoint != folder)
             {
                 MountOnItself(folder);
             }
@@ -86,9 +86,9 @@ internal static class MountPoints
         try
         {
             NativeFiles.MountBindAll(folder, folder);
-            foreach (string place in PlacesBelow(folder))
+            foreach (string point in MountsBelow(folder))
             {
-                NativeFiles.Unmount(NativeFiles.PathOf(covered) + place[folder.Length..]);
+                NativeFiles.Unmount(NativeFiles.PathOf(covered) + point[folder.Length..]);
             }
         }
         finally
@@ -98,8 +98,8 @@ internal static class MountPoints
     }
 
     /// <summary>Other mounts in a node's folder are the administrator's, such as a disk for claims.</summary>
-    private static IEnumerable<string> PlacesBelow(string folder) => MountEntry.ReadAll()
-        .Select(static one => one.Place).Reverse()
+    private static IEnumerable<string> MountsBelow(string folder) => MountEntry.ReadAll()
+        .Select(static one => one.MountPoint).Reverse()
         .Where(one => one.StartsWith($"{folder}/pods/", StringComparison.Ordinal)
             || one.StartsWith($"{folder}/plugins/", StringComparison.Ordinal));
 }

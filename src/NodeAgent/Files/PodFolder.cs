@@ -49,7 +49,7 @@ internal sealed class PodFolder(string data, string uid)
     public bool Shares(string persistentVolume) =>
         All(data).Any(one => one.Uid != uid && File.Exists(one.MarkOf(persistentVolume)));
 
-    public string PartOf(string volume, string container, int index) => Path.Combine(
+    public string SubPathOf(string volume, string container, int index) => Path.Combine(
         Root, "parts", string.Create(CultureInfo.InvariantCulture, $"{volume}-{container}-{index}"));
 
     public string MessageOf(string container, int attempt) => Path.Combine(
@@ -59,7 +59,7 @@ internal sealed class PodFolder(string data, string uid)
     public void Remove() => MountPoints.RemoveTree(Root);
 
     /// <summary>Removes the subPath mounts, which keep their volumes busy.</summary>
-    public void RemoveParts() => MountPoints.RemoveTree(Path.Combine(Root, "parts"));
+    public void RemoveSubPaths() => MountPoints.RemoveTree(Path.Combine(Root, "parts"));
 
     public void RemoveMarks() => MountPoints.RemoveTree(Path.Combine(Root, "claims"));
 

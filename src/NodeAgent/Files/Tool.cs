@@ -9,7 +9,7 @@ internal sealed class Tool(string name, TimeProvider time)
     /// <summary>
     /// Far above what the largest table of a firewall takes; a program that hangs must not stop its caller for good.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>nft repeats the line that it refuses, which may have all elements of a map.</summary>
     private const int ReasonLengthMax = 300;
@@ -23,9 +23,9 @@ internal sealed class Tool(string name, TimeProvider time)
     public async Task<string> RunAsync(string[] arguments, CancellationToken cancellation)
     {
         using Process process = Start(arguments);
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, patience.Token);
-        await using CancellationTokenRegistration killing = ending.Token.Register(process.Kill);
+        using var timeout = new CancellationTokenSource(RunTimeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        await using CancellationTokenRegistration killing = linked.Token.Register(process.Kill);
         Task<string> output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
         Task<string> errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
         await process.WaitForExitAsync(CancellationToken.None);

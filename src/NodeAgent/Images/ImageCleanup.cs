@@ -16,7 +16,7 @@ internal sealed class ImageCleanup(AgentContext agent)
         {
             try
             {
-                await LookAsync(cancellation);
+                await CheckAsync(cancellation);
             }
             catch (Exception exception) when (exception is RuntimeException or IOException)
             {
@@ -45,7 +45,7 @@ internal sealed class ImageCleanup(AgentContext agent)
         return freed;
     }
 
-    private async Task LookAsync(CancellationToken cancellation)
+    private async Task CheckAsync(CancellationToken cancellation)
     {
         string folder = await agent.Runtime.ImageFolderAsync(cancellation);
         if (folder.Length == 0 || !Directory.Exists(folder))

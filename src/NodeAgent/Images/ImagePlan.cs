@@ -28,14 +28,14 @@ internal static class ImagePlan
     /// <returns>In the order in which they go, until enough is free.</returns>
     /// <param name="images">On the node.</param>
     /// <param name="ages">As observed now.</param>
-    /// <param name="ageLeast">Younger ones may be about to be used.</param>
+    /// <param name="ageMin">Younger ones may be about to be used.</param>
     /// <param name="now">The time of the observation.</param>
     public static IEnumerable<RuntimeImage> Choose(
         IEnumerable<RuntimeImage> images,
         IReadOnlyDictionary<string, ImageAge> ages,
-        TimeSpan ageLeast,
+        TimeSpan ageMin,
         DateTimeOffset now) => images
             .Where(one => !one.IsPinned && ages[one.Id] is var age
-                && age.LastUsed < now && now - age.FirstSeen >= ageLeast)
+                && age.LastUsed < now && now - age.FirstSeen >= ageMin)
             .OrderBy(one => ages[one.Id].LastUsed).ThenBy(one => ages[one.Id].FirstSeen);
 }

@@ -9,7 +9,7 @@ namespace Keelson.NodeAgent.Images;
 internal sealed class ImagePulls(AgentContext agent)
 {
     /// <summary>After this time the status shows the backoff instead of the error itself.</summary>
-    private static readonly TimeSpan ErrorShown = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ErrorShownFor = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// Errors that runtimes name in front of their messages, and what is said of them (cri-api, pkg/errors/errors.go).
@@ -32,7 +32,7 @@ internal sealed class ImagePulls(AgentContext agent)
         if (ImageNames.FaultOf(name) is { } fault)
         {
             agent.Events.Warning(pod, container.Name, "InspectFailed", fault);
-            return (null, new StartFault("InvalidImageName", fault, Now + ContainerBackoff.Longest), pull);
+            return (null, new StartFault("InvalidImageName", fault, Now + ContainerBackoff.Max), pull);
         }
 
         try
@@ -144,11 +144,11 @@ internal sealed class ImagePulls(AgentContext agent)
         string shown = text is null ? message
             : $"image pull failed for {image} because {text}{message[reason.Length..]}";
         reason ??= "ErrImagePull";
-        string pause = $"Back-off pulling image \"{image}\": {reason}: {shown}";
+        string backoff = $"Back-off pulling image \"{image}\": {reason}: {shown}";
         return new StartFault(reason, shown, Now + delay)
         {
-            Later = new StartFault("ImagePullBackOff", pause, Now + delay),
-            LaterFrom = Now + ErrorShown,
+            Later = new StartFault("ImagePullBackOff", backoff, Now + delay),
+            LaterFrom = Now + ErrorShownFor,
         };
     }
 }

@@ -41,9 +41,9 @@ internal static class RegistryLogins
     }
 
     /// <summary>Parts of host names may have stars; ports must be equal, and paths begin alike.</summary>
-    private static bool Covers(string place, string repository)
+    private static bool Covers(string pattern, string repository)
     {
-        (string host, string path) = Split(place);
+        (string host, string path) = Split(pattern);
         (string ownHost, string ownPath) = Split(repository);
         string[] parts = host.Split('.', ':');
         string[] ownParts = ownHost.Split('.', ':');
@@ -54,10 +54,10 @@ internal static class RegistryLogins
                 FileSystemName.MatchesSimpleExpression(pair.First, pair.Second, ignoreCase: false));
     }
 
-    private static (string Host, string Path) Split(string place)
+    private static (string Host, string Path) Split(string pattern)
     {
-        int slash = place.IndexOf('/', StringComparison.Ordinal);
-        return slash < 0 ? (place, "") : (place[..slash], place[slash..]);
+        int slash = pattern.IndexOf('/', StringComparison.Ordinal);
+        return slash < 0 ? (pattern, "") : (pattern[..slash], pattern[slash..]);
     }
 
     private static IEnumerable<(string Place, RegistryLogin Login)> Read(Secret secret)
@@ -79,7 +79,7 @@ internal static class RegistryLogins
             JsonElement all = document.RootElement;
             bool isNested = secret.Type == "kubernetes.io/dockerconfigjson";
             return !isNested || all.TryGetProperty("auths", out all)
-                ? [.. all.EnumerateObject().Select(static one => (PlaceOf(one.Name), LoginOf(one.Value)))] : [];
+                ? [.. all.EnumerateObject().Select(static one => (PatternOf(one.Name), LoginOf(one.Value)))] : [];
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
         {
@@ -89,10 +89,10 @@ internal static class RegistryLogins
     }
 
     /// <summary>Of "https://registry.example/v1/" only the host counts.</summary>
-    private static string PlaceOf(string key)
+    private static string PatternOf(string key)
     {
-        string place = key.Split("://")[^1];
-        (string host, string path) = Split(place);
+        string pattern = key.Split("://")[^1];
+        (string host, string path) = Split(pattern);
         path = path is "/v1" or "/v2" || path.StartsWith("/v1/", StringComparison.Ordinal)
             || path.StartsWith("/v2/", StringComparison.Ordinal) ? path[3..] : path;
         return path == "/" ? host : host + path;

@@ -25,7 +25,7 @@ internal sealed class AccountTokens(AgentContext agent)
             if (!_tokens.TryGetValue(one, out Token? known)
                 || known.RenewAt <= now || known.SteadyRenewAt <= agent.Clock.Now)
             {
-                TokenRequest answer = await AskAsync(pod, one, cancellation);
+                TokenRequest answer = await RequestAsync(pod, one, cancellation);
                 TimeSpan use = ((answer.Status.ExpirationTimestamp ?? now) - now) * 0.8;
                 _tokens[one] = new Token(answer.Status.Token, now + use, agent.Clock.Now + use)
                 {
@@ -40,7 +40,7 @@ internal sealed class AccountTokens(AgentContext agent)
     /// <summary>When a token that was read is no longer valid.</summary>
     public DateTimeOffset EndOf(TokenPurpose purpose) => _tokens[purpose].End;
 
-    private async Task<TokenRequest> AskAsync(Pod pod, TokenPurpose purpose, CancellationToken cancellation)
+    private async Task<TokenRequest> RequestAsync(Pod pod, TokenPurpose purpose, CancellationToken cancellation)
     {
         var body = new TokenRequest
         {

@@ -11,9 +11,9 @@ namespace Keelson.NodeAgent.Isolation;
 /// <param name="runtime">Tells whether systemd owns the groups. Then they are named here, but get no limits.</param>
 /// <param name="mount">Where the kernel shows them.</param>
 internal sealed class PodCgroups(
-    string root, MachineSupport machine, RuntimeSupport runtime, string mount = PodCgroups.UsualMount)
+    string root, MachineSupport machine, RuntimeSupport runtime, string mount = PodCgroups.DefaultMount)
 {
-    public const string UsualMount = "/sys/fs/cgroup";
+    public const string DefaultMount = "/sys/fs/cgroup";
 
     private const string Burstable = "burstable";
     private const string BestEffort = "besteffort";
@@ -47,7 +47,7 @@ internal sealed class PodCgroups(
             Make(group);
             Write("cpu", group, WeightFile, WeightOf(limits.CpuShares));
             WriteLimits(group, limits);
-            WeighClass(ClassOf(pod));
+            SetClassWeight(ClassOf(pod));
         }
     }
 
@@ -70,7 +70,7 @@ internal sealed class PodCgroups(
                 RemoveTree(folder);
             }
 
-            WeighClass(Burstable);
+            SetClassWeight(Burstable);
         }
     }
 
@@ -138,7 +138,7 @@ internal sealed class PodCgroups(
     /// Sets the CPU weight with which a QoS class competes with each guaranteed pod: the sum of its pods' weights for
     /// Burstable, the minimum for BestEffort.
     /// </summary>
-    private void WeighClass(string quality)
+    private void SetClassWeight(string quality)
     {
         string group = Path.Join(root, quality);
         if (quality.Length == 0 || !Directory.Exists(FolderOf("cpu", group)))

@@ -39,7 +39,7 @@ internal static partial class NodeLogMessages
     public static partial void SecretsOnDisk(this ILogger logger, string path);
 
     [LoggerMessage(4030, LogLevel.Warning, "the directory of a deleted volume could not be removed; trying again")]
-    public static partial void DirectoryStays(this ILogger logger, string volume, string reason);
+    public static partial void DirectoryNotRemoved(this ILogger logger, string volume, string reason);
 
     [LoggerMessage(4020, LogLevel.Warning, "a plugin could not be registered, or not be removed; trying again")]
     public static partial void PluginFailed(this ILogger logger, string socket, string reason);

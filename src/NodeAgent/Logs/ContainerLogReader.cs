@@ -11,7 +11,7 @@ internal sealed class ContainerLogReader(string path, LogSelection options, Time
 {
     private const int BlockBytes = 64 * 1024;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private long _bytesLeft = options.LimitBytes ?? long.MaxValue;
 
@@ -43,7 +43,7 @@ internal sealed class ContainerLogReader(string path, LogSelection options, Time
                     continue;
                 }
 
-                await Task.Delay(Pause, time, cancellation);
+                await Task.Delay(PollInterval, time, cancellation);
             }
         }
         finally

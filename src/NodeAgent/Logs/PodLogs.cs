@@ -12,14 +12,14 @@ internal sealed class PodLogs(AgentContext agent, Func<string, string, Pod?> fin
 {
     /// <exception cref="LogException">There is no such log, or not yet.</exception>
     public async Task CopyAsync(
-        PodIdentity asked, string container, LogSelection options, PipeWriter output, CancellationToken cancellation)
+        PodIdentity identity, string container, LogSelection options, PipeWriter output, CancellationToken cancellation)
     {
-        Pod pod = find(asked.Namespace, asked.Name)
-            ?? throw new LogException($"pod \"{asked.Name}\" does not exist") { IsNotFound = true };
+        Pod pod = find(identity.Namespace, identity.Name)
+            ?? throw new LogException($"pod \"{identity.Name}\" does not exist") { IsNotFound = true };
         if (!ContainerRules.AllOf(pod.Spec).Any(one => one.Name == container)
             && pod.Spec.EphemeralContainers?.Exists(one => one.Name == container) != true)
         {
-            string message = $"container \"{container}\" not found in pod \"{asked.Name}\"";
+            string message = $"container \"{container}\" not found in pod \"{identity.Name}\"";
             throw new LogException(message) { IsNotFound = true };
         }
 

@@ -97,7 +97,7 @@ internal static class NodeObjects
     }
 
     /// <summary>Whether a new status differs by more than its heartbeat.</summary>
-    public static bool HasNews(NodeStatus known, NodeStatus next) =>
+    public static bool HasChanged(NodeStatus known, NodeStatus next) =>
         !WithoutHeartbeats(known).DeepEquals(WithoutHeartbeats(next));
 
     private static NodeStatus WithoutHeartbeats(NodeStatus status)

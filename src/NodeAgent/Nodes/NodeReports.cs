@@ -24,7 +24,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private bool _awaitsRuntime;
 
     /// <summary>Called with the node as read at each heartbeat.</summary>
-    public required Action<Node> Seen { get; init; }
+    public required Action<Node> OnNodeRead { get; init; }
 
     /// <summary>The fingerprint of the serving certificate, if that may be renewed.</summary>
     public Func<string>? Fingerprint { get; init; }
@@ -58,19 +58,19 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     {
         // Jitter, so that nodes that started together do not report together.
         ulong hash = Hash64.Compute(System.Text.Encoding.UTF8.GetBytes(agent.NodeName));
-        await PauseAsync(Period * ((hash % 1000) / 1000.0), cancellation);
+        await WaitAsync(Period * ((hash % 1000) / 1000.0), cancellation);
         while (true)
         {
             try
             {
-                await BeatAsync(cancellation);
+                await HeartbeatAsync(cancellation);
             }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
             {
                 agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
             }
 
-            await PauseAsync(Period, cancellation);
+            await WaitAsync(Period, cancellation);
         }
     }
 
@@ -78,15 +78,15 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     /// Ends early when the runtime becomes ready: on a new node it waits for the pod network, which needs the node to
     /// be registered.
     /// </summary>
-    private async Task PauseAsync(TimeSpan pause, CancellationToken cancellation)
+    private async Task WaitAsync(TimeSpan delay, CancellationToken cancellation)
     {
         if (!_awaitsRuntime)
         {
-            await Task.Delay(pause, agent.Time, cancellation);
+            await Task.Delay(delay, agent.Time, cancellation);
             return;
         }
 
-        using var timeout = new CancellationTokenSource(pause, agent.Time);
+        using var timeout = new CancellationTokenSource(delay, agent.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {
@@ -118,7 +118,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     /// The node is read each time, because others change it: after a gap, the controller declares it unreachable. Its
     /// pods are evicted unless the node corrects that soon.
     /// </summary>
-    private async Task BeatAsync(CancellationToken cancellation)
+    private async Task HeartbeatAsync(CancellationToken cancellation)
     {
         if (await agent.Client.FindAsync<Node>("", agent.NodeName, cancellation) is not { } node)
         {
@@ -127,7 +127,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
 
         agent.Node.Latest = node;
-        Seen(node);
+        OnNodeRead(node);
         await _lease.RenewAsync(node, cancellation);
         if (Fingerprint?.Invoke() is { } shown
             && shown != node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation))
@@ -136,7 +136,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
 
         NodeStatus status = await StatusOfAsync(node, cancellation);
-        if (NodeObjects.HasNews(node.Status, status) || agent.Clock.Now - _reportedAt >= StatusPeriod)
+        if (NodeObjects.HasChanged(node.Status, status) || agent.Clock.Now - _reportedAt >= StatusPeriod)
         {
             await ReportAsync(node, status, cancellation);
         }
@@ -144,7 +144,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
 
     private async Task<NodeStatus> StatusOfAsync(Node node, CancellationToken cancellation)
     {
-        string fault = await AskRuntimeAsync(cancellation);
+        string fault = await CheckRuntimeAsync(cancellation);
         _awaitsRuntime = fault.Length > 0;
         NodeStatus status = NodeObjects.StatusOf(
             node, description, fault, agent.Pressure.Conditions, agent.Time.GetUtcNow());
@@ -154,7 +154,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     }
 
     /// <summary>Why pods cannot run; empty if they can.</summary>
-    private async Task<string> AskRuntimeAsync(CancellationToken cancellation)
+    private async Task<string> CheckRuntimeAsync(CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(Period, agent.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);

@@ -49,7 +49,7 @@ internal static class InitPlan
             draft.Start(container.Name);
         }
 
-        return InitProgress.UnderWay;
+        return InitProgress.InProgress;
     }
 
     private static InitProgress AddSidecar(PlanDraft draft, Container container, RuntimeContainer? last)
@@ -57,11 +57,11 @@ internal static class InitPlan
         if (last is not { IsRunning: true })
         {
             draft.Start(container.Name);
-            return InitProgress.UnderWay;
+            return InitProgress.InProgress;
         }
 
         ProbeVerdicts? probes = draft.Situation.Memory[container.Name].Probes;
-        return !draft.ReplaceIfUnfit(container, last, restarts: true)
-            && ContainerRules.HasStarted(container, last, probes) ? InitProgress.Done : InitProgress.UnderWay;
+        return !draft.ReplaceIfNeeded(container, last, restarts: true)
+            && ContainerRules.HasStarted(container, last, probes) ? InitProgress.Done : InitProgress.InProgress;
     }
 }

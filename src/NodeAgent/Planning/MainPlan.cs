@@ -23,7 +23,7 @@ internal static class MainPlan
             RuntimeContainer? last = now.Runtime.Latest(container.Name);
             if (last is { IsRunning: true } && last.SandboxId == sandbox.Id)
             {
-                draft.ReplaceIfUnfit(container, last, Restarts(now));
+                draft.ReplaceIfNeeded(container, last, Restarts(now));
             }
             else if (ContainerRules.ShouldStart(now.Spec, last))
             {

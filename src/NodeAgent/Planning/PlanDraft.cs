@@ -16,12 +16,12 @@ internal sealed class PlanDraft(PodSituation situation)
     /// <summary>Why containers wait that are to be started, by name.</summary>
     public Dictionary<string, ContainerStateWaiting> Waiting { get; } = new(StringComparer.Ordinal);
 
-    public DateTimeOffset? LookAgainAt { get; private set; }
+    public DateTimeOffset? ResyncAt { get; private set; }
 
     public void Add(PodStep step) => _steps.Add(step);
 
-    public void LookAgain(DateTimeOffset? time) =>
-        LookAgainAt = time is { } at && !(LookAgainAt <= at) ? at : LookAgainAt;
+    public void Resync(DateTimeOffset? time) =>
+        ResyncAt = time is { } at && !(ResyncAt <= at) ? at : ResyncAt;
 
     /// <summary>Starts a container, or says why it waits.</summary>
     public void Start(string name)
@@ -61,7 +61,7 @@ internal sealed class PlanDraft(PodSituation situation)
     /// <param name="container">Its spec.</param>
     /// <param name="last">Its attempt that runs.</param>
     /// <param name="restarts">It is started again after a failed probe. With a new image it always is.</param>
-    public bool ReplaceIfUnfit(Container container, RuntimeContainer last, bool restarts)
+    public bool ReplaceIfNeeded(Container container, RuntimeContainer last, bool restarts)
     {
         if (Situation.AppliedTo(container.Name) is { } applied && applied.Image != container.Image)
         {
@@ -108,7 +108,7 @@ internal sealed class PlanDraft(PodSituation situation)
         bool isLater = fault.Later is not null && fault.LaterFrom <= Situation.Now;
         StartFault shown = isLater && fault.Later is { } later ? later : fault;
         Waiting[name] = new ContainerStateWaiting { Reason = shown.Reason, Message = shown.Message };
-        LookAgain(fault.Later is null || isLater ? fault.RetryAt : fault.LaterFrom);
+        Resync(fault.Later is null || isLater ? fault.RetryAt : fault.LaterFrom);
     }
 
     /// <summary>The runtime may have lost containers that the status still lists.</summary>

@@ -9,7 +9,7 @@ internal sealed record PodPlan
     public required PodStatus Status { get; init; }
 
     /// <summary>When to plan again even if nothing else changes.</summary>
-    public DateTimeOffset? LookAgainAt { get; init; }
+    public DateTimeOffset? ResyncAt { get; init; }
 
     /// <summary>Nothing of the pod runs, and the API server may forget it.</summary>
     public bool MayDelete { get; init; }

@@ -16,7 +16,7 @@ internal static class PodPlanner
     public static PodPlan Plan(PodSituation situation)
     {
         var draft = new PlanDraft(situation);
-        if (situation.IsEnding)
+        if (situation.IsTerminating)
         {
             return End(draft);
         }
@@ -32,7 +32,7 @@ internal static class PodPlanner
         else if (InitPlan.HasFailed(situation) || MainPlan.IsOver(situation, sandbox))
         {
             // Asked first, because sidecars that have ended would be started again.
-            EndPlan.Add(draft, ContainerRules.GraceOf(situation.Pod));
+            TerminationPlan.Add(draft, ContainerRules.GraceOf(situation.Pod));
         }
         else if (!ResizePlan.Add(draft))
         {
@@ -40,21 +40,21 @@ internal static class PodPlanner
             Prune(draft);
         }
 
-        draft.LookAgain(situation.Memory.Resize.Delay?.Reason == ResizeDelay.Deferred
+        draft.Resync(situation.Memory.Resize.Delay?.Reason == ResizeDelay.Deferred
             ? situation.Now + ResizeRetryDelay : null);
-        draft.LookAgain(situation.ActiveUntil);
+        draft.Resync(situation.ActiveUntil);
         return new PodPlan
         {
             Steps = draft.Steps,
             Status = PodStatuses.Of(situation, draft.Waiting, hasEnded: false),
-            LookAgainAt = draft.LookAgainAt,
+            ResyncAt = draft.ResyncAt,
         };
     }
 
     private static PodPlan End(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
-        bool hasEnded = EndPlan.Add(draft, now.Grace);
+        bool hasEnded = TerminationPlan.Add(draft, now.Grace);
         bool isReleased = hasEnded && VolumePlan.AddRelease(draft);
         if (isReleased && (now.IsDeleted || (now.HasFinished && now.Memory.FreesDisk)))
         {
@@ -65,7 +65,7 @@ internal static class PodPlanner
         {
             Steps = draft.Steps,
             Status = PodStatuses.Of(now, draft.Waiting, hasEnded),
-            LookAgainAt = draft.LookAgainAt,
+            ResyncAt = draft.ResyncAt,
             // A grace period of zero says that the deletion was confirmed; finalizers keep the object.
             MayDelete = isReleased && !now.IsDeleted && now.Pod.Metadata is
             { DeletionTimestamp: not null, DeletionGracePeriodSeconds: not 0 },

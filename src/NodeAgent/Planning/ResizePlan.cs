@@ -20,7 +20,7 @@ internal static class ResizePlan
 
         if (now.Memory.Resize.Fault is { } fault && fault.RetryAt > now.Now)
         {
-            draft.LookAgain(fault.RetryAt);
+            draft.Resync(fault.RetryAt);
             return false;
         }
 

@@ -19,7 +19,7 @@ internal static class SandboxPlan
 
         if (now.Memory.SandboxFault is { } fault && fault.RetryAt > now.Now)
         {
-            draft.LookAgain(fault.RetryAt);
+            draft.Resync(fault.RetryAt);
             return;
         }
 

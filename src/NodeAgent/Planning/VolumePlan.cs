@@ -15,13 +15,13 @@ internal static class VolumePlan
         }
 
         VolumeMemory? volumes = now.Memory.Volumes;
-        if (volumes is null || volumes.LookAgainAt <= now.Now || IsOutdated(volumes.Shown, now.Pod))
+        if (volumes is null || volumes.ResyncAt <= now.Now || IsOutdated(volumes.Shown, now.Pod))
         {
             draft.Add(new PodStep.PrepareVolumes());
         }
         else
         {
-            draft.LookAgain(volumes.LookAgainAt);
+            draft.Resync(volumes.ResyncAt);
         }
 
         return volumes?.AreReady == true;
@@ -35,14 +35,14 @@ internal static class VolumePlan
     {
         PodSituation now = draft.Situation;
         VolumeMemory? volumes = now.Memory.Volumes;
-        if (!now.KeepsFiles || volumes?.AreReleased == true || now.Spec.Volumes?.Exists(IsLasting) != true)
+        if (!now.KeepsFiles || volumes?.AreReleased == true || now.Spec.Volumes?.Exists(OutlivesPod) != true)
         {
             return true;
         }
 
-        if (volumes?.IsReleasing == true && volumes.LookAgainAt > now.Now)
+        if (volumes?.IsReleasing == true && volumes.ResyncAt > now.Now)
         {
-            draft.LookAgain(volumes.LookAgainAt);
+            draft.Resync(volumes.ResyncAt);
         }
         else
         {
@@ -55,7 +55,7 @@ internal static class VolumePlan
     /// <summary>
     /// Whether the volume outlives the pod: mounted once from elsewhere, and released when the pod ends.
     /// </summary>
-    public static bool IsLasting(Volume volume) => volume
+    public static bool OutlivesPod(Volume volume) => volume
         is { PersistentVolumeClaim: not null } or { Ephemeral: not null } or { Csi: not null } or { Nfs: not null };
 
     /// <summary>

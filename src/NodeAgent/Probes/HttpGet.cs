@@ -10,7 +10,7 @@ internal sealed class HttpGet : IDisposable
     private const int RedirectsMax = 10;
     private const int BodyBytesMax = 10 << 10;
 
-    private static readonly HTTPHeader[] UsualHeaders =
+    private static readonly HTTPHeader[] DefaultHeaders =
         [new() { Name = "User-Agent", Value = "kube-probe/1.34" }, new() { Name = "Accept", Value = "*/*" }];
 
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
@@ -62,7 +62,7 @@ internal sealed class HttpGet : IDisposable
             Uri? next = response.Headers.Location is { } location ? new Uri(uri, location) : null;
             if ((int)response.StatusCode is < 300 or >= 400 || next?.Host != uri.Host)
             {
-                return await AnswerOfAsync(response, cancellation);
+                return await ResultOfAsync(response, cancellation);
             }
 
             uri = next;
@@ -71,7 +71,7 @@ internal sealed class HttpGet : IDisposable
         return new ProbeAnswer(false, $"Get \"{uri.PathAndQuery}\": stopped after 10 redirects");
     }
 
-    private static async Task<ProbeAnswer> AnswerOfAsync(HttpResponseMessage response, CancellationToken cancellation)
+    private static async Task<ProbeAnswer> ResultOfAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
         int code = (int)response.StatusCode;
         if (code is < 300 or >= 400)
@@ -92,7 +92,7 @@ internal sealed class HttpGet : IDisposable
     {
         List<HTTPHeader> own = get.HttpHeaders ?? [];
         var request = new HttpRequestMessage(HttpMethod.Get, uri);
-        foreach (HTTPHeader header in UsualHeaders
+        foreach (HTTPHeader header in DefaultHeaders
             .Where(usual => !own.Exists(one => one.Name.Equals(usual.Name, StringComparison.OrdinalIgnoreCase)))
             .Concat(own).Where(static one => one.Value.Length > 0)
             .OrderBy(static one => !one.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)))

@@ -14,7 +14,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
     {
         try
         {
-            return await AskAsync(target, probe, cancellation);
+            return await RunAsync(target, probe, cancellation);
         }
         catch (UriFormatException exception)
         {
@@ -29,7 +29,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
     {
         if (hook.Sleep is { } sleep)
         {
-            await LongTimes.DelayAsync(Seconds.ToTimeSpan(sleep.Seconds), time, cancellation);
+            await TimerDelays.DelayAsync(Seconds.ToTimeSpan(sleep.Seconds), time, cancellation);
             return "";
         }
 
@@ -49,7 +49,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
 
-    private Task<ProbeAnswer> AskAsync(ProbeTarget target, Probe probe, CancellationToken cancellation) => probe switch
+    private Task<ProbeAnswer> RunAsync(ProbeTarget target, Probe probe, CancellationToken cancellation) => probe switch
     {
         { Exec: not null } => ExecAsync(target, probe, cancellation),
         { HttpGet: { } get } => _http.ProbeAsync(target, get, cancellation),

@@ -19,13 +19,13 @@ internal static class PressureRules
     /// Why a node under pressure refuses a pod; null if it takes it (kubernetes,
     /// pkg/kubelet/eviction/eviction_manager.go: Admit).
     /// </summary>
-    public static Misfit? FindMisfit(Pod pod, IReadOnlyList<string> conditions)
+    public static Rejection? FindRejection(Pod pod, IReadOnlyList<string> conditions)
     {
-        bool isWelcome = conditions.Count == 0
-            || PodImportance.IsCritical(pod)
+        bool isAdmitted = conditions.Count == 0
+            || CriticalPods.IsCritical(pod)
             || (conditions is [Memory] && (pod.Status.QosClass != "BestEffort"
                 || pod.Spec.Tolerations?.Exists(static one => Tolerations.Tolerates(one, MemoryTaint)) == true));
-        return isWelcome ? null
-            : new Misfit("Evicted", $"The node had condition: [{string.Join(' ', conditions)}]. ");
+        return isAdmitted ? null
+            : new Rejection("Evicted", $"The node had condition: [{string.Join(' ', conditions)}]. ");
     }
 }

@@ -17,16 +17,16 @@ internal sealed class CallerAccess(AgentContext agent, Func<X509Certificate2, No
     private const string Scheme = "Bearer";
 
     // kubernetes, pkg/kubelet/apis/config/v1beta1/defaults.go
-    private static readonly TimeSpan TokenLife = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan AllowedLife = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan RefusedLife = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TokenTtl = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan AllowedTtl = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan DeniedTtl = TimeSpan.FromSeconds(30);
 
-    private readonly RecentAnswers<NodeCaller?> _tokens = new(agent.Clock);
-    private readonly RecentAnswers<bool> _permissions = new(agent.Clock);
+    private readonly ResponseCache<NodeCaller?> _tokens = new(agent.Clock);
+    private readonly ResponseCache<bool> _permissions = new(agent.Clock);
 
     /// <returns>The status code and the text of a refusal; null if the caller may go on.</returns>
     /// <exception cref="ApiException">The API server does not say.</exception>
-    public async Task<(int Code, string Text)?> RefuseAsync(
+    public async Task<(int Code, string Text)?> AuthorizeAsync(
         HttpContext context, string[] path, CancellationToken cancellation)
     {
         NodeCaller? caller = await FindAsync(context, cancellation);
@@ -76,8 +76,8 @@ internal sealed class CallerAccess(AgentContext agent, Func<X509Certificate2, No
             ((string[])[caller.Name, verb, subresource, .. caller.Groups]).Select(static one => $"{one.Length} {one}"));
         return _permissions.GetAsync(
             key,
-            () => MayAsync(caller, verb, subresource, cancellation),
-            static isAllowed => isAllowed ? AllowedLife : RefusedLife);
+            () => CheckAccessAsync(caller, verb, subresource, cancellation),
+            static isAllowed => isAllowed ? AllowedTtl : DeniedTtl);
     }
 
     private async Task<NodeCaller?> FindAsync(HttpContext context, CancellationToken cancellation)
@@ -89,7 +89,7 @@ internal sealed class CallerAccess(AgentContext agent, Func<X509Certificate2, No
 
         return AuthenticationHeaderValue.TryParse(context.Request.Headers.Authorization, out var header)
             && header is { Scheme: Scheme, Parameter: { Length: > 0 } token }
-                ? await _tokens.GetAsync(token, () => ReviewAsync(token, cancellation), static _ => TokenLife)
+                ? await _tokens.GetAsync(token, () => ReviewAsync(token, cancellation), static _ => TokenTtl)
                 : null;
     }
 
@@ -100,7 +100,7 @@ internal sealed class CallerAccess(AgentContext agent, Func<X509Certificate2, No
         return status.Authenticated ? new NodeCaller(status.User.Username, status.User.Groups ?? []) : null;
     }
 
-    private async Task<bool> MayAsync(
+    private async Task<bool> CheckAccessAsync(
         NodeCaller caller, string verb, string subresource, CancellationToken cancellation)
     {
         var review = new SubjectAccessReview

@@ -55,11 +55,11 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
 
     public async Task ProcessRequestAsync(HttpContext context)
     {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _server.Stopping);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _server.Stopping);
         string[] path = (context.Request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
         try
         {
-            if (_access is not null && await _access.RefuseAsync(context, path, ending.Token) is var (refusal, text))
+            if (_access is not null && await _access.AuthorizeAsync(context, path, linked.Token) is var (refusal, text))
             {
                 await FailAsync(context, refusal, text);
                 return;
@@ -67,14 +67,14 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
 
             await (path switch
             {
-                ["healthz"] => context.Response.WriteAsync("ok", ending.Token),
-                ["pods"] => ListPodsAsync(context, ending.Token),
-                ["stats", "summary"] => WriteSummaryAsync(context, ending.Token),
-                ["metrics", "resource"] => WriteMetricsAsync(context, ending.Token),
+                ["healthz"] => context.Response.WriteAsync("ok", linked.Token),
+                ["pods"] => ListPodsAsync(context, linked.Token),
+                ["stats", "summary"] => WriteSummaryAsync(context, linked.Token),
+                ["metrics", "resource"] => WriteMetricsAsync(context, linked.Token),
                 ["containerLogs", var space, var pod, var container] =>
-                    CopyLogAsync(context, new PodIdentity(space, pod, ""), container, ending.Token),
+                    CopyLogAsync(context, new PodIdentity(space, pod, ""), container, linked.Token),
                 ["exec" or "attach", _, _, _] or ["portForward", _, _] =>
-                    _streams.ConnectAsync(context, path, ending.Token),
+                    _streams.ConnectAsync(context, path, linked.Token),
                 _ => FailAsync(context, StatusCodes.Status404NotFound, "404 page not found\n"),
             });
         }

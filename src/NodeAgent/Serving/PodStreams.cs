@@ -17,9 +17,9 @@ internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisp
     /// A container that exits within this time is not attached to: its output would already be gone, and a refused
     /// client reads the log instead. The kubelet takes as long to notice that a container runs.
     /// </summary>
-    private static readonly TimeSpan ShortLife = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AttachDelay = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {
@@ -76,14 +76,14 @@ internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisp
             ? found
             : throw new LogException($"container not found (\"{container}\")");
 
-    /// <returns>The id of the container, once it has outlived <see cref="ShortLife"/>.</returns>
+    /// <returns>The id of the container, once it has outlived <see cref="AttachDelay"/>.</returns>
     private async Task<string> WaitForAttachAsync(RuntimeContainer container, CancellationToken cancellation)
     {
         // The age is a difference of dates, and negative after the clock was set back.
         TimeSpan age = agent.Time.GetUtcNow() - (container.StartedAt ?? container.CreatedAt);
-        for (age = age < TimeSpan.Zero ? TimeSpan.Zero : age; age < ShortLife; age += LookInterval)
+        for (age = age < TimeSpan.Zero ? TimeSpan.Zero : age; age < AttachDelay; age += PollInterval)
         {
-            await Task.Delay(LookInterval, agent.Time, cancellation);
+            await Task.Delay(PollInterval, agent.Time, cancellation);
             RuntimePod runtime = await RuntimePod.ReadAsync(agent.Runtime, container.PodUid, cancellation);
             container = Running(runtime, container.Name);
         }

@@ -3,9 +3,9 @@ using Keelson.NodeAgent.Runtime;
 namespace Keelson.NodeAgent.Simulated;
 
 /// <summary>A container that exists only as a record.</summary>
-internal sealed class SimulatedContainer(RuntimeContainer facts, SimulatedBehaviour behaviour)
+internal sealed class SimulatedContainer(RuntimeContainer status, SimulatedBehaviour behaviour)
 {
-    public RuntimeContainer Facts { get; private set; } = facts;
+    public RuntimeContainer Status { get; private set; } = status;
 
     public SimulatedBehaviour Behaviour { get; } = behaviour;
 
@@ -17,7 +17,7 @@ internal sealed class SimulatedContainer(RuntimeContainer facts, SimulatedBehavi
 
     public void Start(DateTimeOffset now, long stamp)
     {
-        Facts = Facts with { State = ContainerRunState.Running, StartedAt = now };
+        Status = Status with { State = ContainerRunState.Running, StartedAt = now };
         StartStamp = stamp;
     }
 
@@ -25,12 +25,12 @@ internal sealed class SimulatedContainer(RuntimeContainer facts, SimulatedBehavi
     public bool End(int exitCode, DateTimeOffset now)
     {
         Timer?.Dispose();
-        if (!Facts.IsRunning)
+        if (!Status.IsRunning)
         {
             return false;
         }
 
-        Facts = Facts with
+        Status = Status with
         {
             State = ContainerRunState.Exited,
             ExitCode = exitCode,

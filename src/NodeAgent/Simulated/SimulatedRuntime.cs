@@ -85,7 +85,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
             if (_podsBySandbox.GetValueOrDefault(id) is { } pod)
             {
                 StopSandbox(pod, id);
-                foreach (SimulatedContainer one in pod.Containers.FindAll(one => one.Facts.SandboxId == id))
+                foreach (SimulatedContainer one in pod.Containers.FindAll(one => one.Status.SandboxId == id))
                 {
                     Remove(pod, one);
                 }
@@ -175,7 +175,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
 
     public async Task StopContainerAsync(string id, TimeSpan timeout, CancellationToken cancellation)
     {
-        if (Find(id) is not { Facts.IsRunning: true } container)
+        if (Find(id) is not { Status.IsRunning: true } container)
         {
             return;
         }
@@ -184,7 +184,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
         TimeSpan delay = isKilled ? timeout : container.Behaviour.StopAfter;
         if (delay > TimeSpan.Zero)
         {
-            await LongTimes.DelayAsync(delay, time, cancellation);
+            await TimerDelays.DelayAsync(delay, time, cancellation);
         }
 
         const int Killed = 137;
@@ -201,7 +201,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
         {
             if (_containers.TryGetValue(id, out SimulatedContainer? container))
             {
-                Remove(_pods[container.Facts.PodUid], container);
+                Remove(_pods[container.Status.PodUid], container);
             }
         }
 
@@ -213,12 +213,12 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
         lock (_gate)
         {
             return Task.FromResult<IReadOnlyList<RuntimeContainer>>(
-                [.. PodsOf(podUid).SelectMany(static pod => pod.Containers).Select(static one => one.Facts)]);
+                [.. PodsOf(podUid).SelectMany(static pod => pod.Containers).Select(static one => one.Status)]);
         }
     }
 
     public Task<RuntimeContainer?> ContainerStatusAsync(RuntimeContainer listed, CancellationToken cancellation) =>
-        Task.FromResult(Find(listed.Id)?.Facts);
+        Task.FromResult(Find(listed.Id)?.Status);
 
     /// <summary>There is no program that could run.</summary>
     public Task<ExecSyncResult> ExecSyncAsync(
@@ -281,12 +281,12 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
     {
         lock (_gate)
         {
-            return [.. _containers.Values.Where(static one => one.Facts.IsRunning)];
+            return [.. _containers.Values.Where(static one => one.Status.IsRunning)];
         }
     }
 
     public Task<ProbeAnswer> ProbeAsync(ProbeTarget target, Probe probe, CancellationToken cancellation) =>
-        Task.FromResult(Find(target.ContainerId) is { } one && IsWell(one)
+        Task.FromResult(Find(target.ContainerId) is { } one && IsHealthy(one)
             ? new ProbeAnswer(true) : new ProbeAnswer(false, "simulated failure"));
 
     /// <summary>Hooks succeed at once, except that a sleep takes its time.</summary>
@@ -295,7 +295,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
     {
         if (hook.Sleep is { Seconds: > 0 and var seconds })
         {
-            await LongTimes.DelayAsync(Seconds.ToTimeSpan(seconds), time, cancellation);
+            await TimerDelays.DelayAsync(Seconds.ToTimeSpan(seconds), time, cancellation);
         }
 
         return "";
@@ -303,10 +303,10 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
 
     private static RuntimeException NoPrograms() => new("a simulated container runs no programs");
 
-    private bool IsWell(SimulatedContainer container)
+    private bool IsHealthy(SimulatedContainer container)
     {
         TimeSpan age = time.GetElapsedTime(container.StartStamp);
-        return container.Facts.IsRunning
+        return container.Status.IsRunning
             && age >= container.Behaviour.ReadyAfter
             && !(age >= container.Behaviour.FailAfter);
     }
@@ -334,7 +334,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
 
         if (hasEnded)
         {
-            _changed?.Invoke(container.Facts.PodUid);
+            _changed?.Invoke(container.Status.PodUid);
         }
     }
 
@@ -348,7 +348,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
         }
 
         const int Killed = 137;
-        pod.Containers.FindAll(one => one.Facts.SandboxId == id).ForEach(one => one.End(Killed, time.GetUtcNow()));
+        pod.Containers.FindAll(one => one.Status.SandboxId == id).ForEach(one => one.End(Killed, time.GetUtcNow()));
         if (sandbox.Addresses is [var address, ..])
         {
             _addresses.Return(address);
@@ -361,6 +361,6 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
     {
         container.Timer?.Dispose();
         pod.Containers.Remove(container);
-        _containers.Remove(container.Facts.Id);
+        _containers.Remove(container.Status.Id);
     }
 }

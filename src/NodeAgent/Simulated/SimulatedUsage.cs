@@ -10,12 +10,14 @@ internal static class SimulatedUsage
     public static byte[] Summarize(IReadOnlyList<SimulatedContainer> running) => Encoding.UTF8.GetBytes(new JsonObject
     {
         ["node"] = Sum("", running),
-        ["pods"] = new JsonArray([.. running.GroupBy(static one => one.Facts.PodUid).Select(static pod => new JsonObject
-        {
-            ["podRef"] = new JsonObject { ["uid"] = pod.Key },
-            ["containers"] = new JsonArray([.. pod.Select(static one => Sum(one.Facts.Name, [one]))]),
-        })]),
+        ["pods"] = new JsonArray([.. running.GroupBy(static one => one.Status.PodUid).Select(Summarize)]),
     }.ToJsonString());
+
+    private static JsonObject Summarize(IGrouping<string, SimulatedContainer> pod) => new()
+    {
+        ["podRef"] = new JsonObject { ["uid"] = pod.Key },
+        ["containers"] = new JsonArray([.. pod.Select(static one => Sum(one.Status.Name, [one]))]),
+    };
 
     private static JsonObject Sum(string name, IReadOnlyList<SimulatedContainer> all) => new()
     {

@@ -29,7 +29,7 @@ internal static class Allocation
 
     /// <summary>Records that the pod gets what it asks for.</summary>
     public static PodMemory Grant(Pod pod, PodMemory memory) => ContainerRules.AllOf(pod.Spec).Aggregate(
-        memory with { Resize = new ResizeMemory { IsUnderWay = true } },
+        memory with { Resize = new ResizeMemory { IsInProgress = true } },
         static (all, container) => all.With(container.Name, one => one with { Allocated = container.Resources }));
 
     /// <summary>The names of the resources whose request or limit differs.</summary>
@@ -39,7 +39,7 @@ internal static class Allocation
 
     /// <summary>The containers that run with other resources than they were granted.</summary>
     public static IEnumerable<Container> Outdated(PodSituation now) =>
-        ContainerRules.LastingOf(now.Spec).Where(one => ChangesOf(now, one).Any());
+        ContainerRules.LongRunningOf(now.Spec).Where(one => ChangesOf(now, one).Any());
 
     /// <summary>The names of those resources.</summary>
     public static IEnumerable<string> ChangesOf(PodSituation now, Container container) =>

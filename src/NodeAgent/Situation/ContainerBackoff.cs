@@ -9,15 +9,15 @@ namespace Keelson.NodeAgent.Situation;
 internal readonly record struct ContainerBackoff(TimeSpan Delay, DateTimeOffset Since)
 {
     public static readonly TimeSpan Initial = TimeSpan.FromSeconds(10);
-    public static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan Max = TimeSpan.FromMinutes(5);
 
     /// <summary>When to try again after a failure; null for at once.</summary>
     public DateTimeOffset? RetryAt(DateTimeOffset failure, DateTimeOffset now) =>
-        Delay > TimeSpan.Zero && now - Since <= 2 * Longest && now < failure + Delay ? failure + Delay : null;
+        Delay > TimeSpan.Zero && now - Since <= 2 * Max && now < failure + Delay ? failure + Delay : null;
 
     /// <summary>After a failure that is followed by another attempt now.</summary>
     public ContainerBackoff Next(DateTimeOffset failure, DateTimeOffset now) =>
-        Delay == TimeSpan.Zero || failure - Since > 2 * Longest
+        Delay == TimeSpan.Zero || failure - Since > 2 * Max
             ? new ContainerBackoff(Initial, now)
-            : new ContainerBackoff(Delay * 2 < Longest ? Delay * 2 : Longest, now);
+            : new ContainerBackoff(Delay * 2 < Max ? Delay * 2 : Max, now);
 }

@@ -16,7 +16,7 @@ internal static class ContainerRules
         (spec.InitContainers ?? []).Concat(spec.Containers ?? []);
 
     /// <summary>Sidecars, then main containers: those that run side by side.</summary>
-    public static IEnumerable<Container> LastingOf(PodSpec spec) =>
+    public static IEnumerable<Container> LongRunningOf(PodSpec spec) =>
         (spec.InitContainers ?? []).Where(IsSidecar).Concat(spec.Containers ?? []);
 
     /// <summary>What the status says of a container of any sort; null if nothing.</summary>

@@ -19,7 +19,7 @@ internal sealed record PodMemory
     public StartFault? SandboxFault { get; init; }
 
     /// <summary>Why the node ends the pod; null if it does not.</summary>
-    public PodEnding? Ending { get; init; }
+    public PodTermination? Termination { get; init; }
 
     /// <summary>What the pod leaves on the disk goes when it has ended, not when it is deleted.</summary>
     public bool FreesDisk { get; init; }

@@ -47,15 +47,15 @@ internal sealed record PodSituation
         ? SteadyTimeOf(start).AddSeconds(seconds) : null;
 
     /// <summary>Why the node ends the pod; null if it does not.</summary>
-    public PodEnding? Ending => Memory.Ending ?? (ActiveUntil <= Now ? PodEnding.Expired : null);
+    public PodTermination? Termination => Memory.Termination ?? (ActiveUntil <= Now ? PodTermination.Expired : null);
 
     /// <summary>How long the containers may take when the whole pod ends.</summary>
-    public TimeSpan Grace => Memory.Ending?.Grace ?? ContainerRules.GraceOf(Pod);
+    public TimeSpan Grace => Memory.Termination?.Grace ?? ContainerRules.GraceOf(Pod);
 
     public bool HasFinished => Pod.Status.Phase is PodPhases.Succeeded or PodPhases.Failed;
 
-    public bool IsEnding =>
-        IsDeleted || Pod.Metadata.DeletionTimestamp is not null || HasFinished || Ending is not null;
+    public bool IsTerminating =>
+        IsDeleted || Pod.Metadata.DeletionTimestamp is not null || HasFinished || Termination is not null;
 
     /// <summary>
     /// Converts a past wall clock time to monotonic time. The result is kept from when it was first seen, so that

@@ -7,7 +7,7 @@ internal sealed record ResizeMemory
     public ResizeDelay? Delay { get; init; }
 
     /// <summary>It was granted, and its completion has not been announced.</summary>
-    public bool IsUnderWay { get; init; }
+    public bool IsInProgress { get; init; }
 
     /// <summary>Why the containers could not be changed; null if they could.</summary>
     public StartFault? Fault { get; init; }

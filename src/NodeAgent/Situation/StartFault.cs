@@ -7,7 +7,7 @@ namespace Keelson.NodeAgent.Situation;
 internal sealed record StartFault(string Reason, string Message, DateTimeOffset RetryAt)
 {
     /// <summary>Before the next attempt (kubernetes, pkg/kubelet/kubelet.go: backOffPeriod).</summary>
-    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// The fault to report instead from <see cref="LaterFrom"/> on: "ImagePullBackOff" after "ErrImagePull".

@@ -4,8 +4,8 @@ namespace Keelson.NodeAgent.Situation;
 
 /// <summary>What the agent knows of a pod's volumes.</summary>
 /// <param name="AreReady">Containers can be started.</param>
-/// <param name="LookAgainAt">When to try again, or to bring them up to date; null for never.</param>
-internal sealed record VolumeMemory(bool AreReady, DateTimeOffset? LookAgainAt)
+/// <param name="ResyncAt">When to try again, or to bring them up to date; null for never.</param>
+internal sealed record VolumeMemory(bool AreReady, DateTimeOffset? ResyncAt)
 {
     /// <summary>Of the volumes that are ready, by their names in the pod.</summary>
     public ImmutableDictionary<string, VolumeRoot> Roots { get; init; } = ImmutableDictionary<string, VolumeRoot>.Empty;
@@ -13,7 +13,7 @@ internal sealed record VolumeMemory(bool AreReady, DateTimeOffset? LookAgainAt)
     /// <summary>How often in a row the volumes could not be made, or not be released.</summary>
     public int Failures { get; init; }
 
-    /// <summary>The pod has ended, and <see cref="LookAgainAt"/> is about releasing its volumes.</summary>
+    /// <summary>The pod has ended, and <see cref="ResyncAt"/> is about releasing its volumes.</summary>
     public bool IsReleasing { get; init; }
 
     /// <summary>The volumes that outlive the pod are free for others.</summary>

@@ -44,10 +44,10 @@ internal static class StaticManifest
         return pod;
     }
 
-    private static string HashOf(ReadOnlySpan<byte> content, string place)
+    private static string HashOf(ReadOnlySpan<byte> content, string source)
     {
         const int HexDigits = 32;
-        byte[] hash = SHA256.HashData([.. Encoding.UTF8.GetBytes(place), 0, .. content]);
+        byte[] hash = SHA256.HashData([.. Encoding.UTF8.GetBytes(source), 0, .. content]);
         return Convert.ToHexStringLower(hash)[..HexDigits];
     }
 }

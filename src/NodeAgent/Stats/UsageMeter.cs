@@ -10,7 +10,7 @@ namespace Keelson.NodeAgent.Stats;
 internal sealed class UsageMeter(AgentContext agent, PodWorkers workers)
 {
     /// <summary>Over less time, a rate would be noise.</summary>
-    private static readonly TimeSpan WindowLeast = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WindowMin = TimeSpan.FromSeconds(1);
 
     private readonly NodeResources _resources = new(agent);
     private Dictionary<string, Sample> _samples = [];
@@ -51,7 +51,7 @@ internal sealed class UsageMeter(AgentContext agent, PodWorkers workers)
         Sample Next(string key, TimeSpan cpu, DateTimeOffset start)
         {
             Sample last = before.GetValueOrDefault(key) ?? new Sample(now - (usage.Time - start), default, 0);
-            return now - last.Time < WindowLeast ? last : new Sample(now, cpu, (cpu - last.Cpu) / (now - last.Time));
+            return now - last.Time < WindowMin ? last : new Sample(now, cpu, (cpu - last.Cpu) / (now - last.Time));
         }
 
         Dictionary<string, Sample> samples = usage.Pods

@@ -14,7 +14,7 @@ internal static class PodStatuses
     public static PodStatus Of(
         PodSituation now, IReadOnlyDictionary<string, ContainerStateWaiting> waiting, bool hasEnded)
     {
-        if (hasEnded && now.HasFinished && (now.Runtime.IsEmpty || ReportedConditions.TellOfNoSandbox(now.Pod.Status)))
+        if (hasEnded && now.HasFinished && (now.Runtime.IsEmpty || ReportedConditions.ReportsNoSandbox(now.Pod.Status)))
         {
             // The final status has already been reported.
             return now.Pod.Status;
@@ -22,7 +22,7 @@ internal static class PodStatuses
 
         PodStatus status = now.Pod.Status.Clone();
         status.ObservedGeneration = now.Pod.Metadata.Generation;
-        bool wasRefused = hasEnded && now.Ending is not null && status.StartTime is null;
+        bool wasRefused = hasEnded && now.Termination is not null && status.StartTime is null;
         status.StartTime ??= Seconds(now.WallTime);
         if (wasRefused)
         {
@@ -60,12 +60,13 @@ internal static class PodStatuses
             return;
         }
 
-        if (now.Ending is { } ending)
+        if (now.Termination is { } termination)
         {
             // The phase stays until nothing is left running: once a pod has failed, it gets no other reason.
             if (hasEnded)
             {
-                (status.Phase, status.Reason, status.Message) = (PodPhases.Failed, ending.Reason, ending.Message);
+                (status.Phase, status.Reason, status.Message) =
+                    (PodPhases.Failed, termination.Reason, termination.Message);
             }
 
             return;

@@ -39,9 +39,10 @@ internal static class ReportedConditions
             .. Own.Zip(verdicts, (type, verdict) =>
                 Condition(type, verdict, before.Find(one => one.Type == type), now)),
         ];
-        if (now.Ending is { Disruption.Length: > 0 } ending && !others.Exists(static one => one.Type == Disruption))
+        if (now.Termination is { Disruption.Length: > 0 } termination
+            && !others.Exists(static one => one.Type == Disruption))
         {
-            var disrupted = new Verdict(true, "TerminationByKubelet", ending.Disruption);
+            var disrupted = new Verdict(true, "TerminationByKubelet", termination.Disruption);
             status.Conditions.Add(Condition(Disruption, disrupted, before: null, now));
         }
     }
@@ -50,14 +51,14 @@ internal static class ReportedConditions
     public static void Clear(PodStatus status) => status.Conditions?.RemoveAll(static one => Own.Contains(one.Type));
 
     /// <summary>The node has reported that the pod's sandbox is gone.</summary>
-    public static bool TellOfNoSandbox(PodStatus status) =>
+    public static bool ReportsNoSandbox(PodStatus status) =>
         status.Conditions?.Exists(static one => one.Type == Own[0] && one.Status == False) == true;
 
     /// <summary>The resize conditions are present only while they are true.</summary>
     private static IEnumerable<(string Type, Verdict Verdict)> OfResize(PodSituation now)
     {
         ResizeMemory resize = now.Memory.Resize;
-        if (resize.Delay is { } delay && !now.IsEnding)
+        if (resize.Delay is { } delay && !now.IsTerminating)
         {
             yield return (ResizePending, new Verdict(true, delay.Reason, delay.Message));
         }

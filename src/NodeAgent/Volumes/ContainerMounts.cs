@@ -28,8 +28,8 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
 
         if (container.TerminationMessagePath.Length > 0)
         {
-            string place = container.TerminationMessagePath;
-            mounts.Add(new ContainerMount(MakeMessage(), place) { IsRelabelled = isLabelled });
+            string target = container.TerminationMessagePath;
+            mounts.Add(new ContainerMount(MakeMessage(), target) { IsRelabelled = isLabelled });
         }
 
         return mounts;
@@ -61,8 +61,8 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         Volume volume = now.Spec.Volumes?.Find(one => one.Name == mount.Name)
             ?? throw new ConfigException($"volume \"{mount.Name}\" not found");
         VolumeRoot root = now.Memory.Volumes!.Roots[volume.Name];
-        string part = mount.SubPathExpr.Length > 0 ? Expand(mount.SubPathExpr) : mount.SubPath;
-        string path = part.Length == 0 ? root.Path : PartOf(volume, root.Path, part, index);
+        string subPath = mount.SubPathExpr.Length > 0 ? Expand(mount.SubPathExpr) : mount.SubPath;
+        string path = subPath.Length == 0 ? root.Path : SubPathOf(volume, root.Path, subPath, index);
         if (mount.MountPropagation is not (null or "None") && new KubeletPaths(folder.Data).IsOwn(path))
         {
             MountPoints.Share(folder.Data);
@@ -91,23 +91,23 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         return missing.Count == 0 ? path : throw new ConfigException($"missing value for {string.Join(", ", missing)}");
     }
 
-    private string PartOf(Volume volume, string root, string part, int index)
+    private string SubPathOf(Volume volume, string root, string subPath, int index)
     {
-        if (part[0] == '/' || part.Split('/').Contains(".."))
+        if (subPath[0] == '/' || subPath.Split('/').Contains(".."))
         {
-            throw new ConfigException($"subPath \"{part}\" must be a relative path within the volume");
+            throw new ConfigException($"subPath \"{subPath}\" must be a relative path within the volume");
         }
 
         if (VolumeFiles.IsWrittenByAgent(volume) && AtomicFolder.CurrentOf(root) is { } current)
         {
-            return Path.Combine(current, part);
+            return Path.Combine(current, subPath);
         }
 
         try
         {
-            string place = folder.PartOf(volume.Name, container.Name, index);
-            VolumeParts.Bind(root, part, place);
-            return place;
+            string target = folder.SubPathOf(volume.Name, container.Name, index);
+            SubPaths.Bind(root, subPath, target);
+            return target;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -34,7 +34,7 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
 
         if (expansion is not null || source.Settings?.RequiresRepublish == true)
         {
-            agent.Drivers.Upkeep.Start(record.Place, stop => KeepAsync(source, mount, expansion, stop));
+            agent.Drivers.Loops.Start(record.RecordFolder, stop => KeepAsync(source, mount, expansion, stop));
         }
     }
 
@@ -52,7 +52,7 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
     public async Task RemoveAsync(PodFolder folder, CancellationToken cancellation)
     {
         CsiRecord[] records = [.. CsiRecord.AllOf(folder)];
-        await Task.WhenAll(records.Select(one => agent.Drivers.Upkeep.StopAsync(one.Place)));
+        await Task.WhenAll(records.Select(one => agent.Drivers.Loops.StopAsync(one.RecordFolder)));
         await Task.WhenAll(records.Select(one => RemoveAsync(one, cancellation)));
         if (Array.Exists(records, static one => one.IsAttached))
         {

@@ -17,7 +17,7 @@ internal sealed class DirectoryRemovals(AgentContext agent)
     private readonly WakeSignal _wake = new(agent.Time, agent.Clock);
 
     /// <summary>The node's object was read.</summary>
-    public void See(Node node)
+    public void Observe(Node node)
     {
         if (RequestsOf(node).Any())
         {
@@ -62,7 +62,7 @@ internal sealed class DirectoryRemovals(AgentContext agent)
         catch (Exception exception) when (
             exception is IOException or UnauthorizedAccessException or ApiException or HttpRequestException)
         {
-            agent.Logger.DirectoryStays(name, exception.Message);
+            agent.Logger.DirectoryNotRemoved(name, exception.Message);
         }
     }
 

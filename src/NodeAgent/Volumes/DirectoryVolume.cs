@@ -10,7 +10,7 @@ namespace Keelson.NodeAgent.Volumes;
 /// </summary>
 internal sealed class DirectoryVolume(NodeSettings settings) : IVolumeType
 {
-    private static readonly Lock Making = new();
+    private static readonly Lock CreationLock = new();
 
     /// <summary>Where a node has them.</summary>
     public static string FolderOf(NodeSettings settings) =>
@@ -26,7 +26,7 @@ internal sealed class DirectoryVolume(NodeSettings settings) : IVolumeType
         // This keeps the node's users out.
         Directory.CreateDirectory(FolderOf(settings), FileModes.ClosedFolder);
         string path = RootOf(volume).Path;
-        lock (Making)
+        lock (CreationLock)
         {
             if (!Directory.Exists(path))
             {

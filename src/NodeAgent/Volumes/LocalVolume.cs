@@ -28,21 +28,21 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
             return;
         }
 
-        string place = volume.PlaceIn(Type);
-        if (!NativeFiles.IsMounted(place) && !NativeFiles.AreSame(source.Path, place))
+        string target = volume.MountPathIn(Type);
+        if (!NativeFiles.IsMounted(target) && !NativeFiles.AreSame(source.Path, target))
         {
-            Directory.CreateDirectory(place);
+            Directory.CreateDirectory(target);
             var mounter = new Mounter(agent.Time);
             await (found == FileType.Folder
-                ? mounter.BindAsync(source.Path, place, volume.MountOptions, cancellation)
-                : mounter.MountDiskAsync(source, place, volume, cancellation));
+                ? mounter.BindAsync(source.Path, target, volume.MountOptions, cancellation)
+                : mounter.MountDiskAsync(source, target, volume, cancellation));
         }
 
-        GiveToGroup(volume, place, cancellation);
+        ApplyFsGroup(volume, target, cancellation);
     }
 
     public VolumeRoot RootOf(PodVolume volume) =>
-        new(volume.IsBlock ? volume.Persistent!.Spec.Local!.Path : volume.PlaceIn(Type))
+        new(volume.IsBlock ? volume.Persistent!.Spec.Local!.Path : volume.MountPathIn(Type))
         {
             IsReadOnly = volume.IsReadOnly,
             MayBeRelabelled = true,
@@ -50,12 +50,12 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
 
     public Task RemoveAsync(PodFolder folder, CancellationToken cancellation)
     {
-        Array.ForEach(folder.VolumesOf(Type), MountPoints.RemovePlace);
+        Array.ForEach(folder.VolumesOf(Type), MountPoints.RemoveMountPoint);
         return Task.CompletedTask;
     }
 
     /// <summary>Files that containers have in use keep their group.</summary>
-    private void GiveToGroup(PodVolume volume, string place, CancellationToken cancellation)
+    private void ApplyFsGroup(PodVolume volume, string target, CancellationToken cancellation)
     {
         PodSecurityContext? security = volume.Pod.Spec.SecurityContext;
         if (security?.FsGroup is not { } group || volume.IsInUse || volume.IsReadOnly
@@ -65,11 +65,11 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
         }
 
         // Without the mode check, pods that start together would each leave this to the others.
-        if (!volume.Folder.Shares(volume.Name) || !File.GetUnixFileMode(place).HasFlag(UnixFileMode.SetGroup))
+        if (!volume.Folder.Shares(volume.Name) || !File.GetUnixFileMode(target).HasFlag(UnixFileMode.SetGroup))
         {
-            GroupOwnership.Apply(place, security, cancellation);
+            GroupOwnership.Apply(target, security, cancellation);
         }
-        else if (NativeFiles.GroupOf(place) is { } found && found != group)
+        else if (NativeFiles.GroupOf(target) is { } found && found != group)
         {
             agent.Events.Warning(volume.Pod, "", "AlreadyMountedVolume", $"The requested fsGroup is {group}, but the "
                 + $"volume {volume.Name} has GID {found}. The volume may not be shareable.");

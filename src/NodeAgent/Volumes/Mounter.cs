@@ -10,26 +10,26 @@ namespace Keelson.NodeAgent.Volumes;
 internal sealed class Mounter(TimeProvider time)
 {
     /// <summary>Two pods must not both find a disk empty.</summary>
-    private static readonly SemaphoreSlim Formatting = new(1);
+    private static readonly SemaphoreSlim FormatLock = new(1);
 
     /// <summary>Bind-mounts a folder.</summary>
-    public Task BindAsync(string folder, string place, IReadOnlyList<string> options, CancellationToken cancellation)
+    public Task BindAsync(string folder, string target, IReadOnlyList<string> options, CancellationToken cancellation)
     {
         if (options.Count > 0)
         {
-            return MountAsync("none", folder, place, ["bind", .. options], cancellation);
+            return MountAsync("none", folder, target, ["bind", .. options], cancellation);
         }
 
-        NativeFiles.MountBind(folder, place);
+        NativeFiles.MountBind(folder, target);
         return Task.CompletedTask;
     }
 
     /// <summary>A disk that has nothing on it gets a file system first.</summary>
     public async Task MountDiskAsync(
-        LocalVolumeSource disk, string place, PodVolume volume, CancellationToken cancellation)
+        LocalVolumeSource disk, string target, PodVolume volume, CancellationToken cancellation)
     {
         string type = disk.FsType is { Length: > 0 } named ? named : "ext4";
-        await Formatting.WaitAsync(cancellation);
+        await FormatLock.WaitAsync(cancellation);
         try
         {
             if (await IsEmptyAsync(disk.Path, cancellation))
@@ -39,17 +39,17 @@ internal sealed class Mounter(TimeProvider time)
         }
         finally
         {
-            Formatting.Release();
+            FormatLock.Release();
         }
 
-        await MountAsync(type, disk.Path, place, volume.MountOptions, cancellation);
+        await MountAsync(type, disk.Path, target, volume.MountOptions, cancellation);
     }
 
     public Task MountAsync(
-        string type, string source, string place, IReadOnlyList<string> options, CancellationToken cancellation)
+        string type, string source, string target, IReadOnlyList<string> options, CancellationToken cancellation)
     {
         string[] more = options.Count > 0 ? ["-o", string.Join(',', options)] : [];
-        return new Tool("mount", time).RunAsync(["-t", type, .. more, "--", source, place], cancellation);
+        return new Tool("mount", time).RunAsync(["-t", type, .. more, "--", source, target], cancellation);
     }
 
     /// <summary>

@@ -16,22 +16,22 @@ internal sealed class NfsVolume(AgentContext agent) : IVolumeType
 
     public async Task PrepareAsync(PodVolume volume, CancellationToken cancellation)
     {
-        string place = volume.PlaceIn(Type);
-        if (MountPoints.IsListed(place))
+        string target = volume.MountPathIn(Type);
+        if (MountPoints.IsListed(target))
         {
             return;
         }
 
-        Directory.CreateDirectory(place);
+        Directory.CreateDirectory(target);
         string[] options = [.. volume.MountOptions, .. IsReadOnly(volume) ? ["ro"] : Array.Empty<string>()];
-        await new Mounter(agent.Time).MountAsync("nfs", ShareOf(SourceOf(volume)!), place, options, cancellation);
+        await new Mounter(agent.Time).MountAsync("nfs", ShareOf(SourceOf(volume)!), target, options, cancellation);
     }
 
-    public VolumeRoot RootOf(PodVolume volume) => new(volume.PlaceIn(Type)) { IsReadOnly = IsReadOnly(volume) };
+    public VolumeRoot RootOf(PodVolume volume) => new(volume.MountPathIn(Type)) { IsReadOnly = IsReadOnly(volume) };
 
     public Task RemoveAsync(PodFolder folder, CancellationToken cancellation)
     {
-        Array.ForEach(folder.VolumesOf(Type), MountPoints.RemovePlace);
+        Array.ForEach(folder.VolumesOf(Type), MountPoints.RemoveMountPoint);
         return Task.CompletedTask;
     }
 

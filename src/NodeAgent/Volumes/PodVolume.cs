@@ -31,5 +31,5 @@ internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodIn
 
     /// <summary>Where a type mounts it.</summary>
     /// <param name="type">The name of the type's folder, which has a tilde as no name of a volume does.</param>
-    public string PlaceIn(string type) => Path.Combine(Folder.VolumeOf(type), Name);
+    public string MountPathIn(string type) => Path.Combine(Folder.VolumeOf(type), Name);
 }

@@ -18,7 +18,7 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
 {
     private const string Failed = "FailedMount";
 
-    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(5));
+    private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(5));
 
     private readonly IVolumeType[] _types = agent.Settings.KeepsFiles ? VolumeTypes.For(agent) : [];
 
@@ -30,7 +30,7 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
         Volume[] volumes =
         [
             .. (now.KeepsFiles ? now.Spec.Volumes ?? [] : VolumePlan.Awaited(now.Spec))
-                .Where(one => !VolumePlan.IsLasting(one) || !roots.ContainsKey(one.Name)),
+                .Where(one => !VolumePlan.OutlivesPod(one) || !roots.ContainsKey(one.Name)),
         ];
         PodInputs inputs = await InputsReader.ReadAsync(
             agent, now, VolumeFiles.ConfigMapsOf(volumes), VolumeFiles.SecretsOf(volumes), cancellation);
@@ -114,11 +114,11 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
 
     private PodFolder FolderOf(Pod pod) => new(agent.Settings.DataDirectory, pod.Metadata.Uid);
 
-    private DateTimeOffset RetryTimeAfter(int failures) => agent.Clock.Now + Pause.AfterFailures(failures);
+    private DateTimeOffset RetryTimeAfter(int failures) => agent.Clock.Now + Backoff.AfterFailures(failures);
 
     private async Task ReleaseAsync(PodFolder folder, CancellationToken cancellation)
     {
-        folder.RemoveParts();
+        folder.RemoveSubPaths();
         foreach (IVolumeType type in _types)
         {
             await type.RemoveAsync(folder, cancellation);

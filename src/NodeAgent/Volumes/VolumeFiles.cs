@@ -94,7 +94,7 @@ internal static class VolumeFiles
 
     /// <summary>All keys, or those that are asked for, under the names that they are asked for.</summary>
     private static IEnumerable<VolumeFile> Choose(
-        Dictionary<string, byte[]> contents, List<KeyToPath>? items, int? mode, bool? isOptional, string complaint)
+        Dictionary<string, byte[]> contents, List<KeyToPath>? items, int? mode, bool? isOptional, string error)
     {
         if (items is not { Count: > 0 })
         {
@@ -110,7 +110,7 @@ internal static class VolumeFiles
             }
             else if (isOptional != true)
             {
-                throw new ConfigException($"{complaint}: {item.Key}");
+                throw new ConfigException($"{error}: {item.Key}");
             }
         }
 

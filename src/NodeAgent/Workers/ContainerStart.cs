@@ -74,7 +74,10 @@ internal sealed class ContainerStart(
         }
         catch (Exception exception) when (exception is RuntimeException or ConfigException)
         {
-            return new StartFault(reason, exception.Message, agent.Clock.Now + StartFault.Pause) { ContainerId = id };
+            return new StartFault(reason, exception.Message, agent.Clock.Now + StartFault.RetryDelay)
+            {
+                ContainerId = id,
+            };
         }
     }
 

@@ -13,7 +13,7 @@ namespace Keelson.NodeAgent.Workers;
 internal sealed class ContainerStop(AgentContext agent)
 {
     /// <summary>The minimum grace period, however long the hook has taken.</summary>
-    private static readonly TimeSpan GraceLeast = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan GraceMin = TimeSpan.FromSeconds(2);
 
     /// <param name="now">The pod.</param>
     /// <param name="step">The container and its grace period, which hook and wait use up.</param>
@@ -32,16 +32,16 @@ internal sealed class ContainerStop(AgentContext agent)
             await RunHookAsync(now, container, step, hook, cancellation);
         }
 
-        if (Left() is { Ticks: > 0 } patience)
+        if (Left() is { Ticks: > 0 } remaining)
         {
             // Other containers report their own errors; the wait ends when the grace period runs out.
-            await Task.WhenAny(turn.WaitAsync(LongTimes.Limit(patience), agent.Time, cancellation));
+            await Task.WhenAny(turn.WaitAsync(TimerDelays.Limit(remaining), agent.Time, cancellation));
         }
 
         cancellation.ThrowIfCancellationRequested();
         TimeSpan grace = Left();
         await agent.Runtime.StopContainerAsync(
-            step.Container.Id, grace > GraceLeast ? grace : GraceLeast, cancellation);
+            step.Container.Id, grace > GraceMin ? grace : GraceMin, cancellation);
     }
 
     private async Task RunHookAsync(
@@ -51,7 +51,7 @@ internal sealed class ContainerStop(AgentContext agent)
         LifecycleHandler hook,
         CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(LongTimes.Limit(step.Grace), agent.Time);
+        using var timeout = new CancellationTokenSource(TimerDelays.Limit(step.Grace), agent.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {

@@ -18,7 +18,7 @@ internal sealed class MirrorReporter(AgentContext agent, string manifest = "") :
     /// <summary>The static pod runs on whatever happens to its mirror.</summary>
     public async Task<Pod?> ReportAsync(Pod pod, PodStatus status, CancellationToken cancellation)
     {
-        agent.Events.Changes(pod, status);
+        agent.Events.RecordChanges(pod, status);
         Pod? mirror = await FindAsync(pod, cancellation);
         if (mirror is not null && !IsGood(mirror, pod))
         {

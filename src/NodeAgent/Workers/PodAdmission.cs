@@ -11,7 +11,7 @@ namespace Keelson.NodeAgent.Workers;
 /// </summary>
 internal sealed class PodAdmission(AgentContext agent)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, PodWorker> _taken = new(StringComparer.Ordinal);
@@ -35,24 +35,24 @@ internal sealed class PodAdmission(AgentContext agent)
     }
 
     /// <returns>Why the node refuses the pod; null if it takes it.</returns>
-    public async Task<Misfit?> AskAsync(PodWorker worker, CancellationToken cancellation)
+    public async Task<Rejection?> AdmitAsync(PodWorker worker, CancellationToken cancellation)
     {
-        if ((PressureRules.FindMisfit(worker.Pod, agent.Pressure.Conditions)
-            ?? PodSupport.FindMisfit(worker.Pod, agent.Machine, agent.Settings)) is { } unwelcome)
+        if ((PressureRules.FindRejection(worker.Pod, agent.Pressure.Conditions)
+            ?? PodSupport.FindRejection(worker.Pod, agent.Machine, agent.Settings)) is { } rejection)
         {
-            return unwelcome;
+            return rejection;
         }
 
-        IReadOnlyList<Misfit> misfits = Take(worker, agent.Node.Latest);
-        if (misfits.Count > 0 && misfits.All(static one => one.DependsOnNode))
+        IReadOnlyList<Rejection> rejections = Take(worker, agent.Node.Latest);
+        if (rejections.Count > 0 && rejections.All(static one => one.DependsOnNode))
         {
-            misfits = Take(worker, await agent.Node.ReadAsync(cancellation));
+            rejections = Take(worker, await agent.Node.ReadAsync(cancellation));
         }
 
-        return misfits.Count == 0 ? null
-            : !PodImportance.IsCritical(worker.Pod) ? misfits[0]
-            : misfits.FirstOrDefault(static one => one.Shortage is null)
-                ?? await MakeRoomAsync(worker, [.. misfits.Select(static one => one.Shortage!.Value)], cancellation);
+        return rejections.Count == 0 ? null
+            : !CriticalPods.IsCritical(worker.Pod) ? rejections[0]
+            : rejections.FirstOrDefault(static one => one.Shortage is null)
+                ?? await PreemptAsync(worker, [.. rejections.Select(static one => one.Shortage!.Value)], cancellation);
     }
 
     /// <summary>Gives a pod that runs other resources, if the node has them.</summary>
@@ -77,17 +77,17 @@ internal sealed class PodAdmission(AgentContext agent)
     private Pod[] OthersThan(PodWorker worker) =>
         [.. Running().Where(one => one != worker).Select(static one => one.AllocatedPod)];
 
-    private IReadOnlyList<Misfit> Take(PodWorker worker, Node node)
+    private IReadOnlyList<Rejection> Take(PodWorker worker, Node node)
     {
         lock (_gate)
         {
-            IReadOnlyList<Misfit> misfits = NodeFit.Check(worker.Pod, worker.IsStatic, node, OthersThan(worker));
-            if (misfits.Count == 0)
+            IReadOnlyList<Rejection> rejections = NodeFit.Check(worker.Pod, worker.IsStatic, node, OthersThan(worker));
+            if (rejections.Count == 0)
             {
                 _taken[worker.Pod.Metadata.Uid] = worker;
             }
 
-            return misfits;
+            return rejections;
         }
     }
 
@@ -105,7 +105,7 @@ internal sealed class PodAdmission(AgentContext agent)
     }
 
     /// <summary>Preempts less important pods, and waits until they have terminated.</summary>
-    private async Task<Misfit?> MakeRoomAsync(
+    private async Task<Rejection?> PreemptAsync(
         PodWorker worker, IReadOnlyList<Shortage> shortages, CancellationToken cancellation)
     {
         List<PodWorker> victims;
@@ -113,7 +113,7 @@ internal sealed class PodAdmission(AgentContext agent)
         {
             if (CriticalPreemption.Choose(worker.Pod, OthersThan(worker), shortages) is not { } chosen)
             {
-                return new Misfit(
+                return new Rejection(
                     "UnexpectedAdmissionError",
                     "Unexpected error while attempting to recover from admission failure: preemption: error finding a "
                     + "set of pods to preempt: no set of running pods found to reclaim resources: "
@@ -128,7 +128,7 @@ internal sealed class PodAdmission(AgentContext agent)
         {
             const string Message = "Preempted in order to admit critical pod";
             agent.Events.Warning(victim.Pod, "", "Preempting", Message);
-            victim.End(new PodEnding("Preempting", Message)
+            victim.Terminate(new PodTermination("Preempting", Message)
             {
                 Disruption = "Pod was preempted by Kubelet to accommodate a critical pod.",
             });
@@ -136,7 +136,7 @@ internal sealed class PodAdmission(AgentContext agent)
 
         while (victims.Exists(IsRunning))
         {
-            await Task.Delay(Pause, agent.Time, cancellation);
+            await Task.Delay(PollInterval, agent.Time, cancellation);
         }
 
         return null;

@@ -14,7 +14,7 @@ internal sealed class PodReporter(AgentContext agent) : IPodReporter
             return pod;
         }
 
-        agent.Events.Changes(pod, status);
+        agent.Events.RecordChanges(pod, status);
         try
         {
             var next = new Pod { Metadata = pod.Metadata, Spec = pod.Spec, Status = status };

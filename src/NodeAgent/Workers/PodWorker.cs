@@ -66,7 +66,7 @@ internal sealed class PodWorker
     public bool HasFreedDisk => Volatile.Read(ref _memory).Volumes?.AreRemoved == true;
 
     /// <summary>The node has decided to end the pod.</summary>
-    public bool IsBeingEnded => Volatile.Read(ref _memory).Ending is not null;
+    public bool IsTerminatedByNode => Volatile.Read(ref _memory).Termination is not null;
 
     public void Wake() => _wake.Set();
 
@@ -74,9 +74,9 @@ internal sealed class PodWorker
     public void FreeDisk() => Remember(static memory => memory with { FreesDisk = true });
 
     /// <summary>The node ends the pod.</summary>
-    public void End(PodEnding ending)
+    public void Terminate(PodTermination termination)
     {
-        Remember(memory => memory with { Ending = memory.Ending ?? ending });
+        Remember(memory => memory with { Termination = memory.Termination ?? termination });
         lock (_gate)
         {
             _acting?.Cancel();
@@ -124,7 +124,7 @@ internal sealed class PodWorker
                 }
 
                 lastFault = exception.Message;
-                await Task.Delay(RetryPauses.AfterFailure, _agent.Time, cancellation);
+                await Task.Delay(RetryDelays.AfterFailure, _agent.Time, cancellation);
             }
         }
     }
@@ -140,7 +140,7 @@ internal sealed class PodWorker
 
     private bool EndsSoonerThan(PodSituation now) => (_isDeleted && !now.IsDeleted)
         || EndsSooner(now.Pod, _pod)
-        || (Volatile.Read(ref _memory).Ending is not null && now.Memory.Ending is null);
+        || (Volatile.Read(ref _memory).Termination is not null && now.Memory.Termination is null);
 
     private void Remember(Func<PodMemory, PodMemory> change)
     {
@@ -151,13 +151,13 @@ internal sealed class PodWorker
     /// <summary>One round. True when nothing is left to do, ever.</summary>
     private async Task<bool> SyncAsync(ProbeLoops probes, CancellationToken cancellation)
     {
-        PodSituation asked = await LookAsync(cancellation);
+        PodSituation observed = await ObserveAsync(cancellation);
         if (!_isAdmitted)
         {
-            await AdmitAsync(asked, cancellation);
+            await AdmitAsync(observed, cancellation);
         }
 
-        PodSituation now = Allocate(asked);
+        PodSituation now = Allocate(observed);
 
         await probes.FollowAsync(now, cancellation);
         PodPlan plan = PodPlanner.Plan(now);
@@ -174,7 +174,7 @@ internal sealed class PodWorker
             // A momentary state is not worth a write: simulated containers start at once.
             isReported = now.IsDeleted
                 || (plan.Steps.Count > 0 && work.IsCompleted)
-                || await ReportAsync(asked.Pod, plan.Status, cancellation);
+                || await ReportAsync(observed.Pod, plan.Status, cancellation);
         }
         finally
         {
@@ -188,7 +188,7 @@ internal sealed class PodWorker
 
         if (plan.Steps.Count == 0)
         {
-            await _wake.WaitAsync(isReported ? plan.LookAgainAt : now.Now + RetryPauses.AfterFailure, cancellation);
+            await _wake.WaitAsync(isReported ? plan.ResyncAt : now.Now + RetryDelays.AfterFailure, cancellation);
         }
 
         return false;
@@ -201,10 +201,10 @@ internal sealed class PodWorker
         {
             _admission.Keep(this);
         }
-        else if (!now.IsDeleted && !now.HasFinished && await _admission.AskAsync(this, cancellation) is { } misfit)
+        else if (!now.IsDeleted && !now.HasFinished && await _admission.AdmitAsync(this, cancellation) is { } rejection)
         {
-            _agent.Events.Warning(now.Pod, "", misfit.Reason, misfit.Message);
-            End(new PodEnding(misfit.Reason, $"Pod was rejected: {misfit.Message}"));
+            _agent.Events.Warning(now.Pod, "", rejection.Reason, rejection.Message);
+            Terminate(new PodTermination(rejection.Reason, $"Pod was rejected: {rejection.Message}"));
         }
 
         _isAdmitted = true;
@@ -214,29 +214,29 @@ internal sealed class PodWorker
     /// Asks the node for the resources that a resize has put into the spec, and returns the situation of the pod with
     /// those that it has got.
     /// </summary>
-    private PodSituation Allocate(PodSituation asked)
+    private PodSituation Allocate(PodSituation observed)
     {
         void Note(Func<PodMemory, PodMemory> change) => ImmutableInterlocked.Update(ref _memory, change);
-        Pod wanted = asked.Pod;
-        Note(memory => Observation.Add(memory, asked));
-        bool isAsking = !asked.IsEnding
+        Pod wanted = observed.Pod;
+        Note(memory => Observation.Add(memory, observed));
+        bool isAsking = !observed.IsTerminating
             && !ReferenceEquals(Allocation.Of(wanted, Volatile.Read(ref _memory)), wanted);
         ResizeDelay? delay = !isAsking ? null
             : _admission.Resize(this, wanted, () => Note(memory => Allocation.Grant(wanted, memory)));
         Note(memory => memory with { Resize = memory.Resize with { Delay = delay } });
 
         PodMemory known = Volatile.Read(ref _memory);
-        PodSituation now = asked with { Pod = Allocation.Of(wanted, known), Memory = known };
-        if (known.Resize.IsUnderWay && !Allocation.Outdated(now).Any())
+        PodSituation now = observed with { Pod = Allocation.Of(wanted, known), Memory = known };
+        if (known.Resize.IsInProgress && !Allocation.Outdated(now).Any())
         {
             _agent.Events.Resized(now.Pod);
-            Note(static memory => memory with { Resize = memory.Resize with { IsUnderWay = false } });
+            Note(static memory => memory with { Resize = memory.Resize with { IsInProgress = false } });
         }
 
         return now;
     }
 
-    private async Task<PodSituation> LookAsync(CancellationToken cancellation)
+    private async Task<PodSituation> ObserveAsync(CancellationToken cancellation)
     {
         RuntimePod runtime = await RuntimePod.ReadAsync(_agent.Runtime, Pod.Metadata.Uid, cancellation);
         lock (_gate)

@@ -139,7 +139,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
                 {
                     if (!_workers.ContainsKey(left.Uid))
                     {
-                        Start(Forgotten(left), isDeleted: true, wasStatic ? new MirrorReporter(agent) : _reporter);
+                        Start(PlaceholderOf(left), isDeleted: true, wasStatic ? new MirrorReporter(agent) : _reporter);
                     }
                 }
             }
@@ -160,7 +160,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
     }
 
     /// <summary>A stand-in for a deleted pod. Its grace period is unknown, so it gets the minimum.</summary>
-    private static Pod Forgotten(PodIdentity left)
+    private static Pod PlaceholderOf(PodIdentity left)
     {
         var pod = new Pod();
         pod.Metadata.Namespace = left.Namespace;

@@ -7,7 +7,7 @@ namespace Keelson.NodeAgent.Workers;
 internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget target, Probe probe)
 {
     /// <summary>Called with every result, even before a threshold is reached.</summary>
-    public required Action<ProbeAnswer> Answered { get; init; }
+    public required Action<ProbeAnswer> OnResult { get; init; }
 
     /// <summary>Ends when nothing that it can find matters any more.</summary>
     /// <param name="kind">What the probe is for.</param>
@@ -22,16 +22,16 @@ internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget t
         TimeSpan delay = TimeSpan.FromSeconds(probe.InitialDelaySeconds) - (age > TimeSpan.Zero ? age : TimeSpan.Zero);
         if (delay > TimeSpan.Zero)
         {
-            await LongTimes.DelayAsync(delay, time, cancellation);
+            await TimerDelays.DelayAsync(delay, time, cancellation);
         }
 
         ProbeCount count = default;
         while (true)
         {
-            ProbeAnswer answer = await AskAsync(cancellation);
-            Answered(answer);
+            ProbeAnswer result = await ProbeAsync(cancellation);
+            OnResult(result);
             bool? before = count.Verdict;
-            count = answer.IsUnknown ? count : count.Next(probe, answer.IsSuccess);
+            count = result.IsUnknown ? count : count.Next(probe, result.IsSuccess);
             if (count.Verdict is { } verdict && verdict != before)
             {
                 decide(verdict);
@@ -44,14 +44,14 @@ internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget t
                 return;
             }
 
-            await LongTimes.DelayAsync(Seconds.ToTimeSpan(Math.Max(1, probe.PeriodSeconds)), time, cancellation);
+            await TimerDelays.DelayAsync(Seconds.ToTimeSpan(Math.Max(1, probe.PeriodSeconds)), time, cancellation);
         }
     }
 
-    private async Task<ProbeAnswer> AskAsync(CancellationToken cancellation)
+    private async Task<ProbeAnswer> ProbeAsync(CancellationToken cancellation)
     {
-        TimeSpan patience = LongTimes.Limit(TimeSpan.FromSeconds(Math.Max(1, probe.TimeoutSeconds)));
-        using var timeout = new CancellationTokenSource(patience, time);
+        TimeSpan limit = TimerDelays.Limit(TimeSpan.FromSeconds(Math.Max(1, probe.TimeoutSeconds)));
+        using var timeout = new CancellationTokenSource(limit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {

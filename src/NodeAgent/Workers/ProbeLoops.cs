@@ -38,7 +38,7 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
                 var target = new ProbeTarget(container, last.Id, now.PodAddress);
                 var loop = new ProbeLoop(agent.Prober, agent.Time, target, probe)
                 {
-                    Answered = answer => Tell(now.Pod, container.Name, key.Kind, answer),
+                    OnResult = result => RecordEvent(now.Pod, container.Name, key.Kind, result),
                 };
                 _running[key] = Start(loop, key.Kind, last, cancellation);
             }
@@ -58,14 +58,14 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
     private static List<(ProbeKind Kind, Probe Probe)> Wanted(
         PodSituation now, Container container, RuntimeContainer last)
     {
-        bool isEnding = now.IsDeleted || now.Pod.Metadata.DeletionTimestamp is not null;
+        bool isDeleting = now.IsDeleted || now.Pod.Metadata.DeletionTimestamp is not null;
         if (!ContainerRules.HasStarted(container, last, now.Memory[container.Name].Probes))
         {
-            return isEnding || container.StartupProbe is not { } startup ? [] : [(ProbeKind.Startup, startup)];
+            return isDeleting || container.StartupProbe is not { } startup ? [] : [(ProbeKind.Startup, startup)];
         }
 
         List<(ProbeKind, Probe)> probes = [];
-        if (container.LivenessProbe is { } liveness && !isEnding)
+        if (container.LivenessProbe is { } liveness && !isDeleting)
         {
             probes.Add((ProbeKind.Liveness, liveness));
         }
@@ -78,16 +78,16 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
         return probes;
     }
 
-    private void Tell(Pod pod, string container, ProbeKind kind, ProbeAnswer answer)
+    private void RecordEvent(Pod pod, string container, ProbeKind kind, ProbeAnswer result)
     {
-        if (!answer.IsSuccess)
+        if (!result.IsSuccess)
         {
-            string outcome = answer.IsUnknown ? "errored and resulted in unknown state" : "failed";
-            agent.Events.Warning(pod, container, "Unhealthy", $"{kind} probe {outcome}: {answer.Output}");
+            string outcome = result.IsUnknown ? "errored and resulted in unknown state" : "failed";
+            agent.Events.Warning(pod, container, "Unhealthy", $"{kind} probe {outcome}: {result.Output}");
         }
-        else if (answer.Output is { Length: > 0 })
+        else if (result.Output is { Length: > 0 })
         {
-            agent.Events.Warning(pod, container, "ProbeWarning", $"{kind} probe warning: {answer.Output}");
+            agent.Events.Warning(pod, container, "ProbeWarning", $"{kind} probe warning: {result.Output}");
         }
     }
 

@@ -30,7 +30,7 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
         {
             _inputs = await ReadInputsAsync(pod, cancellation);
             PodSandboxConfig config = SandboxConfigs.Of(pod, attempt, agent.Settings, _inputs);
-            WarnOfNames(pod, _inputs.NodeDns);
+            WarnAboutDns(pod, _inputs.NodeDns);
             limits.Forget();
             limits.Follow(pod);
             using var late = new LateCancellation(agent.Time, cancellation);
@@ -39,7 +39,7 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
         catch (Exception exception) when (exception is RuntimeException or ConfigException)
         {
             agent.Events.Warning(pod, "", Failed, $"Failed to create pod sandbox: {exception.Message}");
-            fault = new StartFault(Failed, exception.Message, agent.Clock.Now + StartFault.Pause);
+            fault = new StartFault(Failed, exception.Message, agent.Clock.Now + StartFault.RetryDelay);
         }
 
         remember(memory => memory with { SandboxFault = fault });
@@ -86,7 +86,7 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
         agent.Settings.KeepsFiles && File.Exists(agent.Settings.ResolverFile)
             ? File.ReadLines(agent.Settings.ResolverFile) : []);
 
-    private void WarnOfNames(Pod pod, DnsConfig nodeDns)
+    private void WarnAboutDns(Pod pod, DnsConfig nodeDns)
     {
         if (agent.Settings.KeepsFiles)
         {

@@ -7,7 +7,7 @@ namespace Keelson.Objects.Codecs;
 internal static class ByteOrder
 {
     private const char FirstSurrogate = '\uD800';
-    private const char BehindSurrogates = '\uE000';
+    private const char AfterSurrogates = '\uE000';
 
     public static int Compare(string left, string right)
     {
@@ -23,7 +23,7 @@ internal static class ByteOrder
     private static int Rank(char unit) => unit switch
     {
         < FirstSurrogate => unit,
-        < BehindSurrogates => unit + char.MaxValue,
+        < AfterSurrogates => unit + char.MaxValue,
         _ => unit,
     };
 }

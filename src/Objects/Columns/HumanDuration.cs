@@ -42,10 +42,10 @@ internal static class HumanDuration
 
         (_, long unit, long smaller) = Array.Find(Steps, step => seconds < step.Below);
         long rest = smaller == 0 ? 0 : seconds % unit / smaller;
-        return rest == 0 ? Say(seconds / unit, unit) : Say(seconds / unit, unit) + Say(rest, smaller);
+        return rest == 0 ? Format(seconds / unit, unit) : Format(seconds / unit, unit) + Format(rest, smaller);
     }
 
-    private static string Say(long count, long unit) =>
+    private static string Format(long count, long unit) =>
         string.Create(CultureInfo.InvariantCulture, $"{count}{unit switch
         {
             Minute => 'm',

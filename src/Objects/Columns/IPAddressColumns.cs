@@ -12,7 +12,7 @@ internal static class IPAddressColumns
         }
 
         string resource = parent.Group.Length > 0 ? $"{parent.Resource}.{parent.Group}" : parent.Resource;
-        string space = parent.Namespace.Length > 0 ? $"/{parent.Namespace}" : "";
-        return $"{resource.ToLowerInvariant()}{space}/{parent.Name}";
+        string ns = parent.Namespace.Length > 0 ? $"/{parent.Namespace}" : "";
+        return $"{resource.ToLowerInvariant()}{ns}/{parent.Name}";
     }
 }

@@ -26,9 +26,9 @@ internal static class MetricText
         { Type: "Pods", Pods.Target: var target } =>
             $"{Text(found?.Pods?.Current.AverageValue)}/{Text(target.AverageValue)}",
         { Type: "Resource", Resource: { } resource } =>
-            $"{resource.Name}: {Share(resource.Target, found?.Resource?.Current)}",
+            $"{resource.Name}: {Ratio(resource.Target, found?.Resource?.Current)}",
         { Type: "ContainerResource", ContainerResource: { } resource } =>
-            $"{resource.Name}: {Share(resource.Target, found?.ContainerResource?.Current)}",
+            $"{resource.Name}: {Ratio(resource.Target, found?.ContainerResource?.Current)}",
         _ => "<unknown type>",
     };
 
@@ -36,7 +36,7 @@ internal static class MetricText
         ? $"{Text(found?.AverageValue)}/{average} (avg)"
         : $"{Text(found?.Value)}/{Text(target.Value)}";
 
-    private static string Share(MetricTarget target, MetricValueStatus? found) => target.AverageValue is { } average
+    private static string Ratio(MetricTarget target, MetricValueStatus? found) => target.AverageValue is { } average
         ? $"{Text(found?.AverageValue)}/{average}"
         : $"{Percent(found?.AverageUtilization)}/"
             + (target.AverageUtilization is { } wanted ? Percent(wanted) : "<auto>");

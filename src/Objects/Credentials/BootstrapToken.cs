@@ -9,7 +9,7 @@ namespace Keelson.Objects.Credentials;
 /// </summary>
 internal sealed class BootstrapToken(Secret secret)
 {
-    public const string Space = "kube-system";
+    public const string SystemNamespace = "kube-system";
     public const string Type = "bootstrap.kubernetes.io/token";
     public const string NamePrefix = "bootstrap-token-";
 
@@ -26,7 +26,7 @@ internal sealed class BootstrapToken(Secret secret)
     public string Key => Text("token-secret");
 
     /// <summary>Null for never. An unparsable time counts as expired.</summary>
-    public DateTimeOffset? End => Text("expiration") is not { Length: > 0 } text ? null
+    public DateTimeOffset? Expiration => Text("expiration") is not { Length: > 0 } text ? null
         : DateTimeOffset.TryParseExact(
             text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset end)
             ? end
@@ -47,10 +47,10 @@ internal sealed class BootstrapToken(Secret secret)
 
     /// <param name="usage">"authentication" or "signing".</param>
     /// <param name="now">The current time.</param>
-    public bool IsGoodFor(string usage, DateTimeOffset now) =>
+    public bool IsValidFor(string usage, DateTimeOffset now) =>
         secret is { Type: Type, Metadata.DeletionTimestamp: null }
         && Id.Length == IdLength && Id.All(IsLetter) && secret.Metadata.Name == NamePrefix + Id
-        && Key.Length > 0 && !(End <= now) && Text($"usage-bootstrap-{usage}") == "true";
+        && Key.Length > 0 && !(Expiration <= now) && Text($"usage-bootstrap-{usage}") == "true";
 
     private static bool IsLetter(char letter) => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter);
 

@@ -10,7 +10,7 @@ internal static class TokenSecrets
     public const string TokenKey = "token";
     public const string Issuer = "kubernetes/serviceaccount";
 
-    public const string SpaceClaim = "kubernetes.io/serviceaccount/namespace";
+    public const string NamespaceClaim = "kubernetes.io/serviceaccount/namespace";
     public const string SecretClaim = "kubernetes.io/serviceaccount/secret.name";
     public const string AccountClaim = "kubernetes.io/serviceaccount/service-account.name";
     public const string UidClaim = "kubernetes.io/serviceaccount/service-account.uid";
@@ -21,7 +21,7 @@ internal static class TokenSecrets
     /// <summary>A ConfigMap that says since when API servers note the use of tokens.</summary>
     public const string TrackingName = "kube-apiserver-legacy-service-account-token-tracking";
 
-    public const string TrackingSpace = "kube-system";
+    public const string TrackingNamespace = "kube-system";
     public const string TrackingKey = "since";
 
     private const string DayFormat = "yyyy-MM-dd";

@@ -78,8 +78,8 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
         // A property that JSON ignores has no getter.
         foreach (JsonPropertyInfo property in info.Properties.Where(static property => property.Get is not null))
         {
-            string place = $"{path}.{property.Name}";
-            JSONSchemaProps field = schema.Properties[property.Name] = Of(property.PropertyType, place);
+            string fieldPath = $"{path}.{property.Name}";
+            JSONSchemaProps field = schema.Properties[property.Name] = Of(property.PropertyType, fieldPath);
             JsonParameterInfo? parameter = property.AssociatedParameter;
             if (parameter is { HasDefaultValue: true, DefaultValue: { } given })
             {
@@ -94,7 +94,7 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
 
             if ((Find(property.AttributeProvider) ?? Find(parameter?.AttributeProvider)) is { } marks)
             {
-                Mark(field, marks, place);
+                Mark(field, marks, fieldPath);
             }
         }
 
@@ -107,10 +107,10 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
         field.Pattern = marks.Pattern;
         field.Minimum = double.IsFinite(marks.Minimum) ? marks.Minimum : null;
         field.Maximum = double.IsFinite(marks.Maximum) ? marks.Maximum : null;
-        long? most = marks.MaxLength > 0 ? marks.MaxLength : null;
-        field.MaxLength = field.Type == "string" ? most : null;
-        field.MaxItems = field.Type == "array" ? most : null;
-        field.MaxProperties = field.Type == "object" ? most : null;
+        long? max = marks.MaxLength > 0 ? marks.MaxLength : null;
+        field.MaxLength = field.Type == "string" ? max : null;
+        field.MaxItems = field.Type == "array" ? max : null;
+        field.MaxProperties = field.Type == "object" ? max : null;
         field.XKubernetesValidations = marks.Rule.Length > 0 ? [new() { Rule = marks.Rule }] : null;
         if (marks.ListKey.Length > 0)
         {

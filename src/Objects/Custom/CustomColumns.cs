@@ -72,7 +72,7 @@ internal sealed class CustomColumns
         _ => DocumentScalar.Null,
     };
 
-    private static DocumentScalar Truncate(DocumentScalar number) => Documents.WholeOf(number) is null
+    private static DocumentScalar Truncate(DocumentScalar number) => Documents.IntegerOf(number) is null
         ? new(ScalarKind.Number, ((long)double.Parse(number.Text, CultureInfo.InvariantCulture)).ToString(
             CultureInfo.InvariantCulture))
         : number;

@@ -12,7 +12,7 @@ internal static class DottedPaths
     public static (long? Value, string? Fault) ReadNumber(DocumentObject root, string path) => Find(root, path) switch
     {
         (null, var fault) => (null, fault),
-        (DocumentScalar number, _) when Documents.WholeOf(number) is { } whole => (whole, null),
+        (DocumentScalar number, _) when Documents.IntegerOf(number) is { } whole => (whole, null),
         ({ } other, _) => (null, Mismatch(path, other, "int64")),
     };
 

@@ -7,19 +7,19 @@ namespace Keelson.Objects.Custom;
 /// </summary>
 internal static class JsonPathFilter
 {
-    private const string Signs = "!<>=";
+    private const string OperatorCharacters = "!<>=";
 
     /// <param name="condition"><c>@.type=="Ready"</c>, for example.</param>
     /// <returns>Null if the text is no condition.</returns>
     public static Func<DocumentNode, IEnumerable<DocumentNode>>? Read(string condition)
     {
-        int sign = condition.AsSpan().IndexOfAny(Signs);
+        int sign = condition.AsSpan().IndexOfAny(OperatorCharacters);
         if (sign < 0)
         {
             return ReadOperand(condition) is { } wanted ? Keep(item => wanted(item) is not null) : null;
         }
 
-        string rest = condition[sign..].TrimStart(Signs.ToCharArray());
+        string rest = condition[sign..].TrimStart(OperatorCharacters.ToCharArray());
         string comparison = condition[sign..^rest.Length];
         return ReadOperand(condition[..sign]) is { } left && ReadOperand(rest) is { } right
             ? Keep(item => Holds(comparison, Compare(left(item), right(item))))

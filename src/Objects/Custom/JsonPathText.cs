@@ -50,7 +50,7 @@ internal sealed class JsonPathText(string text)
         value is DocumentScalar ? [] : Children(value).SelectMany(Descend).Prepend(value);
 
     /// <summary>Parses the content of brackets: a name, an index, a slice, or several of them.</summary>
-    private static Step? ReadChoice(string choice)
+    private static Step? ReadBrackets(string choice)
     {
         Step?[] all = [.. choice.Split(',', StringSplitOptions.TrimEntries).Select(static one => one switch
         {
@@ -103,7 +103,7 @@ internal sealed class JsonPathText(string text)
 
         return Take(".") ? ReadName()
             : Take("[?(") ? ReadUntil(")]") is { } condition ? JsonPathFilter.Read(condition) : null
-            : Take("[") && ReadUntil("]") is { } choice ? ReadChoice(choice)
+            : Take("[") && ReadUntil("]") is { } choice ? ReadBrackets(choice)
             : null;
     }
 

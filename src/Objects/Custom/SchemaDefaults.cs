@@ -57,9 +57,9 @@ internal static class SchemaDefaults
     private static DocumentNode? Complete(DocumentNode? value, Schema schema, ref long added)
     {
         bool isMissing = value is null || (value.IsNull && !schema.IsNullable);
-        if (isMissing && schema.Default is { } standard && added < BytesMax)
+        if (isMissing && schema.Default is { } defaultValue && added < BytesMax)
         {
-            value = standard.Clone(depth: 1, ref added);
+            value = defaultValue.Clone(depth: 1, ref added);
         }
 
         if (value is not null)

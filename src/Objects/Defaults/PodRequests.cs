@@ -20,12 +20,12 @@ internal static class PodRequests
         PodSpec spec, Func<ResourceRequirements, Dictionary<string, Quantity>?> amountsOf)
     {
         Dictionary<string, Quantity> sidecars = [];
-        Dictionary<string, Quantity> most = [];
+        Dictionary<string, Quantity> max = [];
         foreach (Container container in spec.InitContainers ?? [])
         {
             Dictionary<string, Quantity> now = new(sidecars);
             Add(now, amountsOf(container.Resources));
-            Raise(most, now);
+            Raise(max, now);
             sidecars = container.RestartPolicy == "Always" ? now : sidecars;
         }
 
@@ -34,8 +34,8 @@ internal static class PodRequests
             Add(sidecars, amountsOf(container.Resources));
         }
 
-        Raise(most, sidecars);
-        return most;
+        Raise(max, sidecars);
+        return max;
     }
 
     private static void Add(Dictionary<string, Quantity> sum, Dictionary<string, Quantity>? amounts)
@@ -46,11 +46,11 @@ internal static class PodRequests
         }
     }
 
-    private static void Raise(Dictionary<string, Quantity> most, Dictionary<string, Quantity> now)
+    private static void Raise(Dictionary<string, Quantity> max, Dictionary<string, Quantity> now)
     {
         foreach ((string name, Quantity amount) in now)
         {
-            most[name] = most.TryGetValue(name, out Quantity before) && before > amount ? before : amount;
+            max[name] = max.TryGetValue(name, out Quantity before) && before > amount ? before : amount;
         }
     }
 }

@@ -102,10 +102,10 @@ public sealed class JsonWriter
     /// <summary>Writes bytes as a base64 string, as Go does.</summary>
     public void Base64(ReadOnlySpan<byte> value)
     {
-        Span<byte> room = Output.GetSpan(System.Buffers.Text.Base64.GetMaxEncodedToUtf8Length(value.Length) + 2);
-        room[0] = (byte)'"';
-        System.Buffers.Text.Base64.EncodeToUtf8(value, room[1..], out _, out int written);
-        room[written + 1] = (byte)'"';
+        Span<byte> buffer = Output.GetSpan(System.Buffers.Text.Base64.GetMaxEncodedToUtf8Length(value.Length) + 2);
+        buffer[0] = (byte)'"';
+        System.Buffers.Text.Base64.EncodeToUtf8(value, buffer[1..], out _, out int written);
+        buffer[written + 1] = (byte)'"';
         Output.Advance(written + 2);
     }
 
@@ -113,11 +113,11 @@ public sealed class JsonWriter
     public void Time(DateTimeOffset value, bool withMicroseconds)
     {
         string format = withMicroseconds ? "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'" : "yyyy-MM-dd'T'HH:mm:ss'Z'";
-        Span<byte> room = Output.GetSpan(ScalarBytesMax);
-        room[0] = (byte)'"';
-        bool fits = value.UtcDateTime.TryFormat(room[1..], out int written, format, CultureInfo.InvariantCulture);
+        Span<byte> buffer = Output.GetSpan(ScalarBytesMax);
+        buffer[0] = (byte)'"';
+        bool fits = value.UtcDateTime.TryFormat(buffer[1..], out int written, format, CultureInfo.InvariantCulture);
         Invariant.Require(fits);
-        room[written + 1] = (byte)'"';
+        buffer[written + 1] = (byte)'"';
         Output.Advance(written + 2);
     }
 

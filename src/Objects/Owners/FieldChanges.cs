@@ -39,7 +39,7 @@ internal sealed record FieldChanges(FieldSet Set, FieldSet Removed)
             return None;
         }
 
-        (List<ValuePart> left, List<ValuePart> right) = (type.DivideSorted(before), type.DivideSorted(after));
+        (List<ValuePart> left, List<ValuePart> right) = (type.SplitSorted(before), type.SplitSorted(after));
         if (left.Count + right.Count == 0)
         {
             return JsonValues.AreEqual(before, after) ? None : OtherValue;
@@ -76,7 +76,7 @@ internal sealed record FieldChanges(FieldSet Set, FieldSet Removed)
     };
 
     private static FieldSet AllOf(ValuePart? part) => part is null ? FieldSet.Empty
-        : part.Duplicates is not null || !part.Type.Divides(part.Value) ? FieldSet.Leaf
+        : part.Duplicates is not null || !part.Type.IsGranular(part.Value) ? FieldSet.Leaf
         : FieldSet.Of(
-            isMember: true, part.Type.DivideSorted(part.Value).ConvertAll(static below => (below.Step, AllOf(below))));
+            isMember: true, part.Type.SplitSorted(part.Value).ConvertAll(static below => (below.Step, AllOf(below))));
 }

@@ -43,7 +43,7 @@ internal readonly record struct MergeType
         : new MergeType { Schema = name == "metadata" ? TableSchemas.Metadata : Text, Depth = Depth + 1 };
 
     /// <summary>Whether the fields or items of a value have owners of their own.</summary>
-    public bool Divides(JsonElement value) => value.ValueKind switch
+    public bool IsGranular(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Object => !IsAtomicObject,
         JsonValueKind.Array => !IsAtomicList,
@@ -51,9 +51,9 @@ internal readonly record struct MergeType
     };
 
     /// <summary>The fields or items of a value, in its order; none unless it is divided.</summary>
-    public List<ValuePart> Divide(JsonElement value)
+    public List<ValuePart> Split(JsonElement value)
     {
-        if (!Divides(value))
+        if (!IsGranular(value))
         {
             return [];
         }
@@ -80,9 +80,9 @@ internal readonly record struct MergeType
     }
 
     /// <summary>The same in the order of their steps; items with equal keys become one part.</summary>
-    public List<ValuePart> DivideSorted(JsonElement value)
+    public List<ValuePart> SplitSorted(JsonElement value)
     {
-        List<ValuePart> parts = Divide(value);
+        List<ValuePart> parts = Split(value);
         parts.Sort(static (left, right) => string.CompareOrdinal(left.Step, right.Step));
         for (int index = 1; index < parts.Count; index++)
         {
@@ -90,7 +90,7 @@ internal readonly record struct MergeType
             {
                 return
                 [
-                    .. Divide(value).GroupBy(static part => part.Step)
+                    .. Split(value).GroupBy(static part => part.Step)
                         .Select(static same => same.Count() == 1
                             ? same.First()
                             : same.First() with { Duplicates = [.. same.Select(static part => part.Value)] })

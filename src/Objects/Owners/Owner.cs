@@ -27,7 +27,7 @@ internal sealed class Owner(OwnerName name, string apiVersion, RawJson? text = n
     }
 
     /// <summary>Known without reading the text.</summary>
-    public bool HasNothing => _fields is { IsEmpty: true };
+    public bool IsKnownEmpty => _fields is { IsEmpty: true };
 
     /// <summary>False only if it has none of the paths.</summary>
     public bool MayHaveAny(FieldSet paths) =>

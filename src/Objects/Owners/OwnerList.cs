@@ -100,7 +100,7 @@ internal sealed class OwnerList
     /// <param name="type">Of objects in that version.</param>
     /// <param name="writer">Keeps its fields.</param>
     /// <returns>The owners whose fields got another value, with those fields.</returns>
-    public List<(OwnerName Owner, FieldSet Fields)> Take(
+    public List<(OwnerName Owner, FieldSet Fields)> RemoveChanged(
         string apiVersion, FieldChanges changes, MergeType type, OwnerName writer)
     {
         List<(OwnerName Owner, FieldSet Fields)> conflicts = [];
@@ -126,7 +126,7 @@ internal sealed class OwnerList
     /// </summary>
     public void Update(OwnerName name, FieldChanges changes, MergeType type, DateTimeOffset now)
     {
-        Take(name.UpdatedVersion!, changes, type, name);
+        RemoveChanged(name.UpdatedVersion!, changes, type, name);
         Owner owner = Find(name) ?? new Owner(name, name.UpdatedVersion!);
         if (!changes.Set.IsEmpty || owner.MayHaveAny(changes.Removed))
         {
@@ -145,7 +145,7 @@ internal sealed class OwnerList
     public List<ManagedFieldsEntry>? ToEntries()
     {
         List<Owner> owners = [.. _owners.Values];
-        owners.RemoveAll(static owner => owner.HasNothing);
+        owners.RemoveAll(static owner => owner.IsKnownEmpty);
         owners.Sort(static (left, right) =>
             left.Name.Applies == right.Name.Applies ? ByAge(left, right) : left.Name.Applies ? -1 : 1);
         return owners.Count == 0 ? null : owners.ConvertAll(static owner => owner.ToEntry());
@@ -154,7 +154,7 @@ internal sealed class OwnerList
     /// <summary>apimachinery, util/managedfields/internal/capmanagers.go.</summary>
     private void JoinOldest()
     {
-        List<Owner> updaters = [.. All.Where(static owner => !owner.Name.Applies && !owner.HasNothing)];
+        List<Owner> updaters = [.. All.Where(static owner => !owner.Name.Applies && !owner.IsKnownEmpty)];
         updaters.Sort(ByAge);
         Dictionary<string, List<Owner>> oldest = [];
         for (int index = 0, left = updaters.Count; index < updaters.Count && left > UpdatersMax; index++)

@@ -10,7 +10,7 @@ namespace Keelson.Objects.Owners;
 internal static class Pruning
 {
     /// <summary>Step 1: removes everything that the manager applied last time.</summary>
-    public static JsonElement Begin(JsonElement merged, FieldSet last, MergeType type) =>
+    public static JsonElement RemoveApplied(JsonElement merged, FieldSet last, MergeType type) =>
         Remove(merged, ValueFields.WithParents(last, type), type);
 
     /// <summary>Step 2: restores what some manager owns.</summary>
@@ -18,7 +18,7 @@ internal static class Pruning
         Remove(merged, Lost(merged, pruned, type).Except(ValueFields.WithParents(owned, type)), type);
 
     /// <summary>Step 3: restores what was only removed along with its parent, such as defaults.</summary>
-    public static JsonElement End(JsonElement merged, JsonElement pruned, FieldSet last, MergeType type) =>
+    public static JsonElement RestoreDangling(JsonElement merged, JsonElement pruned, FieldSet last, MergeType type) =>
         Remove(merged, Lost(merged, pruned, type).Intersect(ValueFields.WithParents(last, type)), type);
 
     private static FieldSet Lost(JsonElement merged, JsonElement pruned, MergeType type) =>
@@ -30,13 +30,13 @@ internal static class Pruning
 
     private static void Write(JsonWriter json, JsonElement value, FieldSet paths, MergeType type)
     {
-        if (paths.IsEmpty || !type.Divides(value))
+        if (paths.IsEmpty || !type.IsGranular(value))
         {
             json.Raw(JsonValues.BytesOf(value));
             return;
         }
 
-        List<ValuePart> kept = type.Divide(value).FindAll(part => !paths[part.Step].IsMember);
+        List<ValuePart> kept = type.Split(value).FindAll(part => !paths[part.Step].IsMember);
         if (kept.Count == 0)
         {
             json.Null();

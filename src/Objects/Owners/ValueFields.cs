@@ -10,9 +10,9 @@ internal static class ValueFields
     /// What applying a value claims: its leaves, the items of its lists and the entries of its maps. A declared field
     /// that has parts is not claimed itself.
     /// </summary>
-    public static FieldSet Of(JsonElement value, MergeType type) => !type.Divides(value)
+    public static FieldSet Of(JsonElement value, MergeType type) => !type.IsGranular(value)
         ? FieldSet.Leaf
-        : FieldSet.Of(isMember: false, type.DivideSorted(value).ConvertAll(part => (part.Step, Of(part, type))));
+        : FieldSet.Of(isMember: false, type.SplitSorted(value).ConvertAll(part => (part.Step, Of(part, type))));
 
     /// <summary>Adds the declared fields that lie on the way to the set's paths.</summary>
     public static FieldSet WithParents(FieldSet set, MergeType type) => set.Map(

@@ -16,14 +16,14 @@ internal static class ValueMerge
     {
         // A null claims a list or an object that has parts, and leaves them alone.
         bool isMerged = live.ValueKind == applied.ValueKind || applied.ValueKind == JsonValueKind.Null;
-        List<ValuePart> left = isMerged ? type.Divide(live) : [];
+        List<ValuePart> left = isMerged ? type.Split(live) : [];
         if (left.Count == 0)
         {
             json.Raw(JsonValues.BytesOf(applied));
             return;
         }
 
-        List<ValuePart> right = type.Divide(applied);
+        List<ValuePart> right = type.Split(applied);
         // Stored items with duplicate keys are ambiguous, so none of them is merged.
         Dictionary<string, ValuePart?> stored = [];
         left.ForEach(part => stored[part.Step] = stored.ContainsKey(part.Step) ? null : part);

@@ -33,7 +33,7 @@ internal sealed class DocumentScalar(ScalarKind kind, string text) : DocumentNod
             return;
         }
 
-        Span<byte> room = json.Output.GetSpan(Text.Length);
-        json.Output.Advance(System.Text.Encoding.ASCII.GetBytes(Text, room));
+        Span<byte> buffer = json.Output.GetSpan(Text.Length);
+        json.Output.Advance(System.Text.Encoding.ASCII.GetBytes(Text, buffer));
     }
 }

@@ -9,7 +9,7 @@ namespace Keelson.Objects.Patches;
 /// </summary>
 /// <param name="row">The list's field; null for unknown fields.</param>
 /// <param name="elements">Describes the fields of the list's objects.</param>
-internal readonly struct ListMerge(FieldRow? row, PatchPlace elements)
+internal readonly struct ListMerge(FieldRow? row, PatchSchema elements)
 {
     private bool IsMerged => row?.PatchKey is not null;
 
@@ -91,7 +91,7 @@ internal readonly struct ListMerge(FieldRow? row, PatchPlace elements)
         }
 
         int count = before.Elements.Count;
-        List<DocumentNode> plain = Follow(before.Elements, changes.Elements, out bool isReplaced);
+        List<DocumentNode> plain = ApplyDirectives(before.Elements, changes.Elements, out bool isReplaced);
         if (isReplaced)
         {
             known = before.Elements;
@@ -107,7 +107,8 @@ internal readonly struct ListMerge(FieldRow? row, PatchPlace elements)
     }
 
     /// <summary>Applies elements with directives and returns the remaining elements of the patch.</summary>
-    private List<DocumentNode> Follow(List<DocumentNode> before, List<DocumentNode> changes, out bool isReplaced)
+    private List<DocumentNode> ApplyDirectives(
+        List<DocumentNode> before, List<DocumentNode> changes, out bool isReplaced)
     {
         isReplaced = false;
         var plain = new List<DocumentNode>(changes.Count);
@@ -145,19 +146,19 @@ internal readonly struct ListMerge(FieldRow? row, PatchPlace elements)
 
     private void MergeInto(List<DocumentNode> merged, List<DocumentNode> changes)
     {
-        Dictionary<string, int> places = Places(merged);
+        Dictionary<string, int> positions = IndexByKey(merged);
         foreach (DocumentNode change in changes)
         {
             string key = KeyOf(change);
-            if (places.TryGetValue(key, out int place))
+            if (positions.TryGetValue(key, out int position))
             {
-                merged[place] = StrategicMergePatch.Merge(
-                    (DocumentObject)merged[place], (DocumentObject)change, elements);
+                merged[position] = StrategicMergePatch.Merge(
+                    (DocumentObject)merged[position], (DocumentObject)change, elements);
             }
             else
             {
                 // Unchanged: upstream removes directives from a new list, but not from a new element.
-                places.Add(key, merged.Count);
+                positions.Add(key, merged.Count);
                 merged.Add(change);
             }
         }
@@ -170,21 +171,21 @@ internal readonly struct ListMerge(FieldRow? row, PatchPlace elements)
     /// </summary>
     private DocumentList Arrange(List<DocumentNode> merged, List<DocumentNode> order, List<DocumentNode> known)
     {
-        Dictionary<string, int> wanted = Places(order);
-        Dictionary<string, int> existing = Places(known);
+        Dictionary<string, int> wanted = IndexByKey(order);
+        Dictionary<string, int> existing = IndexByKey(known);
         var ordered = new List<(int Rank, int Place, DocumentNode Element)>(merged.Count);
         var others = new List<(int Rank, int Place, DocumentNode Element)>(merged.Count);
         foreach (DocumentNode element in merged)
         {
             string key = KeyOf(element);
-            int place = existing.GetValueOrDefault(key, -1);
+            int position = existing.GetValueOrDefault(key, -1);
             if (wanted.TryGetValue(key, out int rank))
             {
-                ordered.Add((rank, place, element));
+                ordered.Add((rank, position, element));
             }
             else
             {
-                others.Add((place < 0 ? int.MaxValue : place, place, element));
+                others.Add((position < 0 ? int.MaxValue : position, position, element));
             }
         }
 
@@ -212,9 +213,9 @@ internal readonly struct ListMerge(FieldRow? row, PatchPlace elements)
     {
         var result = new List<DocumentNode>(others.Count + ordered.Count);
         int next = 0;
-        foreach ((int _, int place, DocumentNode element) in ordered)
+        foreach ((int _, int position, DocumentNode element) in ordered)
         {
-            while (next < others.Count && others[next].Place >= 0 && others[next].Place < place)
+            while (next < others.Count && others[next].Place >= 0 && others[next].Place < position)
             {
                 result.Add(others[next++].Element);
             }
@@ -262,15 +263,15 @@ internal readonly struct ListMerge(FieldRow? row, PatchPlace elements)
     }
 
     /// <summary>Positions by merge key; the first of several elements with the same key counts.</summary>
-    private Dictionary<string, int> Places(List<DocumentNode> list)
+    private Dictionary<string, int> IndexByKey(List<DocumentNode> list)
     {
-        var places = new Dictionary<string, int>(list.Count);
+        var positions = new Dictionary<string, int>(list.Count);
         for (int index = 0; index < list.Count; index++)
         {
-            places.TryAdd(KeyOf(list[index]), index);
+            positions.TryAdd(KeyOf(list[index]), index);
         }
 
-        return places;
+        return positions;
     }
 
     /// <summary>The value of the merge key, or the scalar itself.</summary>

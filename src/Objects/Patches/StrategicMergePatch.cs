@@ -25,17 +25,17 @@ internal static class StrategicMergePatch
     /// <param name="table">The schema of the object's type; null if unknown.</param>
     /// <exception cref="PatchException">The patch is invalid or cannot be applied.</exception>
     public static DocumentObject Apply(DocumentObject current, DocumentObject patch, TypeTable? table) =>
-        Merge(current, patch, new PatchPlace(table));
+        Merge(current, patch, new PatchSchema(table));
 
-    internal static DocumentObject Merge(DocumentObject current, DocumentObject patch, PatchPlace place)
+    internal static DocumentObject Merge(DocumentObject current, DocumentObject patch, PatchSchema schema)
     {
         if (patch.Find(Directive) is { } directive)
         {
-            return Obey(directive, patch);
+            return ApplyDirective(directive, patch);
         }
 
         Retain(current, patch);
-        MergeOrdered(current, patch, place);
+        MergeOrdered(current, patch, schema);
         foreach ((string name, DocumentNode value) in patch.Members)
         {
             bool isDeletion = name.StartsWith(Deletion, StringComparison.Ordinal);
@@ -46,7 +46,7 @@ internal static class StrategicMergePatch
             }
             else
             {
-                MergeMember(current, field, value, place, isDeletion);
+                MergeMember(current, field, value, schema, isDeletion);
             }
         }
 
@@ -81,7 +81,7 @@ internal static class StrategicMergePatch
         }
     }
 
-    private static DocumentObject Obey(DocumentNode directive, DocumentObject patch)
+    private static DocumentObject ApplyDirective(DocumentNode directive, DocumentObject patch)
     {
         switch ((directive as DocumentScalar)?.Text)
         {
@@ -96,18 +96,18 @@ internal static class StrategicMergePatch
     }
 
     private static void MergeMember(
-        DocumentObject current, string name, DocumentNode value, PatchPlace place, bool isDeletion)
+        DocumentObject current, string name, DocumentNode value, PatchSchema schema, bool isDeletion)
     {
         DocumentNode? before = current.Find(name);
-        FieldRow? row = place.Find(name);
+        FieldRow? row = schema.Find(name);
         DocumentNode? after = (before, value) switch
         {
             (DocumentObject, DocumentObject) when row is { IsReplaced: true } => value,
-            (DocumentObject old, DocumentObject changes) => Merge(old, changes, place.Enter(name)),
+            (DocumentObject old, DocumentObject changes) => Merge(old, changes, schema.Enter(name)),
             (DocumentList old, DocumentList deleted) when isDeletion =>
-                new ListMerge(row, place.Enter(name)).Delete(old, deleted),
+                new ListMerge(row, schema.Enter(name)).Delete(old, deleted),
             (DocumentList old, DocumentList changes) when row?.PatchKey is not null =>
-                new ListMerge(row, place.Enter(name)).Merge(old, changes),
+                new ListMerge(row, schema.Enter(name)).Merge(old, changes),
             (DocumentList, DocumentList) => value,
             _ when isDeletion => before,
             _ => Clean(value),
@@ -151,7 +151,7 @@ internal static class StrategicMergePatch
     }
 
     /// <summary>Merges the lists for which the patch gives an order, and removes them from the patch.</summary>
-    private static void MergeOrdered(DocumentObject current, DocumentObject patch, PatchPlace place)
+    private static void MergeOrdered(DocumentObject current, DocumentObject patch, PatchSchema schema)
     {
         foreach ((string directive, DocumentNode value) in patch.Members)
         {
@@ -165,13 +165,13 @@ internal static class StrategicMergePatch
             DocumentList order = value as DocumentList ?? throw StrategicErrors.Type("[]interface {}", value);
             DocumentList? before = ListOf(current, name);
             DocumentList? changes = ListOf(patch, name);
-            if (place.Fields is { } table && table.Find(name) is null)
+            if (schema.Fields is { } table && table.Find(name) is null)
             {
                 throw StrategicErrors.Unnamed(
                     $"unable to find api field in struct {table.Name} for the json field \"{name}\"");
             }
 
-            var merge = new ListMerge(place.Find(name), place.Enter(name));
+            var merge = new ListMerge(schema.Find(name), schema.Enter(name));
             if (merge.Merge(before, changes, order) is { } merged)
             {
                 current.Members[name] = merged;

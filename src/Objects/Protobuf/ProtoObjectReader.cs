@@ -22,7 +22,7 @@ internal ref struct ProtoObjectReader
     public readonly int Field => _message.Field;
 
     /// <summary>Advances to the next field, whose value must be read or skipped. False at the end.</summary>
-    public bool Next() => _message.Next() || (_message.Malformed ? throw Damaged() : false);
+    public bool Next() => _message.Next() || (_message.Malformed ? throw Malformed() : false);
 
     public void Skip() => _message.Skip();
 
@@ -46,9 +46,9 @@ internal ref struct ProtoObjectReader
     {
         ReadOnlySpan<byte> message = _message.ReadBytes();
         return _message.Malformed || _depth == JsonObjectReader.DepthMax
-            ? throw Damaged()
+            ? throw Malformed()
             : new ProtoObjectReader(message, _depth + 1);
     }
 
-    private static ObjectFormatException Damaged() => new("a protobuf message that is malformed or nested too deep");
+    private static ObjectFormatException Malformed() => new("a protobuf message that is malformed or nested too deep");
 }

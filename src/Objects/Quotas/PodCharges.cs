@@ -20,7 +20,7 @@ internal static class PodCharges
             return [];
         }
 
-        PodSpec spec = InEffect(pod);
+        PodSpec spec = EffectiveSpec(pod);
         return Name(PodResources.SumRequests(spec), PodResources.SumLimits(spec)).Append(("pods", Quantity.Of(1)));
     }
 
@@ -58,7 +58,7 @@ internal static class PodCharges
     /// While a pod is resized, the larger of its actual and desired resources counts; only the actual ones if its node
     /// found the resize infeasible (component-helpers, resource/helpers.go: determineContainerReqs).
     /// </summary>
-    private static PodSpec InEffect(Pod pod)
+    private static PodSpec EffectiveSpec(Pod pod)
     {
         bool isRefused = pod.Status.Conditions?.Exists(
             static one => one is { Type: "PodResizePending", Reason: "Infeasible" }) == true;
@@ -79,12 +79,12 @@ internal static class PodCharges
             }
 
             ResourceRequirements? wanted = isRefused ? null : container.Resources;
-            var most = new ResourceRequirements
+            var max = new ResourceRequirements
             {
                 Requests = Largest(wanted?.Requests, had.Requests, status.AllocatedResources),
                 Limits = Largest(wanted?.Limits, had.Limits),
             };
-            return new Container { RestartPolicy = container.RestartPolicy, Resources = most };
+            return new Container { RestartPolicy = container.RestartPolicy, Resources = max };
         }
     }
 

@@ -9,7 +9,7 @@ public sealed class FieldFaults
     private const int LengthMax = 256 * 1024;
 
     private readonly List<FieldFault> _faults = [];
-    private HashSet<(string Reason, string Field)>? _told;
+    private HashSet<(string Reason, string Field)>? _reported;
     private long _length;
     private int _omitted;
 
@@ -31,9 +31,9 @@ public sealed class FieldFaults
     /// </summary>
     public void Overlap(int start, Action rules)
     {
-        _told = [.. _faults.Skip(start).Select(static fault => (fault.Reason, fault.Field))];
+        _reported = [.. _faults.Skip(start).Select(static fault => (fault.Reason, fault.Field))];
         rules();
-        _told = null;
+        _reported = null;
     }
 
     /// <summary>
@@ -141,7 +141,7 @@ public sealed class FieldFaults
         }
 
         string path = field.ToString();
-        if (_told?.Add((reason, path)) == false)
+        if (_reported?.Add((reason, path)) == false)
         {
             return;
         }

@@ -11,7 +11,7 @@ internal sealed partial class Re2Parser
     private const int PosixNameLengthMax = 256;
 
     private Re2Set ReadSet() =>
-        Take(".") ? (_modes.HasFlag(Modes.DotTakesNewline) ? Anything : NoNewline)
+        Take(".") ? (_flags.HasFlag(ParseFlags.DotAll) ? Anything : NoNewline)
         : Take("[") ? ReadClass()
         : ReadNamedClass() is { } part ? new Re2Set([part], false, IgnoresCase)
         : Re2Set.Of(ReadCharacter(), IgnoresCase);

@@ -16,30 +16,30 @@ internal sealed partial class Re2Parser
 
     private readonly string _text;
     private int _offset;
-    private int _modeChanges;
-    private Modes _modes;
+    private int _flagChanges;
+    private ParseFlags _flags;
 
     private Re2Parser(string text) => _text = text;
 
     [Flags]
-    private enum Modes
+    private enum ParseFlags
     {
         None = 0,
         IgnoresCase = 1,
-        ManyLines = 2,
-        DotTakesNewline = 4,
-        Reluctant = 8,
+        Multiline = 2,
+        DotAll = 4,
+        NonGreedy = 8,
     }
 
     private ReadOnlySpan<char> Rest => _text.AsSpan(_offset);
 
-    private bool IgnoresCase => _modes.HasFlag(Modes.IgnoresCase);
+    private bool IgnoresCase => _flags.HasFlag(ParseFlags.IgnoresCase);
 
     /// <exception cref="FormatException">The text is no regular expression.</exception>
     public static Re2Node Parse(string text)
     {
         var parser = new Re2Parser(text);
-        Re2Node root = text.Length > SizeMax ? throw Fault("expression too large", text) : parser.ReadChoice(0);
+        Re2Node root = text.Length > SizeMax ? throw Fault("expression too large", text) : parser.ReadAlternation(0);
         return parser.Rest.IsEmpty ? root : throw Fault("unexpected )", text);
     }
 
@@ -55,7 +55,7 @@ internal sealed partial class Re2Parser
         return isThere;
     }
 
-    private Re2Node ReadChoice(int depth)
+    private Re2Node ReadAlternation(int depth)
     {
         if (depth > DepthMax || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
@@ -75,7 +75,7 @@ internal sealed partial class Re2Parser
         }
         while (Take("|"));
 
-        Re2Node choice = choices.Count == 1 ? choices[0] : new Re2Node.Choice(choices);
+        Re2Node choice = choices.Count == 1 ? choices[0] : new Re2Node.Alternation(choices);
         return choice.Size <= SizeMax ? choice : throw Fault("expression too large", _text);
     }
 
@@ -99,7 +99,7 @@ internal sealed partial class Re2Parser
         }
         else
         {
-            parts.Add(ReadPlace() is { } place ? new Re2Node.Assertion(place) : new Re2Node.Character(ReadSet()));
+            parts.Add(ReadAnchor() is { } anchor ? new Re2Node.Assertion(anchor) : new Re2Node.Character(ReadSet()));
         }
     }
 
@@ -110,13 +110,13 @@ internal sealed partial class Re2Parser
             throw FaultFrom(start, "invalid repeat count");
         }
 
-        bool isGreedy = Take("?") == _modes.HasFlag(Modes.Reluctant);
+        bool isGreedy = Take("?") == _flags.HasFlag(ParseFlags.NonGreedy);
         if (parts.Count == 0)
         {
             throw FaultFrom(start, "missing argument to repetition operator");
         }
 
-        parts[^1] = _modeChanges > DepthMax
+        parts[^1] = _flagChanges > DepthMax
             ? throw Fault("expression nests too deeply", _text)
             : new Re2Node.Repetition(parts[^1], counts.Least, counts.Most, isGreedy);
         if (parts[^1].Repeats > RepeatsMax)
@@ -140,12 +140,12 @@ internal sealed partial class Re2Parser
             return (_text[start] == '+' ? 1 : 0, _text[start] == '?' ? 1 : null);
         }
 
-        if (Take("{") && ReadCount() is { } least)
+        if (Take("{") && ReadCount() is { } min)
         {
-            int? most = Take(",") ? ReadCount() : least;
+            int? max = Take(",") ? ReadCount() : min;
             if (Take("}"))
             {
-                return (least, most);
+                return (min, max);
             }
         }
 
@@ -169,20 +169,20 @@ internal sealed partial class Re2Parser
     private void ReadGroup(List<Re2Node> parts, int depth)
     {
         int start = _offset - 1;
-        Modes outside = _modes;
+        ParseFlags outside = _flags;
         if ((Rest.Length > 3 && Take("?P<")) || (Rest.Length > 2 && Take("?<")))
         {
             ReadName(start);
         }
-        else if (Take("?") && !ReadModes(start))
+        else if (Take("?") && !ReadFlags(start))
         {
             // The preceding item can now be repeated again, as in a*(?i)*, which makes the tree deeper.
-            _modeChanges++;
+            _flagChanges++;
             return;
         }
 
-        parts.Add(ReadChoice(depth + 1));
-        _modes = Take(")") ? outside : throw Fault("missing closing )", _text);
+        parts.Add(ReadAlternation(depth + 1));
+        _flags = Take(")") ? outside : throw Fault("missing closing )", _text);
     }
 
     private void ReadName(int start)
@@ -197,24 +197,24 @@ internal sealed partial class Re2Parser
     }
 
     /// <returns>Whether a group follows, as in (?i:a), and not the rest of the present one, as in (?i)a.</returns>
-    private bool ReadModes(int start)
+    private bool ReadFlags(int start)
     {
         bool clears = false;
-        bool lacksMode = false;
+        bool lacksFlag = false;
         while (!Rest.IsEmpty)
         {
             int letter = ReadCodePoint();
             int index = letter < 128 ? "imsU".IndexOf((char)letter, StringComparison.Ordinal) : -1;
             if (index >= 0)
             {
-                _modes = clears ? _modes & ~(Modes)(1 << index) : _modes | (Modes)(1 << index);
-                lacksMode = false;
+                _flags = clears ? _flags & ~(ParseFlags)(1 << index) : _flags | (ParseFlags)(1 << index);
+                lacksFlag = false;
             }
             else if (letter == '-' && !clears)
             {
-                clears = lacksMode = true;
+                clears = lacksFlag = true;
             }
-            else if (letter is ':' or ')' && !lacksMode)
+            else if (letter is ':' or ')' && !lacksFlag)
             {
                 return letter == ':';
             }
@@ -227,12 +227,12 @@ internal sealed partial class Re2Parser
         throw FaultFrom(start, "invalid or unsupported Perl syntax");
     }
 
-    private Re2Place? ReadPlace() =>
-        Take("^") ? (_modes.HasFlag(Modes.ManyLines) ? Re2Place.LineStart : Re2Place.TextStart)
-        : Take("$") ? (_modes.HasFlag(Modes.ManyLines) ? Re2Place.LineEnd : Re2Place.TextEnd)
-        : Take(@"\A") ? Re2Place.TextStart
-        : Take(@"\z") ? Re2Place.TextEnd
-        : Take(@"\b") ? Re2Place.WordEdge
-        : Take(@"\B") ? Re2Place.NoWordEdge
+    private Re2Anchor? ReadAnchor() =>
+        Take("^") ? (_flags.HasFlag(ParseFlags.Multiline) ? Re2Anchor.LineStart : Re2Anchor.TextStart)
+        : Take("$") ? (_flags.HasFlag(ParseFlags.Multiline) ? Re2Anchor.LineEnd : Re2Anchor.TextEnd)
+        : Take(@"\A") ? Re2Anchor.TextStart
+        : Take(@"\z") ? Re2Anchor.TextEnd
+        : Take(@"\b") ? Re2Anchor.WordBoundary
+        : Take(@"\B") ? Re2Anchor.NoWordBoundary
         : null;
 }

@@ -37,7 +37,7 @@ internal ref struct Re2Search
 
     public Range? Run(int start, bool takesAny, ref long steps)
     {
-        bool isAnchored = _program[0] is { Kind: Re2StepKind.Assert, First: (int)Re2Place.TextStart };
+        bool isAnchored = _program[0] is { Kind: Re2StepKind.Assert, First: (int)Re2Anchor.TextStart };
         Range? found = null;
         for (int offset = start; _steps <= steps;)
         {
@@ -117,7 +117,7 @@ internal ref struct Re2Search
                         step = here.First;
                         break;
                     case Re2StepKind.Assert:
-                        step = IsAt((Re2Place)here.First, offset) ? step + 1 : -1;
+                        step = IsAt((Re2Anchor)here.First, offset) ? step + 1 : -1;
                         break;
                     default:
                         _next[_nextLength++] = step;
@@ -129,18 +129,18 @@ internal ref struct Re2Search
         }
     }
 
-    private readonly bool IsAt(Re2Place place, int offset)
+    private readonly bool IsAt(Re2Anchor anchor, int offset)
     {
         bool isFirst = offset == 0;
         bool isLast = offset == _text.Length;
-        return place switch
+        return anchor switch
         {
-            Re2Place.TextStart => isFirst,
-            Re2Place.TextEnd => isLast,
-            Re2Place.LineStart => isFirst || _text[offset - 1] == '\n',
-            Re2Place.LineEnd => isLast || _text[offset] == '\n',
+            Re2Anchor.TextStart => isFirst,
+            Re2Anchor.TextEnd => isLast,
+            Re2Anchor.LineStart => isFirst || _text[offset - 1] == '\n',
+            Re2Anchor.LineEnd => isLast || _text[offset] == '\n',
             _ => ((!isFirst && IsWord(_text[offset - 1])) != (!isLast && IsWord(_text[offset])))
-                == (place == Re2Place.WordEdge),
+                == (anchor == Re2Anchor.WordBoundary),
         };
     }
 }

@@ -11,7 +11,7 @@ internal enum Re2StepKind
 
 /// <summary>An instruction for <see cref="Re2Search"/>.</summary>
 /// <param name="Kind">What it does.</param>
-/// <param name="First">The preferred next step, or the <see cref="Re2Place"/> to assert.</param>
+/// <param name="First">The preferred next step, or the <see cref="Re2Anchor"/> to assert.</param>
 /// <param name="Second">The other next step of a split.</param>
 /// <param name="Set">The characters to take.</param>
 internal readonly record struct Re2Step(Re2StepKind Kind, int First = 0, int Second = 0, Re2Set? Set = null)
@@ -32,13 +32,13 @@ internal readonly record struct Re2Step(Re2StepKind Kind, int First = 0, int Sec
                 program.Add(new Re2Step(Re2StepKind.Character, Set: character.Set));
                 break;
             case Re2Node.Assertion assertion:
-                program.Add(new Re2Step(Re2StepKind.Assert, (int)assertion.Place));
+                program.Add(new Re2Step(Re2StepKind.Assert, (int)assertion.Anchor));
                 break;
             case Re2Node.Sequence sequence:
                 sequence.Parts.ForEach(part => Add(part, program));
                 break;
-            case Re2Node.Choice choice:
-                AddChoice(choice, program);
+            case Re2Node.Alternation choice:
+                AddAlternation(choice, program);
                 break;
             case Re2Node.Repetition repetition:
                 AddRepetition(repetition, program);
@@ -46,7 +46,7 @@ internal readonly record struct Re2Step(Re2StepKind Kind, int First = 0, int Sec
         }
     }
 
-    private static void AddChoice(Re2Node.Choice choice, List<Re2Step> program)
+    private static void AddAlternation(Re2Node.Alternation choice, List<Re2Step> program)
     {
         int end = program.Count + (int)choice.Size;
         foreach (Re2Node part in choice.Parts.SkipLast(1))
@@ -65,7 +65,7 @@ internal readonly record struct Re2Step(Re2StepKind Kind, int First = 0, int Sec
         int last = 0;
         for (int index = 0; index < repetition.Copies; index++)
         {
-            if (index >= repetition.Least)
+            if (index >= repetition.Min)
             {
                 program.Add(Split(program.Count + 1, end, repetition.IsGreedy));
             }
@@ -74,12 +74,12 @@ internal readonly record struct Re2Step(Re2StepKind Kind, int First = 0, int Sec
             Add(repetition.Body, program);
         }
 
-        if (repetition.Most is null)
+        if (repetition.Max is null)
         {
             program.Add(Split(last, end, repetition.IsGreedy));
         }
     }
 
-    private static Re2Step Split(int more, int enough, bool isGreedy) =>
-        isGreedy ? new(Re2StepKind.Split, more, enough) : new(Re2StepKind.Split, enough, more);
+    private static Re2Step Split(int more, int exit, bool isGreedy) =>
+        isGreedy ? new(Re2StepKind.Split, more, exit) : new(Re2StepKind.Split, exit, more);
 }

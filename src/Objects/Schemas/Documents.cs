@@ -30,13 +30,13 @@ internal static class Documents
     }
 
     /// <summary>Null if the value is no integer of 64 bits.</summary>
-    public static long? WholeOf(DocumentScalar value) => value.Kind == ScalarKind.Number
+    public static long? IntegerOf(DocumentScalar value) => value.Kind == ScalarKind.Number
         && long.TryParse(value.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long whole)
             ? whole
             : null;
 
     /// <summary>For an error message.</summary>
-    public static FieldValue Shown(DocumentNode value) =>
+    public static FieldValue ToFieldValue(DocumentNode value) =>
         value is DocumentScalar { Kind: ScalarKind.Text } text ? text.Text : FieldValue.Of(value, Write);
 
     /// <summary>As <see cref="Write"/> writes it.</summary>

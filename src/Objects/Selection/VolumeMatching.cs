@@ -71,7 +71,7 @@ public static class VolumeMatching
 
     /// <summary>The claim may take the volume: one that is reserved for it, or a free one that it asks for.</summary>
     public static bool Suits(PersistentVolume volume, PersistentVolumeClaim claim) =>
-        (volume.Spec.ClaimRef is not null ? IsReservedFor(volume, claim) : IsAskedFor(volume, claim))
+        (volume.Spec.ClaimRef is not null ? IsReservedFor(volume, claim) : IsCandidate(volume, claim))
         && volume.Metadata.DeletionTimestamp is null
         && CapacityOf(volume) >= RequestOf(claim)
         && (volume.Spec.VolumeMode ?? "Filesystem") == (claim.Spec.VolumeMode ?? "Filesystem")
@@ -106,7 +106,7 @@ public static class VolumeMatching
             : $"PVC {claim.Metadata.Namespace}/{claim.Metadata.Name} was not created for pod "
                 + $"{pod.Metadata.Namespace}/{pod.Metadata.Name} (pod is not owner)";
 
-    private static bool IsAskedFor(PersistentVolume volume, PersistentVolumeClaim claim) =>
+    private static bool IsCandidate(PersistentVolume volume, PersistentVolumeClaim claim) =>
         volume.Status.Phase == "Available" && ClassOf(volume) == (ClassOf(claim) ?? "")
         && (claim.Spec.Selector is null || LabelSelectors.Matches(claim.Spec.Selector, volume.Metadata.Labels));
 }

@@ -5,8 +5,8 @@ namespace Keelson.Objects.Tables;
 
 /// <summary>A field that is converted from JSON to protobuf.</summary>
 /// <param name="row">Its description.</param>
-/// <param name="around">Numbers of the messages around it that JSON does not have; the outermost first.</param>
-internal sealed class ConversionField(FieldRow row, int[] around)
+/// <param name="wrappers">Numbers of the messages around it that JSON does not have; the outermost first.</param>
+internal sealed class ConversionField(FieldRow row, int[] wrappers)
 {
     private byte[]? _absent;
 
@@ -18,7 +18,7 @@ internal sealed class ConversionField(FieldRow row, int[] around)
 
     public FieldShape Shape { get; } = row.Shape;
 
-    public int[] Around { get; } = around;
+    public int[] Wrappers { get; } = wrappers;
 
     /// <summary>Protobuf has the field even if JSON does not.</summary>
     public bool IsAlwaysEncoded { get; } = row.IsAlwaysEncoded;

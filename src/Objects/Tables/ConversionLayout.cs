@@ -10,13 +10,13 @@ internal sealed class ConversionLayout
     public ConversionLayout(IReadOnlyList<FieldRow> rows)
     {
         _fields = new ConversionField[rows.Count];
-        int[] around = [];
+        int[] wrappers = [];
         for (int index = 0; index < rows.Count; index++)
         {
             // Neighbours in the same message share the array, so that comparing references suffices.
             int[] own = [.. rows[index].Around];
-            around = around.AsSpan().SequenceEqual(own) ? around : own;
-            _fields[index] = new ConversionField(rows[index], around);
+            wrappers = wrappers.AsSpan().SequenceEqual(own) ? wrappers : own;
+            _fields[index] = new ConversionField(rows[index], wrappers);
         }
     }
 

@@ -18,7 +18,7 @@ internal readonly struct MessageConversion(ProtoBuffer output)
     public void WriteFields(ref JsonObjectReader json, ConversionLayout layout)
     {
         ReadOnlySpan<ConversionField> fields = layout.Fields;
-        var around = new MessagesAround(output);
+        var wrappers = new WrapperMessages(output);
         ulong seen = 0;
         int next = 0;
         bool isObject = json.BeginObject();
@@ -33,7 +33,7 @@ internal readonly struct MessageConversion(ProtoBuffer output)
 
             next = index + 1;
             seen |= 1UL << index;
-            around.MoveTo(fields[index].Around);
+            wrappers.MoveTo(fields[index].Wrappers);
             WriteField(ref json, fields[index]);
         }
 
@@ -41,12 +41,12 @@ internal readonly struct MessageConversion(ProtoBuffer output)
         {
             if (fields[index].IsAlwaysEncoded && (seen >> index & 1) == 0)
             {
-                around.MoveTo(fields[index].Around);
+                wrappers.MoveTo(fields[index].Wrappers);
                 output.Write(fields[index].Absent);
             }
         }
 
-        around.MoveTo([]);
+        wrappers.MoveTo([]);
     }
 
     /// <summary>Writes one value, whatever the shape of its field.</summary>

@@ -7,5 +7,5 @@ namespace Keelson.Objects.Tables;
 internal sealed record SelectableField(string Name, string[] Paths, string Absent)
 {
     /// <summary>The segments of each path.</summary>
-    public string[][] Ways { get; } = [.. Paths.Select(path => path.Split('.'))];
+    public string[][] Segments { get; } = [.. Paths.Select(path => path.Split('.'))];
 }

@@ -10,9 +10,9 @@ public sealed class TypeTable
     private readonly Lazy<Dictionary<string, FieldRow>> _byName;
     private readonly Lazy<ConversionLayout> _message;
 
-    internal TypeTable(string home, string name, Func<FieldRow[]> fields)
+    internal TypeTable(string groupVersion, string name, Func<FieldRow[]> fields)
     {
-        Home = home;
+        Home = groupVersion;
         Name = name;
         _fields = new Lazy<IReadOnlyList<FieldRow>>(fields);
         _byName = new Lazy<Dictionary<string, FieldRow>>(() => Fields.ToDictionary(field => field.Name));

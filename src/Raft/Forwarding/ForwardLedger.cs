@@ -26,7 +26,7 @@ internal sealed class ForwardLedger
     }
 
     /// <summary>Called when this member begins to lead a term. The decisions of earlier terms are forgotten.</summary>
-    public void Lead(Term term)
+    public void StartTerm(Term term)
     {
         _decided.Clear();
         _forgotten = new Term(term.Value - 1);

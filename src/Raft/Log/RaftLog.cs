@@ -73,7 +73,7 @@ internal sealed class RaftLog
         Committed = index > Committed ? index : Committed;
     }
 
-    public void BecomeDurable(LogIndex index)
+    public void MarkDurable(LogIndex index)
     {
         Invariant.Require(index <= Last);
         Durable = index > Durable ? index : Durable;
@@ -96,7 +96,7 @@ internal sealed class RaftLog
         Invariant.Require(applied >= Base.Index && applied <= Last);
         Committed = applied;
         HandedOut = applied;
-        BecomeDurable(Last);
+        MarkDurable(Last);
     }
 
     /// <summary>

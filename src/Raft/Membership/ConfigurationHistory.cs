@@ -23,7 +23,7 @@ internal sealed class ConfigurationHistory
     /// <summary>
     /// Whether the member is a voter in the configuration at <paramref name="committed"/> or in a later one.
     /// </summary>
-    public bool MayDecide(MemberId member, LogIndex committed)
+    public bool MayBeVoter(MemberId member, LogIndex committed)
     {
         int first = Math.Max(0, _all.FindLastIndex(each => each.Index <= committed));
         return _all.Skip(first).Any(each => each.Configuration.IsVoter(member));

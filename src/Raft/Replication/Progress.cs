@@ -58,7 +58,7 @@ internal sealed class Progress(MemberId member, LogIndex next, int messagesMax, 
     /// <summary>
     /// True when appends are in flight and none was acknowledged since the last call: they may be lost.
     /// </summary>
-    public bool NeedsProof()
+    public bool CheckStalled()
     {
         bool needs = State == ProgressState.Replicate && _inFlight.Count > 0 && !_accepted;
         _accepted = false;

@@ -15,10 +15,10 @@ public sealed class Authority : IDisposable
     /// <summary>id-kp-clientAuth.</summary>
     public const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
 
-    private static readonly TimeSpan Life = TimeSpan.FromDays(3650);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(3650);
 
     /// <summary>Tolerates differences between clocks.</summary>
-    private static readonly TimeSpan Slack = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
 
     private Authority(X509Certificate2 certificate)
     {
@@ -36,7 +36,7 @@ public sealed class Authority : IDisposable
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        return new Authority(request.CreateSelfSigned(now - Slack, now + Life));
+        return new Authority(request.CreateSelfSigned(now - ClockSkew, now + Lifetime));
     }
 
     public static Authority Load(string certificate, string key) =>
@@ -77,8 +77,8 @@ public sealed class Authority : IDisposable
         serial[0] &= 0x7F;
         serial[0] |= 0x40;
         DateTimeOffset first = new(Certificate.NotBefore), last = new(Certificate.NotAfter);
-        (DateTimeOffset from, DateTimeOffset to) = (now - Slack < first ? first : now - Slack, now + life);
-        if (now - Slack >= last || to <= from)
+        (DateTimeOffset from, DateTimeOffset to) = (now - ClockSkew < first ? first : now - ClockSkew, now + life);
+        if (now - ClockSkew >= last || to <= from)
         {
             throw new CryptographicException(
                 $"the authority {Certificate.Subject} is valid from {first:u} to {last:u}, and the clock says {now:u}");

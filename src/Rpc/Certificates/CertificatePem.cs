@@ -19,8 +19,8 @@ public static class CertificatePem
         X509Certificate2Collection intermediate = [];
         intermediate.ImportFromPem(certificates);
         intermediate.RemoveAt(0);
-        return EdwardsPair.IsFor(first)
-            ? EdwardsPair.Create(first, intermediate, key)
+        return Ed25519Certificate.IsFor(first)
+            ? Ed25519Certificate.Create(first, intermediate, key)
             : SslStreamCertificateContext.Create(ReadOwn(certificates, key), intermediate, offline: true);
     }
 

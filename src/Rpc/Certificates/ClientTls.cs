@@ -28,7 +28,7 @@ public static class ClientTls
 
         if (certificate is not null)
         {
-            Show(options, new CertificateFile<SslStreamCertificateContext>(
+            SetCertificate(options, new CertificateFile<SslStreamCertificateContext>(
                 [certificate, key ?? certificate], CertificatePem.ReadPair));
         }
 
@@ -68,27 +68,28 @@ public static class ClientTls
     {
         // This policy is fixed now. The callback builds the chain again with the authorities at connection time.
         options.CertificateChainPolicy = new CertificateTrust(file.Current).CreatePolicy();
-        options.RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
-            FindFault(new CertificateTrust(file.Current), shown as X509Certificate2, chain, errors) is { } fault
+        options.RemoteCertificateValidationCallback = (_, presented, chain, errors) =>
+            FindFault(new CertificateTrust(file.Current), presented as X509Certificate2, chain, errors) is { } fault
                 ? throw new AuthenticationException(fault)
                 : true;
     }
 
     private static string? FindFault(
-        CertificateTrust trust, X509Certificate2? shown, X509Chain? known, SslPolicyErrors errors)
+        CertificateTrust trust, X509Certificate2? presented, X509Chain? known, SslPolicyErrors errors)
     {
         using var chain = new X509Chain { ChainPolicy = trust.CreatePolicy() };
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(Authority.ServerAuthentication));
         chain.ChainPolicy.ExtraStore.AddRange(known?.ChainPolicy.ExtraStore ?? []);
-        bool isValid = shown is not null && chain.Build(shown);
+        bool isValid = presented is not null && chain.Build(presented);
         SslPolicyErrors others = errors & ~SslPolicyErrors.RemoteCertificateChainErrors;
         return trust.FindFault(
-            shown, chain, isValid ? others : others | SslPolicyErrors.RemoteCertificateChainErrors);
+            presented, chain, isValid ? others : others | SslPolicyErrors.RemoteCertificateChainErrors);
     }
 
-    private static void Show(SslClientAuthenticationOptions options, CertificateFile<SslStreamCertificateContext> file)
+    private static void SetCertificate(
+        SslClientAuthenticationOptions options, CertificateFile<SslStreamCertificateContext> file)
     {
-        if (file.Current.IntermediateCertificates.Count > 0 || EdwardsPair.IsFor(file.Current.TargetCertificate))
+        if (file.Current.IntermediateCertificates.Count > 0 || Ed25519Certificate.IsFor(file.Current.TargetCertificate))
         {
             // Only this setting sends intermediates and accepts an Ed25519 key, but it does not follow renewals.
             options.ClientCertificateContext = file.Current;

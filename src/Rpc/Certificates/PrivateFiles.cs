@@ -9,9 +9,9 @@ public static class PrivateFiles
     /// <summary>Replaces a file atomically.</summary>
     public static void Write(string path, string text)
     {
-        string beside = $"{path}.new";
-        File.Delete(beside);
-        using (var stream = new FileStream(beside, new FileStreamOptions
+        string temporary = $"{path}.new";
+        File.Delete(temporary);
+        using (var stream = new FileStream(temporary, new FileStreamOptions
         {
             Mode = FileMode.CreateNew,
             Access = FileAccess.Write,
@@ -22,6 +22,6 @@ public static class PrivateFiles
             stream.Flush(flushToDisk: true);
         }
 
-        File.Move(beside, path, overwrite: true);
+        File.Move(temporary, path, overwrite: true);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class MetricSeries
     private readonly KeyValuePair<string, object?>[] _tags;
     private readonly List<(string Labels, long Value)> _measured = [];
     private bool _isMissing;
-    private long _whole;
+    private long _integer;
     private double _sum;
 
     public MetricSeries(Instrument instrument)
@@ -61,11 +61,11 @@ internal sealed class MetricSeries
         else if (IsObserved)
         {
             _isMissing = false;
-            Volatile.Write(ref _whole, value);
+            Volatile.Write(ref _integer, value);
         }
         else
         {
-            Interlocked.Add(ref _whole, value);
+            Interlocked.Add(ref _integer, value);
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class MetricSeries
 
         if (_counts is null)
         {
-            double value = Volatile.Read(ref _whole) + Volatile.Read(ref _sum);
+            double value = Volatile.Read(ref _integer) + Volatile.Read(ref _sum);
             Sample(text, Name, Labels).AppendLine(Render(value));
             return;
         }

@@ -19,9 +19,9 @@ internal static class ProcessTraffic
             .. File.ReadLines(Counts).Where(static line => line.StartsWith(Group, StringComparison.Ordinal))
                 .Select(static line => line.Split(' ')),
         ];
-        int place = lines.Length == 2 ? Array.IndexOf(lines[0], name) : -1;
-        return place > 0 && place < lines[1].Length
-            && long.TryParse(lines[1][place], NumberStyles.None, CultureInfo.InvariantCulture, out long count)
+        int index = lines.Length == 2 ? Array.IndexOf(lines[0], name) : -1;
+        return index > 0 && index < lines[1].Length
+            && long.TryParse(lines[1][index], NumberStyles.None, CultureInfo.InvariantCulture, out long count)
             ? count
             : 0;
     }

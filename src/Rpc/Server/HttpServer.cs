@@ -19,9 +19,9 @@ public sealed class HttpServer : IAsyncDisposable
     /// How long a stopping server lets clients read what was written, after the last counted call. etcd closes its
     /// clients' connections without waiting (etcd 3.5.16, embed/serve.go).
     /// </summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly HttpServerOptions _options;
     private readonly KestrelServer _kestrel;
@@ -111,10 +111,10 @@ public sealed class HttpServer : IAsyncDisposable
 
     private async Task AbortWhenIdleAsync(Task stopped, CancellationTokenSource deadline)
     {
-        for (TimeSpan idle = TimeSpan.Zero; idle < Grace && !stopped.IsCompleted;)
+        for (TimeSpan idle = TimeSpan.Zero; idle < GracePeriod && !stopped.IsCompleted;)
         {
-            await Task.WhenAny(stopped, Task.Delay(LookInterval, _options.Time));
-            idle = Running.IsIdle ? idle + LookInterval : TimeSpan.Zero;
+            await Task.WhenAny(stopped, Task.Delay(PollInterval, _options.Time));
+            idle = Running.IsIdle ? idle + PollInterval : TimeSpan.Zero;
         }
 
         await deadline.CancelAsync();
@@ -155,7 +155,7 @@ public sealed class HttpServer : IAsyncDisposable
     {
         var protocols = new ServedProtocols(_options, next, _http2!);
         return address.Tls is not { } tls ? PlainConnection.RunAsync(connection, protocols)
-            : address.AcceptsPlainText ? EitherConnection.RunAsync(connection, tls, protocols)
+            : address.AcceptsPlainText ? TlsOrPlainConnection.RunAsync(connection, tls, protocols)
             : TlsConnection.RunAsync(connection, tls, protocols);
     }
 }

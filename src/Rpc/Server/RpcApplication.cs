@@ -208,7 +208,7 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
 
         _options.Gate?.Leave(exchange);
         await stream.CloseAsync();
-        status = exchange.Conclude(stream.Failure.IsOK ? status : stream.Failure);
+        status = exchange.FinalStatus(stream.Failure.IsOK ? status : stream.Failure);
         exchange.Input.Stop();
         RpcResponse.EndStream(exchange, status, stream.IsParked);
         _options.Observer?.Handled(exchange.Route!, status.Code, exchange.Elapsed);
@@ -222,7 +222,7 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
             return exchange.CancellationStatus;
         }
 
-        if (_options.Observer?.Explain(exception) is { } status)
+        if (_options.Observer?.StatusOf(exception) is { } status)
         {
             return status;
         }

@@ -111,7 +111,7 @@ internal sealed class RpcExchange : RpcCall
         _features = features;
         _request = features as Http2Stream ?? features.GetRequiredFeature<IHttpRequestFeature>();
         Memory ??= features.Get<IMemoryPoolFeature>() as ConnectionMemory;
-        _startTimestamp = features is Http2Stream stream ? stream.BegunAt : _time.GetTimestamp();
+        _startTimestamp = features is Http2Stream stream ? stream.ArrivedAt : _time.GetTimestamp();
     }
 
     /// <summary>Prepares the call for its handler; a status other than success refuses it.</summary>
@@ -149,7 +149,7 @@ internal sealed class RpcExchange : RpcCall
     }
 
     /// <summary>The final status of the call: the server's reason to end it, or that of the handler.</summary>
-    public RpcStatus Conclude(RpcStatus answer) => _reason.IsOK ? answer : _reason;
+    public RpcStatus FinalStatus(RpcStatus answer) => _reason.IsOK ? answer : _reason;
 
     /// <summary>Ends the call and resets this object for the next one.</summary>
     public void Close()

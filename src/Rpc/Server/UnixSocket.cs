@@ -24,7 +24,7 @@ internal static class UnixSocket
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            socket.Bind(new LastingEndPoint(unix));
+            socket.Bind(new OpaqueEndPoint(unix));
             DateTime mark = Claim(path);
             return (socket, () => Close(socket, path, mark));
         }
@@ -110,7 +110,7 @@ internal static class UnixSocket
     /// Hides the endpoint's type. When a socket bound directly to a <see cref="UnixDomainSocketEndPoint"/> is closed,
     /// .NET deletes whatever file has its path by then (10.0, Socket.Dispose).
     /// </summary>
-    private sealed class LastingEndPoint(UnixDomainSocketEndPoint path) : EndPoint
+    private sealed class OpaqueEndPoint(UnixDomainSocketEndPoint path) : EndPoint
     {
         public override AddressFamily AddressFamily => AddressFamily.Unix;
 

@@ -13,9 +13,9 @@ public static class WebSocketHandshake
     /// <summary>RFC 6455, section 1.3.</summary>
     private const string KeySuffix = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
-    private static readonly TimeSpan CloseMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
-    public static bool IsAsked(HttpContext context) =>
+    public static bool IsRequested(HttpContext context) =>
         context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true }
         && context.Request.Headers.Upgrade.ToString().Equals("websocket", StringComparison.OrdinalIgnoreCase)
         && context.Request.Headers.SecWebSocketKey.Count == 1;
@@ -24,7 +24,7 @@ public static class WebSocketHandshake
     public static string[] ProtocolsOf(HttpContext context) => context.Request.Headers.SecWebSocketProtocol.ToString()
         .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    /// <param name="context">A request for which <see cref="IsAsked"/> holds.</param>
+    /// <param name="context">A request for which <see cref="IsRequested"/> holds.</param>
     /// <param name="protocol">The chosen one; null for none.</param>
     public static async Task<WebSocket> AcceptAsync(HttpContext context, string? protocol)
     {
@@ -40,10 +40,10 @@ public static class WebSocketHandshake
     /// <summary>Tells the client that nothing more comes, unless it has left or does not read.</summary>
     public static async Task CloseAsync(WebSocket socket)
     {
-        using var late = new CancellationTokenSource(CloseMax);
+        using var timeout = new CancellationTokenSource(CloseTimeout);
         try
         {
-            await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, late.Token);
+            await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, timeout.Token);
         }
         catch (Exception exception) when (exception is WebSocketException or IOException or OperationCanceledException)
         {

@@ -30,7 +30,7 @@ internal sealed class ClusterState
     public void Put(Pod pod, PodProfile profile, string node)
     {
         RemovePod(pod.Metadata.Uid);
-        Add(new PodRow(pod.Metadata.Uid, profile, Nodes.PlaceOf(node)) { Pod = pod });
+        Add(new PodRow(pod.Metadata.Uid, profile, Nodes.SlotOf(node)) { Pod = pod });
     }
 
     public void Add(PodRow row)
@@ -54,7 +54,7 @@ internal sealed class ClusterState
     }
 
     /// <summary>The up-to-date topology for a node label.</summary>
-    public Topology Divide(string key)
+    public Topology TopologyOf(string key)
     {
         if (!_topologies.TryGetValue(key, out Topology? topology))
         {

@@ -5,7 +5,7 @@ namespace Keelson.Scheduler.Cluster;
 /// <summary>Counts the pods that belong to all of some groups.</summary>
 internal sealed class GroupTally(IReadOnlyList<PodGroup> groups) : PodTally
 {
-    public override bool SkipsEnding => groups[0].SkipsEnding;
+    public override bool SkipsTerminating => groups[0].SkipsTerminating;
 
     public override bool Has(PodNeeds needs, IReadOnlyDictionary<string, string>? labelsOfSpace) =>
         groups.All(group => group.Has(needs, labelsOfSpace));

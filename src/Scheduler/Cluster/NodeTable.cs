@@ -10,12 +10,12 @@ internal sealed class NodeTable
 {
     private const int FirstLength = 64;
 
-    private readonly Dictionary<string, int> _places = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _slots = new(StringComparer.Ordinal);
     private readonly Stack<int> _free = [];
     private readonly Dictionary<string, (long Bytes, int Nodes)> _images = new(StringComparer.Ordinal);
 
     /// <summary>The column index of each resource.</summary>
-    public Dictionary<string, int> Resources { get; } = Amounts.NewPlaces();
+    public Dictionary<string, int> Resources { get; } = Amounts.NewIndexes();
 
     /// <summary>Slots in use are below this; some of them may be empty.</summary>
     public int Length { get; private set; }
@@ -54,54 +54,54 @@ internal sealed class NodeTable
     public long ImagesChanged { get; private set; }
 
     /// <summary>The slot of a node. An unknown node gets an empty slot, for the pods that name it.</summary>
-    public int PlaceOf(string name)
+    public int SlotOf(string name)
     {
-        if (_places.TryGetValue(name, out int place))
+        if (_slots.TryGetValue(name, out int slot))
         {
-            return place;
+            return slot;
         }
 
-        place = _free.Count > 0 ? _free.Pop() : Length++;
+        slot = _free.Count > 0 ? _free.Pop() : Length++;
         Grow(Length);
-        _places[name] = place;
-        Names[place] = name;
-        Pods[place] ??= [];
-        return place;
+        _slots[name] = slot;
+        Names[slot] = name;
+        Pods[slot] ??= [];
+        return slot;
     }
 
-    public Node? Find(string name) => _places.TryGetValue(name, out int place) ? Objects[place] : null;
+    public Node? Find(string name) => _slots.TryGetValue(name, out int slot) ? Objects[slot] : null;
 
     /// <summary>Adds or replaces a node.</summary>
     /// <returns>Its slot.</returns>
     public int Put(Node node)
     {
-        int place = PlaceOf(node.Metadata.Name);
-        Node? before = Objects[place];
-        Objects[place] = node;
+        int slot = SlotOf(node.Metadata.Name);
+        Node? before = Objects[slot];
+        Objects[slot] = node;
         Count += before is null ? 1 : 0;
-        SetAllocatable(place, node);
+        SetAllocatable(slot, node);
         if (before is null || !IsAlike(before, node))
         {
-            Changed[place] = ++Version;
+            Changed[slot] = ++Version;
         }
 
         ReplaceImages(before, node);
-        return place;
+        return slot;
     }
 
     /// <summary>Removes a node. Its slot remains while pods name it.</summary>
     public void Remove(string name)
     {
-        if (!_places.TryGetValue(name, out int place) || Objects[place] is not { } node)
+        if (!_slots.TryGetValue(name, out int slot) || Objects[slot] is not { } node)
         {
             return;
         }
 
-        Objects[place] = null;
+        Objects[slot] = null;
         Count--;
-        Changed[place] = ++Version;
+        Changed[slot] = ++Version;
         ReplaceImages(node, null);
-        ReleaseIfEmpty(place);
+        ReleaseIfEmpty(slot);
     }
 
     public void Add(PodRow pod)
@@ -150,17 +150,17 @@ internal sealed class NodeTable
         ScoredMemory[pod.Node] += sign * needs.ScoredMemory;
     }
 
-    private void SetAllocatable(int place, Node node)
+    private void SetAllocatable(int slot, Node node)
     {
         Dictionary<string, Quantity> amounts = node.Status.Allocatable ?? node.Status.Capacity ?? [];
         long[] values = Amounts.Read(amounts, Resources);
         AddColumns();
         for (int resource = 0; resource < Allocatable.Count; resource++)
         {
-            Allocatable[resource][place] = resource < values.Length ? values[resource] : 0;
+            Allocatable[resource][slot] = resource < values.Length ? values[resource] : 0;
         }
 
-        PodsMax[place] = amounts.TryGetValue("pods", out Quantity pods) ? (int)Math.Min(pods.Value, int.MaxValue) : 0;
+        PodsMax[slot] = amounts.TryGetValue("pods", out Quantity pods) ? (int)Math.Min(pods.Value, int.MaxValue) : 0;
     }
 
     private void ReplaceImages(Node? before, Node? after)
@@ -196,11 +196,11 @@ internal sealed class NodeTable
         }
     }
 
-    private void ReleaseIfEmpty(int place)
+    private void ReleaseIfEmpty(int slot)
     {
-        if (Objects[place] is null && Pods[place].Count == 0 && _places.Remove(Names[place]))
+        if (Objects[slot] is null && Pods[slot].Count == 0 && _slots.Remove(Names[slot]))
         {
-            _free.Push(place);
+            _free.Push(slot);
         }
     }
 
@@ -211,23 +211,23 @@ internal sealed class NodeTable
             return;
         }
 
-        int room = 2 * Objects.Length;
-        Objects = Longer(Objects);
-        Names = Longer(Names);
-        Pods = Longer(Pods);
-        PodsMax = Longer(PodsMax);
-        ScoredCpu = Longer(ScoredCpu);
-        ScoredMemory = Longer(ScoredMemory);
-        Changed = Longer(Changed);
+        int capacity = 2 * Objects.Length;
+        Objects = Extend(Objects);
+        Names = Extend(Names);
+        Pods = Extend(Pods);
+        PodsMax = Extend(PodsMax);
+        ScoredCpu = Extend(ScoredCpu);
+        ScoredMemory = Extend(ScoredMemory);
+        Changed = Extend(Changed);
         for (int resource = 0; resource < Requested.Count; resource++)
         {
-            Requested[resource] = Longer(Requested[resource]);
-            Allocatable[resource] = Longer(Allocatable[resource]);
+            Requested[resource] = Extend(Requested[resource]);
+            Allocatable[resource] = Extend(Allocatable[resource]);
         }
 
-        T[] Longer<T>(T[] column)
+        T[] Extend<T>(T[] column)
         {
-            Array.Resize(ref column, room);
+            Array.Resize(ref column, capacity);
             return column;
         }
     }

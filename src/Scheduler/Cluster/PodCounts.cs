@@ -18,7 +18,7 @@ internal sealed class PodCounts
     private readonly List<TermTally> _terms = [];
     private readonly HashSet<PodProfile> _profiles = [];
     private readonly HashSet<PodRow> _pods = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<string, IReadOnlyDictionary<string, string>> _spaces = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IReadOnlyDictionary<string, string>> _namespaces = new(StringComparer.Ordinal);
 
     /// <summary>The affinity and anti-affinity terms of the pods on nodes.</summary>
     public IReadOnlyList<TermTally> Terms => _terms;
@@ -39,13 +39,13 @@ internal sealed class PodCounts
 
         var tally = new GroupTally(groups);
         _groups[key] = tally;
-        Begin(tally);
+        StartCounting(tally);
         return tally;
     }
 
-    public bool Has(PodTally tally, PodNeeds needs) => tally.Has(needs, _spaces.GetValueOrDefault(needs.Namespace));
+    public bool Has(PodTally tally, PodNeeds needs) => tally.Has(needs, _namespaces.GetValueOrDefault(needs.Namespace));
 
-    public bool Has(PodGroup group, PodNeeds needs) => group.Has(needs, _spaces.GetValueOrDefault(needs.Namespace));
+    public bool Has(PodGroup group, PodNeeds needs) => group.Has(needs, _namespaces.GetValueOrDefault(needs.Namespace));
 
     public void Add(PodRow pod)
     {
@@ -53,7 +53,7 @@ internal sealed class PodCounts
         PodProfile profile = pod.Profile;
         if (profile.Count++ == 0)
         {
-            Begin(profile);
+            StartCounting(profile);
         }
 
         Count(pod, 1);
@@ -75,11 +75,12 @@ internal sealed class PodCounts
     /// <summary>Labels of namespaces decide which pods belong to a group: all is counted again.</summary>
     /// <param name="name">Of the namespace.</param>
     /// <param name="labels">Null if it is gone.</param>
-    public void PutSpace(string name, IReadOnlyDictionary<string, string>? labels)
+    public void PutNamespace(string name, IReadOnlyDictionary<string, string>? labels)
     {
         labels ??= new Dictionary<string, string>();
-        IReadOnlyDictionary<string, string> before = _spaces.GetValueOrDefault(name, new Dictionary<string, string>());
-        _spaces[name] = labels;
+        IReadOnlyDictionary<string, string> before =
+            _namespaces.GetValueOrDefault(name, new Dictionary<string, string>());
+        _namespaces[name] = labels;
         if (before.Count == labels.Count && before.All(label => labels.GetValueOrDefault(label.Key) == label.Value))
         {
             return;
@@ -106,7 +107,7 @@ internal sealed class PodCounts
         }
     }
 
-    private void Begin(PodTally tally)
+    private void StartCounting(PodTally tally)
     {
         foreach (PodProfile profile in _profiles.Where(profile => Has(tally, profile.Needs)))
         {
@@ -119,7 +120,7 @@ internal sealed class PodCounts
         }
     }
 
-    private void Begin(PodProfile profile)
+    private void StartCounting(PodProfile profile)
     {
         _profiles.Add(profile);
         foreach (TermKind kind in Enum.GetValues<TermKind>())

@@ -8,7 +8,7 @@ internal sealed class PodProfile(PodNeeds needs)
     public PodNeeds Needs { get; } = needs;
 
     /// <summary>The per-node results for such a pod.</summary>
-    public NodeAnswers Answers { get; } = new(needs);
+    public NodeResults Results { get; } = new(needs);
 
     /// <summary>The counts that include such pods, while there are any in the cluster.</summary>
     public List<PodTally> Tallies { get; } = [];

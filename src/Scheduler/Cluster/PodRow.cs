@@ -9,7 +9,7 @@ internal sealed record PodRow(string Uid, PodProfile Profile, int Node)
     public required Pod Pod { get; init; }
 
     /// <summary>It is being deleted.</summary>
-    public bool IsEnding => Pod.Metadata.DeletionTimestamp is not null;
+    public bool IsTerminating => Pod.Metadata.DeletionTimestamp is not null;
 
     public int Priority => Profile.Needs.Priority;
 }

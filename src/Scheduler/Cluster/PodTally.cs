@@ -16,11 +16,11 @@ internal abstract class PodTally
     public abstract bool Has(PodNeeds needs, IReadOnlyDictionary<string, string>? labelsOfSpace);
 
     /// <summary>Pods that are being deleted do not count.</summary>
-    public virtual bool SkipsEnding => false;
+    public virtual bool SkipsTerminating => false;
 
     public void Add(PodRow pod, int sign)
     {
-        if (SkipsEnding && pod.IsEnding)
+        if (SkipsTerminating && pod.IsTerminating)
         {
             return;
         }

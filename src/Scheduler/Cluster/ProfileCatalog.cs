@@ -11,16 +11,16 @@ internal sealed class ProfileCatalog
     private readonly Dictionary<string, WeakReference<PodProfile>> _profiles = new(StringComparer.Ordinal);
     private int _pruneAt = PruneMin;
 
-    public PodProfile Of(Pod pod, LabelSelector? siblings, Dictionary<string, int> places)
+    public PodProfile Of(Pod pod, LabelSelector? siblings, Dictionary<string, int> indexes)
     {
         string key = KeyOf(pod);
         if (_profiles.TryGetValue(key, out WeakReference<PodProfile>? found)
-            && found.TryGetTarget(out PodProfile? profile) && profile.Needs.AreOf(pod, siblings))
+            && found.TryGetTarget(out PodProfile? profile) && profile.Needs.Matches(pod, siblings))
         {
             return profile;
         }
 
-        profile = new PodProfile(new PodNeeds(pod, siblings, places));
+        profile = new PodProfile(new PodNeeds(pod, siblings, indexes));
         _profiles[key] = new WeakReference<PodProfile>(profile);
         if (_profiles.Count > _pruneAt)
         {

@@ -4,10 +4,10 @@ namespace Keelson.Scheduler.Cluster;
 internal enum TermKind
 {
     /// <summary>Required affinity.</summary>
-    Near,
+    Affinity,
 
     /// <summary>Required anti-affinity.</summary>
-    Far,
+    AntiAffinity,
 
     /// <summary>Preferred affinity or anti-affinity.</summary>
     Preferred,

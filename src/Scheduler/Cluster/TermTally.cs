@@ -17,8 +17,8 @@ internal sealed class TermTally(AffinityTerm term, TermKind kind) : PodTally
 
     public static AffinityTerm[] TermsOf(PodNeeds needs, TermKind kind) => kind switch
     {
-        TermKind.Near => needs.Neighbours.Near,
-        TermKind.Far => needs.Neighbours.Far,
-        _ => needs.Neighbours.Preferred,
+        TermKind.Affinity => needs.PodAffinity.Affinity,
+        TermKind.AntiAffinity => needs.PodAffinity.AntiAffinity,
+        _ => needs.PodAffinity.Preferred,
     };
 }

@@ -42,8 +42,8 @@ internal static class FitReport
     }
 
     /// <summary>For a pod that is rejected before any node is checked. The suffix is upstream's too.</summary>
-    public static string Write(int nodes, string obstacle) =>
-        nodes == 0 ? NoNodes : $"0/{nodes} nodes are available: {obstacle}. not found";
+    public static string Write(int nodes, string exclusion) =>
+        nodes == 0 ? NoNodes : $"0/{nodes} nodes are available: {exclusion}. not found";
 
     public static string Write(int nodes, IReadOnlyDictionary<string, int> reasons)
     {

@@ -64,7 +64,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
         sums.Clear();
         foreach (NodeScore score in NodeScores.For(pod, cluster))
         {
-            score.Rate(nodes, scores);
+            score.Score(nodes, scores);
             for (int index = 0; index < count; index++)
             {
                 sums[index] += score.Weight * scores[index];

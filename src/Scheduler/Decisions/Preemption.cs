@@ -38,9 +38,9 @@ internal sealed class Preemption(
             }
 
             // As in the message, the first rule that refuses the node counts.
-            if (Array.Find(filters, filter => !filter.Admits(node))?.IsCurable(node) == false)
+            if (Array.Find(filters, filter => !filter.Admits(node))?.IsResolvable(node) == false)
             {
-                Note("Preemption is not helpful for scheduling");
+                CountReason("Preemption is not helpful for scheduling");
             }
             else if (Try(pod, node) is { } plan)
             {
@@ -48,13 +48,13 @@ internal sealed class Preemption(
             }
         }
 
-        return plans.Order(PreemptionPlan.LeastHarm).FirstOrDefault();
+        return plans.Order(PreemptionPlan.ByCost).FirstOrDefault();
     }
 
     /// <summary>For the pod's message; after a search that found nothing.</summary>
     public string Explain() => $"preemption: {FitReport.Write(cluster.Nodes.Count, _reasons)}";
 
-    private void Note(string reason) => _reasons[reason] = _reasons.GetValueOrDefault(reason) + 1;
+    private void CountReason(string reason) => _reasons[reason] = _reasons.GetValueOrDefault(reason) + 1;
 
     /// <summary>
     /// Removes all pods of lower priority, then puts back those that can stay, the important ones first.
@@ -65,7 +65,7 @@ internal sealed class Preemption(
             cluster.Nodes.Pods[node].FindAll(other => other.Priority < pod.Needs.Priority);
         if (lower.Count == 0)
         {
-            Note("No preemption victims found for incoming pod");
+            CountReason("No preemption victims found for incoming pod");
             return null;
         }
 
@@ -73,17 +73,17 @@ internal sealed class Preemption(
         List<PodRow> removed = [.. lower];
         try
         {
-            if (FindRefusal(pod, node) is { } refusal)
+            if (FindFailedFilter(pod, node) is { } refusal)
             {
-                refusal.Explain(node).ToList().ForEach(Note);
+                refusal.Explain(node).ToList().ForEach(CountReason);
                 return null;
             }
 
-            HashSet<PodRow> broken = FindBroken(lower);
-            foreach (PodRow other in lower.OrderBy(other => broken.Contains(other) ? 0 : 1).ThenBy(Importance))
+            HashSet<PodRow> violating = FindViolating(lower);
+            foreach (PodRow other in lower.OrderBy(other => violating.Contains(other) ? 0 : 1).ThenBy(Importance))
             {
                 cluster.Add(other);
-                if (FindRefusal(pod, node) is null)
+                if (FindFailedFilter(pod, node) is null)
                 {
                     removed.Remove(other);
                 }
@@ -93,7 +93,7 @@ internal sealed class Preemption(
                 }
             }
 
-            return new PreemptionPlan(node, [.. removed]) { Violations = removed.Count(broken.Contains) };
+            return new PreemptionPlan(node, [.. removed]) { Violations = removed.Count(violating.Contains) };
         }
         finally
         {
@@ -101,7 +101,7 @@ internal sealed class Preemption(
         }
     }
 
-    private NodeFilter? FindRefusal(PodProfile pod, int node) =>
+    private NodeFilter? FindFailedFilter(PodProfile pod, int node) =>
         Array.Find(NodeFilters.For(pod, cluster, volumes), filter => !filter.Admits(node));
 
     /// <summary>Higher priority comes first, then the older pod.</summary>
@@ -109,22 +109,22 @@ internal sealed class Preemption(
         (-pod.Priority, pod.Pod.Status.StartTime ?? DateTimeOffset.MaxValue);
 
     /// <summary>The pods whose eviction would violate a disruption budget.</summary>
-    private HashSet<PodRow> FindBroken(List<PodRow> pods)
+    private HashSet<PodRow> FindViolating(List<PodRow> pods)
     {
         int[] allowed = [.. budgets.Select(static budget => budget.Status.DisruptionsAllowed)];
-        HashSet<PodRow> broken = [];
+        HashSet<PodRow> violating = [];
         foreach (PodRow pod in pods.OrderBy(Importance))
         {
             for (int index = 0; index < allowed.Length; index++)
             {
                 if (Protects(budgets[index], pod.Pod) && --allowed[index] < 0)
                 {
-                    broken.Add(pod);
+                    violating.Add(pod);
                 }
             }
         }
 
-        return broken;
+        return violating;
     }
 
     private static bool Protects(PodDisruptionBudget budget, Pod pod) =>

@@ -10,13 +10,13 @@ internal sealed record PreemptionPlan(int Node, IReadOnlyList<PodRow> Victims)
     /// priorities, fewest victims, latest start of the most important ones (scheduler, framework/preemption:
     /// pickOneNodeForPreemption).
     /// </summary>
-    public static IComparer<PreemptionPlan> LeastHarm { get; } = Comparer<PreemptionPlan>.Create(static (left, right) =>
-        left.Harm.CompareTo(right.Harm));
+    public static IComparer<PreemptionPlan> ByCost { get; } = Comparer<PreemptionPlan>.Create(static (left, right) =>
+        left.Cost.CompareTo(right.Cost));
 
     /// <summary>Victims that a disruption budget protects.</summary>
     public required int Violations { get; init; }
 
-    private (int, int, long, int, long) Harm => (
+    private (int, int, long, int, long) Cost => (
         Violations,
         Victims.Max(static pod => pod.Priority),
         // Upstream adds 2^31 to each, so that many pods weigh more than few even where priorities are negative.

@@ -9,7 +9,7 @@ internal sealed class DiskFilter(Pod pod, NodeTable nodes) : NodeFilter
 {
     private readonly List<Volume> _disks = pod.Spec.Volumes!.FindAll(IsDisk);
 
-    public static bool Concerns(Pod pod) => pod.Spec.Volumes?.Exists(IsDisk) == true;
+    public static bool AppliesTo(Pod pod) => pod.Spec.Volumes?.Exists(IsDisk) == true;
 
     public override bool Admits(int node) => !nodes.Pods[node].Exists(
         other => other.Pod.Spec.Volumes?.Exists(taken => _disks.Exists(disk => Conflict(disk, taken))) == true);

@@ -12,7 +12,7 @@ internal sealed class ExclusiveClaimFilter : NodeFilter
     private readonly ClusterState _cluster;
 
     /// <summary>The uids of other pods that have such a claim of this one.</summary>
-    private readonly string[] _rivals;
+    private readonly string[] _otherUsers;
 
     public ExclusiveClaimFilter(PodClaims claims, ClusterState cluster)
     {
@@ -22,7 +22,7 @@ internal sealed class ExclusiveClaimFilter : NodeFilter
             .. claims.All.Where(static claim => claim.Spec.AccessModes?.Contains("ReadWriteOncePod") == true)
                 .Select(ObjectKey.Of),
         ];
-        _rivals = exclusive.Count == 0 ? [] :
+        _otherUsers = exclusive.Count == 0 ? [] :
         [
             .. cluster.Pods.Where(other => exclusive.Overlaps(PodClaims.KeysOf(other.Pod)))
                 .Select(static other => other.Uid),
@@ -31,7 +31,7 @@ internal sealed class ExclusiveClaimFilter : NodeFilter
 
     /// <summary>Not cached, because preemption tentatively removes pods to see what would help.</summary>
     public override bool Admits(int node) =>
-        _rivals.Length == 0 || !Array.Exists(_rivals, uid => _cluster.FindPod(uid) is not null);
+        _otherUsers.Length == 0 || !Array.Exists(_otherUsers, uid => _cluster.FindPod(uid) is not null);
 
     public override IEnumerable<string> Explain(int node) =>
     [

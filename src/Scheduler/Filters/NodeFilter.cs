@@ -11,5 +11,5 @@ internal abstract class NodeFilter
     public abstract IEnumerable<string> Explain(int node);
 
     /// <summary>Whether the node could satisfy the rule if pods were removed from it.</summary>
-    public virtual bool IsCurable(int node) => true;
+    public virtual bool IsResolvable(int node) => true;
 }

@@ -14,7 +14,7 @@ internal static class NodeFilters
     /// <param name="storage">With what was written for other pods.</param>
     public static NodeFilter[] ForVolumes(Pod pod, PodClaims? claims, ClusterState cluster, StorageLookup storage)
     {
-        NodeFilter[] disks = DiskFilter.Concerns(pod) ? [new DiskFilter(pod, cluster.Nodes)] : [];
+        NodeFilter[] disks = DiskFilter.AppliesTo(pod) ? [new DiskFilter(pod, cluster.Nodes)] : [];
         return claims is null ? disks :
         [
             .. disks,
@@ -28,8 +28,8 @@ internal static class NodeFilters
     public static NodeFilter[] For(PodProfile pod, ClusterState cluster, params NodeFilter[] volumes)
     {
         PodNeeds needs = pod.Needs;
-        pod.Answers.Refresh(cluster.Nodes);
-        List<NodeFilter> filters = [new ObstacleFilter(pod, cluster.Nodes)];
+        pod.Results.Refresh(cluster.Nodes);
+        List<NodeFilter> filters = [new ExclusionFilter(pod, cluster.Nodes)];
         if (needs.Ports.Length > 0)
         {
             filters.Add(new PortFilter(needs, cluster.Nodes));
@@ -42,10 +42,10 @@ internal static class NodeFilters
             filters.Add(new SpreadFilter(pod, cluster));
         }
 
-        if (needs.Neighbours.Near.Length + needs.Neighbours.Far.Length > 0
-            || cluster.Counts.Terms.Any(static term => term.Kind == TermKind.Far))
+        if (needs.PodAffinity.Affinity.Length + needs.PodAffinity.AntiAffinity.Length > 0
+            || cluster.Counts.Terms.Any(static term => term.Kind == TermKind.AntiAffinity))
         {
-            filters.Add(new NeighbourFilter(needs, cluster));
+            filters.Add(new PodAffinityFilter(needs, cluster));
         }
 
         return [.. filters];

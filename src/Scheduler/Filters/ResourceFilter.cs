@@ -33,7 +33,7 @@ internal sealed class ResourceFilter : NodeFilter
     }
 
     /// <summary>Preemption cannot help on a node that is too small even when empty.</summary>
-    public override bool IsCurable(int node) =>
+    public override bool IsResolvable(int node) =>
         Array.TrueForAll(_requests, request => request.Amount <= _nodes.Allocatable[request.Resource][node]);
 
     public override IEnumerable<string> Explain(int node)
@@ -47,7 +47,7 @@ internal sealed class ResourceFilter : NodeFilter
         {
             if (amount > FreeOf(resource, node))
             {
-                yield return $"Insufficient {_nodes.Resources.First(place => place.Value == resource).Key}";
+                yield return $"Insufficient {_nodes.Resources.First(entry => entry.Value == resource).Key}";
             }
         }
     }

@@ -16,7 +16,7 @@ internal sealed class SpreadFilter : NodeFilter
     public SpreadFilter(PodProfile pod, ClusterState cluster)
     {
         SpreadRule[] rules = pod.Needs.RequiredSpread;
-        Topology[] topologies = [.. rules.Select(rule => cluster.Divide(rule.TopologyKey))];
+        Topology[] topologies = [.. rules.Select(rule => cluster.TopologyOf(rule.TopologyKey))];
         var nodes = new SpreadNodes(pod, topologies);
         _rules = [.. rules.Select(Prepare)];
 
@@ -27,8 +27,9 @@ internal sealed class SpreadFilter : NodeFilter
             int domains = counts.Count(static count => count >= 0);
             return new Prepared(topologies[index], counts)
             {
-                Least = domains < rule.DomainsMin ? 0 : counts.Where(static count => count >= 0).DefaultIfEmpty().Min(),
-                Own = cluster.Counts.Has(rule.Group, pod.Needs) ? 1 : 0,
+                CountMin =
+                    domains < rule.DomainsMin ? 0 : counts.Where(static count => count >= 0).DefaultIfEmpty().Min(),
+                SelfMatch = cluster.Counts.Has(rule.Group, pod.Needs) ? 1 : 0,
                 SkewMax = rule.SkewMax,
             };
         }
@@ -36,24 +37,24 @@ internal sealed class SpreadFilter : NodeFilter
 
     public override bool Admits(int node) => Array.TrueForAll(_rules, rule => rule.Admits(node));
 
-    public override bool IsCurable(int node) => Array.TrueForAll(_rules, rule => rule.HasLabel(node));
+    public override bool IsResolvable(int node) => Array.TrueForAll(_rules, rule => rule.HasLabel(node));
 
     public override IEnumerable<string> Explain(int node) =>
-        [IsCurable(node) ? Reason : $"{Reason} (missing required label)"];
+        [IsResolvable(node) ? Reason : $"{Reason} (missing required label)"];
 
     private sealed record Prepared(Topology Topology, int[] Counts)
     {
         /// <summary>Pods in the emptiest domain.</summary>
-        public required int Least { get; init; }
+        public required int CountMin { get; init; }
 
         /// <summary>1 if the new pod matches the constraint's own selector.</summary>
-        public required int Own { get; init; }
+        public required int SelfMatch { get; init; }
 
         public required int SkewMax { get; init; }
 
         public bool HasLabel(int node) => Topology.DomainOf[node] != Topology.None;
 
         public bool Admits(int node) =>
-            HasLabel(node) && Math.Max(Counts[Topology.DomainOf[node]], 0) + Own - Least <= SkewMax;
+            HasLabel(node) && Math.Max(Counts[Topology.DomainOf[node]], 0) + SelfMatch - CountMin <= SkewMax;
     }
 }

@@ -10,10 +10,10 @@ internal sealed class SpreadNodes(PodProfile pod, Topology[]? topologies)
 {
     public bool Include(SpreadRule rule, int node)
     {
-        NodeObstacle obstacles = pod.Answers.Obstacles[node];
-        return !obstacles.HasFlag(NodeObstacle.Missing)
-            && !(rule.HonorsAffinity && obstacles.HasFlag(NodeObstacle.Selector))
-            && !(rule.HonorsTaints && obstacles.HasFlag(NodeObstacle.Taint))
+        NodeExclusion exclusions = pod.Results.Exclusions[node];
+        return !exclusions.HasFlag(NodeExclusion.Missing)
+            && !(rule.HonorsAffinity && exclusions.HasFlag(NodeExclusion.Selector))
+            && !(rule.HonorsTaints && exclusions.HasFlag(NodeExclusion.Taint))
             && HasLabels(node);
     }
 

@@ -24,7 +24,7 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
     public override bool Admits(int node) =>
         nodes.Objects[node] is { } found && Reaches(found) && Choose(found) is null;
 
-    public override bool IsCurable(int node) => false;
+    public override bool IsResolvable(int node) => false;
 
     public override IEnumerable<string> Explain(int node) => new[]
     {
@@ -66,9 +66,9 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
             }
 
             _chosen[index] = claim.FindVolume(node, _chosen.AsSpan(0, index));
-            if (_chosen[index] is null && !(claim.CanBeMadeFor(node) && claim.HasRoomAt(node)))
+            if (_chosen[index] is null && !(claim.CanProvisionOn(node) && claim.HasCapacityAt(node)))
             {
-                return claim.CanBeMadeFor(node) ? "node(s) did not have enough free storage" : NoVolume;
+                return claim.CanProvisionOn(node) ? "node(s) did not have enough free storage" : NoVolume;
             }
         }
 

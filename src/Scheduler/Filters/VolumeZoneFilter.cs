@@ -16,7 +16,7 @@ internal sealed class VolumeZoneFilter(PodClaims claims, NodeTable nodes) : Node
         ("failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region"),
     ];
 
-    private readonly (string Name, string Newer, string[] Values)[] _places =
+    private readonly (string Name, string Newer, string[] Values)[] _topologies =
     [
         .. from volume in claims.Volumes
            from label in Labels
@@ -25,9 +25,9 @@ internal sealed class VolumeZoneFilter(PodClaims claims, NodeTable nodes) : Node
            select (label.Name, label.Newer, values),
     ];
 
-    public override bool Admits(int node) => _places.Length == 0 || Has(nodes.Objects[node]?.Metadata.Labels ?? []);
+    public override bool Admits(int node) => _topologies.Length == 0 || Has(nodes.Objects[node]?.Metadata.Labels ?? []);
 
-    public override bool IsCurable(int node) => false;
+    public override bool IsResolvable(int node) => false;
 
     public override IEnumerable<string> Explain(int node) => ["node(s) had no available volume zone"];
 
@@ -35,6 +35,7 @@ internal sealed class VolumeZoneFilter(PodClaims claims, NodeTable nodes) : Node
     private bool Has(Dictionary<string, string> node) =>
         !Array.Exists(Labels, label => node.ContainsKey(label.Name))
         || Array.TrueForAll(
-            _places,
-            place => place.Values.Contains(node.GetValueOrDefault(place.Name) ?? node.GetValueOrDefault(place.Newer)));
+            _topologies,
+            topology => topology.Values.Contains(
+                node.GetValueOrDefault(topology.Name) ?? node.GetValueOrDefault(topology.Newer)));
 }

@@ -8,7 +8,7 @@ namespace Keelson.Scheduler.Queue;
 internal sealed class PodQueue
 {
     /// <summary>Even without a change that may help, pods are tried again after this time.</summary>
-    private static readonly TimeSpan SetAsideMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan UnschedulableMax = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, QueuedPod> _pods = new(StringComparer.Ordinal);
 
@@ -37,17 +37,17 @@ internal sealed class PodQueue
             queued = new QueuedPod(pod, profile, now);
             _pods[queued.Uid] = queued;
         }
-        else if (queued.Place == QueuePlace.None)
+        else if (queued.Queue == QueueKind.None)
         {
             (queued.Pod, queued.Profile) = (pod, profile);
             return;
         }
 
-        bool isChanged = queued.Place is QueuePlace.None or QueuePlace.Gated || queued.Profile != profile;
+        bool isChanged = queued.Queue is QueueKind.None or QueueKind.Gated || queued.Profile != profile;
         (queued.Pod, queued.Profile) = (pod, profile);
         if (pod.Spec.SchedulingGates is { Count: > 0 })
         {
-            queued.Place = QueuePlace.Gated;
+            queued.Queue = QueueKind.Gated;
         }
         else if (isChanged)
         {
@@ -59,31 +59,31 @@ internal sealed class PodQueue
     {
         if (_pods.Remove(uid, out QueuedPod? queued))
         {
-            queued.Place = QueuePlace.None;
+            queued.Queue = QueueKind.None;
             _claimants.Remove(queued);
         }
     }
 
     /// <summary>
     /// Takes the pod to try next; null if none is ready. It returns by <see cref="Retry"/> or waits by
-    /// <see cref="SetAside"/>.
+    /// <see cref="AddUnschedulable"/>.
     /// </summary>
     public QueuedPod? Take(TimeSpan now)
     {
-        while (_backoff.TryPeek(out QueuedPod? rested, out TimeSpan until) && until <= now)
+        while (_backoff.TryPeek(out QueuedPod? due, out TimeSpan until) && until <= now)
         {
             _backoff.Dequeue();
-            if (rested.Place == QueuePlace.Backoff)
+            if (due.Queue == QueueKind.Backoff)
             {
-                Activate(rested);
+                Activate(due);
             }
         }
 
         while (_active.TryDequeue(out QueuedPod? queued, out _))
         {
-            if (queued.Place == QueuePlace.Active)
+            if (queued.Queue == QueueKind.Active)
             {
-                queued.Place = QueuePlace.None;
+                queued.Queue = QueueKind.None;
                 return queued;
             }
         }
@@ -94,7 +94,7 @@ internal sealed class PodQueue
     /// <summary>The attempt failed for another, possibly transient, reason.</summary>
     public void Retry(QueuedPod queued, TimeSpan now)
     {
-        queued.Rest(now);
+        queued.BackOff(now);
         Ready(queued, now);
     }
 
@@ -104,7 +104,7 @@ internal sealed class PodQueue
     public void Wake(Func<PodProfile, bool> helps, TimeSpan now)
     {
         Dictionary<PodProfile, bool> known = [];
-        foreach (QueuedPod queued in _pods.Values.Where(static pod => pod.Place == QueuePlace.Unschedulable))
+        foreach (QueuedPod queued in _pods.Values.Where(static pod => pod.Queue == QueueKind.Unschedulable))
         {
             if (!known.TryGetValue(queued.Profile, out bool helped))
             {
@@ -112,7 +112,7 @@ internal sealed class PodQueue
                 known[queued.Profile] = helped;
             }
 
-            if (helped || now - queued.SetAsideAt >= SetAsideMax)
+            if (helped || now - queued.UnschedulableAt >= UnschedulableMax)
             {
                 Ready(queued, now);
             }
@@ -120,9 +120,9 @@ internal sealed class PodQueue
     }
 
     /// <summary>No node can run the pod: it waits for a change that may help.</summary>
-    public void SetAside(QueuedPod queued, TimeSpan now)
+    public void AddUnschedulable(QueuedPod queued, TimeSpan now)
     {
-        queued.SetAside(now);
+        queued.MarkUnschedulable(now);
         if (PodClaims.HasAny(queued.Pod))
         {
             _claimants.Add(queued);
@@ -133,12 +133,12 @@ internal sealed class PodQueue
     public void WakeClaimants(Func<ObjectKey, bool> helps, TimeSpan now)
     {
         foreach (QueuedPod queued in _claimants.Where(
-            one => one.Place == QueuePlace.Unschedulable && PodClaims.KeysOf(one.Pod).Any(helps)))
+            one => one.Queue == QueueKind.Unschedulable && PodClaims.KeysOf(one.Pod).Any(helps)))
         {
             Ready(queued, now);
         }
 
-        _claimants.RemoveWhere(static one => one.Place != QueuePlace.Unschedulable);
+        _claimants.RemoveWhere(static one => one.Queue != QueueKind.Unschedulable);
     }
 
     /// <summary>How long until a pod that is not ready now may become ready; null if none is waiting.</summary>
@@ -149,19 +149,19 @@ internal sealed class PodQueue
 
     private void Ready(QueuedPod queued, TimeSpan now)
     {
-        if (queued.RestsUntil <= now)
+        if (queued.BackoffUntil <= now)
         {
             Activate(queued);
             return;
         }
 
-        queued.Place = QueuePlace.Backoff;
-        _backoff.Enqueue(queued, queued.RestsUntil);
+        queued.Queue = QueueKind.Backoff;
+        _backoff.Enqueue(queued, queued.BackoffUntil);
     }
 
     private void Activate(QueuedPod queued)
     {
-        queued.Place = QueuePlace.Active;
+        queued.Queue = QueueKind.Active;
         _active.Enqueue(queued, (-queued.Profile.Needs.Priority, queued.Added, _sequence++));
     }
 }

@@ -6,7 +6,7 @@ namespace Keelson.Scheduler.Queue;
 /// <summary>A pod that waits for a node.</summary>
 internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
 {
-    private static readonly GrowingPause Pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
+    private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
 
     public Pod Pod { get; set; } = pod;
 
@@ -21,25 +21,25 @@ internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
     public int Attempts { get; private set; }
 
     /// <summary>The end of its backoff after a failed attempt.</summary>
-    public TimeSpan RestsUntil { get; private set; }
+    public TimeSpan BackoffUntil { get; private set; }
 
     /// <summary>When it was set aside because nothing in the cluster can run it.</summary>
-    public TimeSpan SetAsideAt { get; private set; }
+    public TimeSpan UnschedulableAt { get; private set; }
 
-    public QueuePlace Place { get; set; }
+    public QueueKind Queue { get; set; }
 
     /// <summary>Each consecutive failure doubles the backoff.</summary>
-    public void Rest(TimeSpan now)
+    public void BackOff(TimeSpan now)
     {
         Attempts++;
-        RestsUntil = now + Pause.AfterFailures(Attempts);
+        BackoffUntil = now + Backoff.AfterFailures(Attempts);
     }
 
     /// <summary>No node can run the pod: it waits for a change that may help.</summary>
-    public void SetAside(TimeSpan now)
+    public void MarkUnschedulable(TimeSpan now)
     {
-        Rest(now);
-        SetAsideAt = now;
-        Place = QueuePlace.Unschedulable;
+        BackOff(now);
+        UnschedulableAt = now;
+        Queue = QueueKind.Unschedulable;
     }
 }

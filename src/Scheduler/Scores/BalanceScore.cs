@@ -10,7 +10,7 @@ internal sealed class BalanceScore(PodNeeds needs, NodeTable nodes) : NodeScore
 {
     public override int Weight => 1;
 
-    public override void Rate(ReadOnlySpan<int> candidates, Span<long> scores)
+    public override void Score(ReadOnlySpan<int> candidates, Span<long> scores)
     {
         for (int index = 0; index < candidates.Length; index++)
         {
@@ -19,7 +19,7 @@ internal sealed class BalanceScore(PodNeeds needs, NodeTable nodes) : NodeScore
             double memory = ShareOf(Amounts.Memory, node);
             // The standard deviation of two numbers; a resource that the node does not have is left out.
             double deviation = cpu < 0 || memory < 0 ? 0 : Math.Abs((cpu - memory) / 2);
-            scores[index] = (long)((1 - deviation) * Best);
+            scores[index] = (long)((1 - deviation) * ScoreMax);
         }
     }
 

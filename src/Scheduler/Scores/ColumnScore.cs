@@ -13,7 +13,7 @@ internal sealed class ColumnScore(int[] column, int weight) : NodeScore
 
     public override int Weight => weight;
 
-    public override void Rate(ReadOnlySpan<int> nodes, Span<long> scores)
+    public override void Score(ReadOnlySpan<int> nodes, Span<long> scores)
     {
         for (int index = 0; index < nodes.Length; index++)
         {

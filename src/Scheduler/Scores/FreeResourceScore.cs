@@ -10,7 +10,7 @@ internal sealed class FreeResourceScore(PodNeeds needs, NodeTable nodes) : NodeS
 {
     public override int Weight => 1;
 
-    public override void Rate(ReadOnlySpan<int> candidates, Span<long> scores)
+    public override void Score(ReadOnlySpan<int> candidates, Span<long> scores)
     {
         long[] cpu = nodes.Allocatable[Amounts.Cpu];
         long[] memory = nodes.Allocatable[Amounts.Memory];
@@ -25,5 +25,5 @@ internal sealed class FreeResourceScore(PodNeeds needs, NodeTable nodes) : NodeS
     }
 
     private static long FreeOf(long allocatable, long requested) =>
-        requested >= allocatable ? 0 : (allocatable - requested) * Best / allocatable;
+        requested >= allocatable ? 0 : (allocatable - requested) * ScoreMax / allocatable;
 }

@@ -3,15 +3,15 @@ namespace Keelson.Scheduler.Scores;
 /// <summary>Says which nodes are better for a pod, prepared for one pod.</summary>
 internal abstract class NodeScore
 {
-    public const long Best = 100;
+    public const long ScoreMax = 100;
 
     /// <summary>How much it counts beside the others.</summary>
     public abstract int Weight { get; }
 
-    /// <summary>Rates the nodes from 0 to <see cref="Best"/>.</summary>
+    /// <summary>Rates the nodes from 0 to <see cref="ScoreMax"/>.</summary>
     /// <param name="nodes">Those that can run the pod.</param>
     /// <param name="scores">One for each of them.</param>
-    public abstract void Rate(ReadOnlySpan<int> nodes, Span<long> scores);
+    public abstract void Score(ReadOnlySpan<int> nodes, Span<long> scores);
 
     /// <summary>Stretches the scores so that the highest becomes the best (scheduler, plugins/helper).</summary>
     /// <param name="scores">Not negative.</param>
@@ -26,8 +26,8 @@ internal abstract class NodeScore
 
         for (int index = 0; index < scores.Length; index++)
         {
-            long share = highest == 0 ? 0 : Best * scores[index] / highest;
-            scores[index] = isReversed ? Best - share : share;
+            long share = highest == 0 ? 0 : ScoreMax * scores[index] / highest;
+            scores[index] = isReversed ? ScoreMax - share : share;
         }
     }
 }

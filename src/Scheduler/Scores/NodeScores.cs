@@ -21,11 +21,11 @@ internal static class NodeScores
             yield return new BalanceScore(needs, cluster.Nodes);
         }
 
-        yield return new ColumnScore(pod.Answers.Drawbacks, TaintWeight) { IsReversed = true };
-        yield return new ColumnScore(pod.Answers.Preferences, PreferenceWeight);
-        if (pod.Answers.HasImages)
+        yield return new ColumnScore(pod.Results.UntoleratedTaints, TaintWeight) { IsReversed = true };
+        yield return new ColumnScore(pod.Results.Preferences, PreferenceWeight);
+        if (pod.Results.HasImages)
         {
-            yield return new ColumnScore(pod.Answers.Images, weight: 1) { IsFinal = true };
+            yield return new ColumnScore(pod.Results.Images, weight: 1) { IsFinal = true };
         }
 
         if (needs.PreferredSpread.Length > 0)
@@ -33,9 +33,9 @@ internal static class NodeScores
             yield return new SpreadScore(pod, cluster);
         }
 
-        if (new NeighbourScore(needs, cluster) is { IsEmpty: false } neighbours)
+        if (new PodAffinityScore(needs, cluster) is { IsEmpty: false } affinity)
         {
-            yield return neighbours;
+            yield return affinity;
         }
     }
 }

@@ -14,12 +14,12 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
 
     public override int Weight => 2;
 
-    public override void Rate(ReadOnlySpan<int> nodes, Span<long> scores)
+    public override void Score(ReadOnlySpan<int> nodes, Span<long> scores)
     {
         SpreadRule[] rules = pod.Needs.PreferredSpread;
-        Topology[] topologies = [.. rules.Select(rule => cluster.Divide(rule.TopologyKey))];
+        Topology[] topologies = [.. rules.Select(rule => cluster.TopologyOf(rule.TopologyKey))];
         // Only explicit constraints require a node to have every topology label.
-        var counted = new SpreadNodes(pod, pod.Needs.HasUsualSpread ? null : topologies);
+        var counted = new SpreadNodes(pod, pod.Needs.HasDefaultSpread ? null : topologies);
         double[] sums = new double[nodes.Length];
         bool[] isIgnored = new bool[nodes.Length];
         for (int index = 0; index < nodes.Length; index++)
@@ -87,8 +87,8 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
         for (int index = 0; index < scores.Length; index++)
         {
             scores[index] = scores[index] < 0 ? 0
-                : highest == 0 ? Best
-                : Best * (highest + lowest - scores[index]) / highest;
+                : highest == 0 ? ScoreMax
+                : ScoreMax * (highest + lowest - scores[index]) / highest;
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class PodClaims
             .. (pod.Spec.Volumes ?? []).Where(IsClaim).Select(volume => (volume, storage.Claim(KeyOf(pod, volume)))),
         ];
         // Missing non-ephemeral claims come first: upstream's VolumeRestrictions runs first and reports those.
-        Obstacle = all.OrderByDescending(static one => one is { Claim: null, Source.Ephemeral: null })
+        Problem = all.OrderByDescending(static one => one is { Claim: null, Source.Ephemeral: null })
             .Select(one => FaultOf(pod, one.Source, one.Claim)).FirstOrDefault(static one => one is not null);
         All = [.. all.Select(static one => one.Claim).OfType<PersistentVolumeClaim>().DistinctBy(ObjectKey.Of)];
         foreach (PersistentVolumeClaim claim in All.OrderBy(VolumeMatching.IsBound))
@@ -26,7 +26,7 @@ internal sealed class PodClaims
     }
 
     /// <summary>Why no node at all can run the pod; null if some may.</summary>
-    public string? Obstacle { get; private set; }
+    public string? Problem { get; private set; }
 
     public IReadOnlyList<PersistentVolumeClaim> All { get; }
 
@@ -76,7 +76,7 @@ internal sealed class PodClaims
         }
         else
         {
-            Obstacle ??= isBound
+            Problem ??= isBound
                 ? $"persistentvolume \"{name}\" not found"
                 : "pod has unbound immediate PersistentVolumeClaims";
         }

@@ -31,7 +31,7 @@ internal sealed class Reservations
         {
             Claim = key => Assume(stored.Claim(key)),
             Volume = name => Assume(stored.Volume(name)),
-            Offers = claim => stored.Offers(claim).Select(volume => Assume(volume)!),
+            Candidates = claim => stored.Candidates(claim).Select(volume => Assume(volume)!),
         };
     }
 

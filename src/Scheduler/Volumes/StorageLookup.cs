@@ -11,7 +11,7 @@ internal sealed record StorageLookup
     public Func<string, PersistentVolume?> Volume { get; init; } = static _ => null;
 
     /// <summary>At least the volumes that name the claim, and the free ones of its class.</summary>
-    public Func<PersistentVolumeClaim, IEnumerable<PersistentVolume>> Offers { get; init; } = static _ => [];
+    public Func<PersistentVolumeClaim, IEnumerable<PersistentVolume>> Candidates { get; init; } = static _ => [];
 
     public Func<string, StorageClass?> Class { get; init; } = static _ => null;
 

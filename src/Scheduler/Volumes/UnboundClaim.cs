@@ -16,26 +16,26 @@ internal sealed class UnboundClaim
     private readonly VolumeReach[] _volumes;
 
     /// <summary>Where the driver has room for the claim; null if it does not say.</summary>
-    private readonly LabelSelector[]? _rooms;
+    private readonly LabelSelector[]? _capacities;
 
     public UnboundClaim(PersistentVolumeClaim claim, StorageClass storageClass, StorageLookup storage)
     {
         (Claim, _class) = (claim, storageClass);
         SelectedNode = claim.Metadata.Annotations?.GetValueOrDefault(VolumeMatching.SelectedNodeAnnotation);
-        PersistentVolume[] suited = SelectedNode is not null ? [] :
+        PersistentVolume[] suitable = SelectedNode is not null ? [] :
         [
-            .. storage.Offers(claim).Where(volume => VolumeMatching.Suits(volume, claim))
+            .. storage.Candidates(claim).Where(volume => VolumeMatching.Suits(volume, claim))
                 .OrderBy(VolumeMatching.CapacityOf)
                 .ThenBy(static volume => volume.Metadata.Name, StringComparer.Ordinal),
         ];
-        _volumes = Array.Find(suited, static volume => volume.Spec.ClaimRef is not null) is { } reserved
+        _volumes = Array.Find(suitable, static volume => volume.Spec.ClaimRef is not null) is { } reserved
             ? [new VolumeReach(reserved)]
-            : Array.ConvertAll(suited, static volume => new VolumeReach(volume));
-        _rooms = storage.Driver(storageClass.Provisioner)?.Spec.StorageCapacity != true ? null :
+            : Array.ConvertAll(suitable, static volume => new VolumeReach(volume));
+        _capacities = storage.Driver(storageClass.Provisioner)?.Spec.StorageCapacity != true ? null :
         [
             .. storage.Capacities(storageClass.Metadata.Name)
-                .Where(room => (room.MaximumVolumeSize ?? room.Capacity) >= VolumeMatching.RequestOf(claim))
-                .Select(static room => room.NodeTopology).OfType<LabelSelector>(),
+                .Where(capacity => (capacity.MaximumVolumeSize ?? capacity.Capacity) >= VolumeMatching.RequestOf(claim))
+                .Select(static capacity => capacity.NodeTopology).OfType<LabelSelector>(),
         ];
     }
 
@@ -60,11 +60,12 @@ internal sealed class UnboundClaim
         return null;
     }
 
-    public bool CanBeMadeFor(Node node) =>
+    public bool CanProvisionOn(Node node) =>
         _class.Provisioner != "kubernetes.io/no-provisioner" && VolumeMatching.Allows(_class, node);
 
-    public bool HasRoomAt(Node node) =>
-        _rooms is null || Array.Exists(_rooms, room => LabelSelectors.Matches(room, node.Metadata.Labels));
+    public bool HasCapacityAt(Node node) =>
+        _capacities is null
+            || Array.Exists(_capacities, capacity => LabelSelectors.Matches(capacity, node.Metadata.Labels));
 
     private static bool IsAmong(PersistentVolume volume, ReadOnlySpan<PersistentVolume?> others)
     {

@@ -11,12 +11,12 @@ internal sealed class DecisionWriter : IAsyncDisposable
 {
     private readonly SchedulerOptions _options;
     private readonly EventRecorder _events;
-    private readonly SemaphoreSlim _places;
+    private readonly SemaphoreSlim _slots;
 
     public DecisionWriter(SchedulerOptions options)
     {
         _options = options;
-        _places = new SemaphoreSlim(options.WritesMax);
+        _slots = new SemaphoreSlim(options.WritesMax);
         _events = new EventRecorder(
             options.Client, new EventSource { Component = options.Name }, options.Time, options.Logger);
     }
@@ -25,11 +25,11 @@ internal sealed class DecisionWriter : IAsyncDisposable
     /// <param name="decision">To be written.</param>
     /// <param name="failed">Called if it could not be.</param>
     /// <param name="cancellation">Gives the wait up, but not the write.</param>
-    public async Task BeginAsync(Decision decision, Action<Decision> failed, CancellationToken cancellation)
+    public async Task StartAsync(Decision decision, Action<Decision> failed, CancellationToken cancellation)
     {
         try
         {
-            await _places.WaitAsync(cancellation);
+            await _slots.WaitAsync(cancellation);
         }
         catch (OperationCanceledException)
         {
@@ -38,22 +38,22 @@ internal sealed class DecisionWriter : IAsyncDisposable
             throw;
         }
 
-        _ = CarryOutAsync(decision, failed);
+        _ = ExecuteAsync(decision, failed);
     }
 
     /// <summary>Waits for what has begun.</summary>
     public async ValueTask DisposeAsync()
     {
-        for (int place = 0; place < _options.WritesMax; place++)
+        for (int slot = 0; slot < _options.WritesMax; slot++)
         {
-            await _places.WaitAsync();
+            await _slots.WaitAsync();
         }
 
         await _events.DisposeAsync();
-        _places.Dispose();
+        _slots.Dispose();
     }
 
-    private async Task CarryOutAsync(Decision decision, Action<Decision> failed)
+    private async Task ExecuteAsync(Decision decision, Action<Decision> failed)
     {
         Pod pod = decision.Pod;
         try
@@ -96,7 +96,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
         }
         finally
         {
-            _places.Release();
+            _slots.Release();
         }
     }
 

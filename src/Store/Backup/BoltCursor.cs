@@ -45,7 +45,7 @@ internal sealed class BoltCursor
                 _path[^1] = (page, index);
                 if (page.IsLeaf)
                 {
-                    RequireRisingKey(page, index);
+                    RequireAscendingKey(page, index);
                     return true;
                 }
 
@@ -72,7 +72,7 @@ internal sealed class BoltCursor
         _path.Add((child, -1));
     }
 
-    private void RequireRisingKey(BoltPage page, int index)
+    private void RequireAscendingKey(BoltPage page, int index)
     {
         ReadOnlySpan<byte> key = page.Key(index);
         if (_previousKey is not null && key.SequenceCompareTo(_previousKey) <= 0)

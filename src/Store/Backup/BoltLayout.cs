@@ -11,11 +11,11 @@ internal readonly record struct BoltLayout(long RootPage, long PagesEnd)
     /// <summary>Computes the positions by reading the source once, without any value.</summary>
     public static BoltLayout Measure(IBoltSource source)
     {
-        var assembly = new BoltAssembly(source, new BoltPageStream(measuring: true), default);
-        while (assembly.Step())
+        var builder = new BoltFileBuilder(source, new BoltPageStream(measuring: true), default);
+        while (builder.Step())
         {
         }
 
-        return assembly.Layout;
+        return builder.Layout;
     }
 }

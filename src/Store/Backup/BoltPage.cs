@@ -40,7 +40,7 @@ internal sealed class BoltPage
 
         for (int index = 0; index < page.Count; index++)
         {
-            (long start, long keyLength, long valueLength) = page.Place(index);
+            (long start, long keyLength, long valueLength) = page.Locate(index);
             if (start < elementsEnd || start + keyLength + valueLength > bytes.Length)
             {
                 throw new StoreDamageException(
@@ -56,13 +56,13 @@ internal sealed class BoltPage
 
     public ReadOnlySpan<byte> Key(int index)
     {
-        (long start, long keyLength, _) = Place(index);
+        (long start, long keyLength, _) = Locate(index);
         return _bytes.AsSpan((int)start, (int)keyLength);
     }
 
     public ReadOnlySpan<byte> Value(int index)
     {
-        (long start, long keyLength, long valueLength) = Place(index);
+        (long start, long keyLength, long valueLength) = Locate(index);
         return _bytes.AsSpan((int)(start + keyLength), (int)valueLength);
     }
 
@@ -75,7 +75,7 @@ internal sealed class BoltPage
         _bytes.AsSpan(BoltFormat.PageHeaderBytes + (index * BoltFormat.ElementBytes), BoltFormat.ElementBytes);
 
     // Offsets are stored relative to their element.
-    private (long Start, long KeyLength, long ValueLength) Place(int index)
+    private (long Start, long KeyLength, long ValueLength) Locate(int index)
     {
         Span<byte> element = Element(index);
         long at = BoltFormat.PageHeaderBytes + ((long)index * BoltFormat.ElementBytes);

@@ -15,7 +15,7 @@ internal sealed class BoltWriter : IDisposable
     public const int TrailerBytes = SHA256.HashSizeInBytes;
 
     private readonly BoltPageStream _pages = new(measuring: false);
-    private readonly BoltAssembly _assembly;
+    private readonly BoltFileBuilder _builder;
     private readonly BoltLayout _layout;
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private byte[]? _trailer;
@@ -24,7 +24,7 @@ internal sealed class BoltWriter : IDisposable
     public BoltWriter(IBoltSource source)
     {
         _layout = BoltLayout.Measure(source);
-        _assembly = new BoltAssembly(source, _pages, _layout);
+        _builder = new BoltFileBuilder(source, _pages, _layout);
         RemainingBytes = _layout.FileBytes + TrailerBytes;
     }
 
@@ -58,7 +58,7 @@ internal sealed class BoltWriter : IDisposable
     {
         while (_pages.IsEmpty)
         {
-            if (!_assembly.Step())
+            if (!_builder.Step())
             {
                 return TakeTrailer(destination);
             }
@@ -74,7 +74,7 @@ internal sealed class BoltWriter : IDisposable
         if (_trailer is null)
         {
             // The metas are correct only if the source returned the same entries in both passes.
-            Invariant.Require(_assembly.Layout == _layout);
+            Invariant.Require(_builder.Layout == _layout);
             _trailer = _hash.GetHashAndReset();
         }
 

@@ -7,7 +7,7 @@ namespace Keelson.Store.History;
 internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<BlockKey, int> _places = new(BlockKey.Comparer);
+    private readonly Dictionary<BlockKey, int> _slots = new(BlockKey.Comparer);
     private readonly Stack<int> _free = [];
     private Entry[] _entries = new Entry[16];
     private int _count;
@@ -25,10 +25,10 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
         lock (_lock)
         {
             block = default;
-            if (_places.TryGetValue(key, out int place))
+            if (_slots.TryGetValue(key, out int slot))
             {
-                _entries[place].IsUsed = true;
-                block = _entries[place].Block;
+                _entries[slot].IsUsed = true;
+                block = _entries[slot].Block;
             }
 
             return !block.IsNull;
@@ -42,11 +42,11 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
     {
         lock (_lock)
         {
-            if (_places.TryGetValue(key, out int place) && _entries[place].Block.Length == length)
+            if (_slots.TryGetValue(key, out int slot) && _entries[slot].Block.Length == length)
             {
-                _entries[place].IsUsed = true;
-                block = _entries[place].Block;
-                index = _entries[place].Index;
+                _entries[slot].IsUsed = true;
+                block = _entries[slot].Block;
+                index = _entries[slot].Index;
                 return true;
             }
         }
@@ -65,15 +65,15 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
         lock (_lock)
         {
             isKept = true;
-            if (_places.TryGetValue(key, out int place))
+            if (_slots.TryGetValue(key, out int slot))
             {
-                if (_entries[place].Block.Length == block.Length)
+                if (_entries[slot].Block.Length == block.Length)
                 {
                     epochs.Retire(block);
-                    return _entries[place].Block;
+                    return _entries[slot].Block;
                 }
 
-                Remove(place);
+                Remove(slot);
             }
 
             if (block.Length > bytesMax)
@@ -97,15 +97,15 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
     {
         lock (_lock)
         {
-            for (int place = 0; place < _count; place++)
+            for (int slot = 0; slot < _count; slot++)
             {
-                if (!_entries[place].Block.IsNull)
+                if (!_entries[slot].Block.IsNull)
                 {
-                    epochs.Retire(_entries[place].Block);
+                    epochs.Retire(_entries[slot].Block);
                 }
             }
 
-            _places.Clear();
+            _slots.Clear();
             _free.Clear();
             _count = 0;
             Volatile.Write(ref _bytes, 0);
@@ -115,18 +115,18 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
 
     private void Insert(BlockKey key, NativeBlock block, BlockIndex index)
     {
-        if (!_free.TryPop(out int place))
+        if (!_free.TryPop(out int slot))
         {
             if (_count == _entries.Length)
             {
                 Array.Resize(ref _entries, _count * 2);
             }
 
-            place = _count++;
+            slot = _count++;
         }
 
-        _entries[place] = new Entry { Key = key, Block = block, Index = index };
-        _places.Add(key, place);
+        _entries[slot] = new Entry { Key = key, Block = block, Index = index };
+        _slots.Add(key, slot);
         Volatile.Write(ref _bytes, _bytes + block.Length);
     }
 
@@ -146,12 +146,12 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
         }
     }
 
-    private void Remove(int place)
+    private void Remove(int slot)
     {
-        Entry entry = _entries[place];
-        _entries[place] = default;
-        _places.Remove(entry.Key);
-        _free.Push(place);
+        Entry entry = _entries[slot];
+        _entries[slot] = default;
+        _slots.Remove(entry.Key);
+        _free.Push(slot);
         Volatile.Write(ref _bytes, _bytes - entry.Block.Length);
         Volatile.Write(ref _evictions, _evictions + 1);
         epochs.Retire(entry.Block);

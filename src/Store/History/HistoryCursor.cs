@@ -120,7 +120,7 @@ internal sealed class HistoryCursor(HistoryStore history)
         int length = HistoryFrameLayout.FrameBytes(rest);
         if (length == 0)
         {
-            throw HistoryDamage.CutShort(segment, _offset, rest.Length);
+            throw HistoryDamage.Truncated(segment, _offset, rest.Length);
         }
 
         return _block.Changes.IsIntact || HistoryFrameLayout.IsIntact(rest[..length])

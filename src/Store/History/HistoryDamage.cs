@@ -9,10 +9,10 @@ internal static class HistoryDamage
         new(segment.FileName, offset, $"a frame of revision {revision} from here on", "none");
 
     /// <summary>The frame is undamaged, but has another length than the tree says.</summary>
-    public static StoreDamageException OtherLength(ChangeRevision revision, int expected, int found) =>
+    public static StoreDamageException WrongLength(ChangeRevision revision, int expected, int found) =>
         new("history", 0, $"{expected} bytes at revision {revision}, as the tree says", $"{found} bytes");
 
-    public static StoreDamageException CutShort(HistorySegment segment, int offset, int left) =>
+    public static StoreDamageException Truncated(HistorySegment segment, int offset, int left) =>
         new(segment.FileName, offset, "a whole frame", $"a longer one than the {left} bytes left");
 
     public static StoreDamageException Checksum(HistorySegment segment, int offset) =>

@@ -21,7 +21,7 @@ internal ref struct HistoryReader
     {
         _history = history;
         // Load in this order: a frame that has left Ahead is then in the view.
-        _ahead = history.Ahead.Chunks;
+        _ahead = history.Pending.Chunks;
         _view = history.View;
         _segment = -1;
     }
@@ -30,7 +30,7 @@ internal ref struct HistoryReader
     /// <exception cref="StoreDamageException">The frame is missing or damaged.</exception>
     public ReadOnlySpan<byte> Read(ChangeRevision revision)
     {
-        if (_ahead.Length > 0 && HistoryAhead.Find(_ahead, revision) is { IsEmpty: false } found)
+        if (_ahead.Length > 0 && PendingHistory.Find(_ahead, revision) is { IsEmpty: false } found)
         {
             return found[HistoryFrameLayout.HeaderBytes..];
         }
@@ -85,7 +85,7 @@ internal ref struct HistoryReader
             int length = HistoryFrameLayout.FrameBytes(_rest);
             if (length == 0)
             {
-                throw HistoryDamage.CutShort(_block.Segment, offset, _rest.Length);
+                throw HistoryDamage.Truncated(_block.Segment, offset, _rest.Length);
             }
 
             ReadOnlySpan<byte> frame = _rest[..length];

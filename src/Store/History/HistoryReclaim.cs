@@ -218,7 +218,7 @@ internal sealed class HistoryReclaim
         int length = HistoryFrameLayout.FrameBytes(rest);
         if (length == 0)
         {
-            throw HistoryDamage.CutShort(source, _offset, rest.Length);
+            throw HistoryDamage.Truncated(source, _offset, rest.Length);
         }
 
         return HistoryFrameLayout.IsIntact(rest[..length])

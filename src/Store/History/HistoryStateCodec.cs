@@ -82,7 +82,7 @@ internal static class HistoryStateCodec
             Position = new HistoryPosition(segment, (int)offset, new Revision(revision), chainHash),
             NextSegment = nextSegment,
         };
-        return isIntact && HistoryStateRules.Hold(state);
+        return isIntact && HistoryStateRules.IsValid(state);
     }
 
     /// <summary>

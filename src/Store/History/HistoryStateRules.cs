@@ -5,7 +5,7 @@ namespace Keelson.Store.History;
 /// <summary>The properties of a <see cref="HistoryState"/> that readers and the owner rely on.</summary>
 internal static class HistoryStateRules
 {
-    public static bool Hold(HistoryState state)
+    public static bool IsValid(HistoryState state)
     {
         var ids = new HashSet<ulong>();
         ChangeRevision last = default;

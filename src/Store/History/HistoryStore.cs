@@ -57,7 +57,7 @@ internal sealed class HistoryStore : IDisposable
         Options = options;
         _epochs = epochs;
         Blocks = new HistoryBlocks(options, epochs, disk);
-        Ahead = new HistoryAhead(epochs, options.ChunkBytes);
+        Pending = new PendingHistory(epochs, options.ChunkBytes);
         _durable = state.Position;
         _chainHash = state.Position.ChainHash;
         _last = ChangeRevision.LastOf(state.Position.Revision);
@@ -73,7 +73,7 @@ internal sealed class HistoryStore : IDisposable
     public EpochGate Epochs => _epochs;
 
     /// <summary>Changes that enter the history after a large deletion.</summary>
-    public HistoryAhead Ahead { get; }
+    public PendingHistory Pending { get; }
 
     /// <summary>The end of the history; meaningful between batches. Owner only.</summary>
     public HistoryPosition Position =>
@@ -265,7 +265,7 @@ internal sealed class HistoryStore : IDisposable
     public void Dispose()
     {
         Blocks.Dispose();
-        Ahead.Dispose();
+        Pending.Dispose();
         foreach (HistoryChunk chunk in _view.Chunks)
         {
             _epochs.Retire(chunk.Block);
@@ -317,7 +317,7 @@ internal sealed class HistoryStore : IDisposable
 
     private Span<byte> Begin(ChangeRevision revision, HistoryFlags flags, int frameBytes)
     {
-        MakeRoom(revision, frameBytes);
+        EnsureSpace(revision, frameBytes);
         Span<byte> frame = Chunk.Reserve(frameBytes);
         HistoryFrameLayout.WriteHeader(frame, revision, flags);
         _pendingOffset = Chunk.End;
@@ -348,7 +348,7 @@ internal sealed class HistoryStore : IDisposable
     private Span<byte> BeginBatchEnd(ChangeRevision revision)
     {
         const int FrameBytes = HistoryFrameLayout.HeaderBytes + HistoryFrameLayout.BatchEndBytes;
-        MakeRoom(revision, FrameBytes);
+        EnsureSpace(revision, FrameBytes);
         Span<byte> frame = Chunk.Reserve(FrameBytes);
         HistoryFrameLayout.WriteHeader(frame, revision, HistoryFlags.BatchEnd);
         return frame;
@@ -363,11 +363,11 @@ internal sealed class HistoryStore : IDisposable
         _isInBatch = false;
     }
 
-    private void MakeRoom(ChangeRevision revision, int frameBytes)
+    private void EnsureSpace(ChangeRevision revision, int frameBytes)
     {
         bool mustSeal = _isCloseRequested && !_isInBatch;
         _isInBatch = true;
-        if (_segment is null || !HasRoom(_segment, frameBytes) || mustSeal)
+        if (_segment is null || !HasSpace(_segment, frameBytes) || mustSeal)
         {
             OpenSegment(revision, frameBytes);
         }
@@ -378,7 +378,7 @@ internal sealed class HistoryStore : IDisposable
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool HasRoom(HistorySegment segment, int frameBytes) =>
+    private bool HasSpace(HistorySegment segment, int frameBytes) =>
         segment.End == HistorySegmentLayout.HeaderBytes
         || (long)segment.End + frameBytes <= Options.SegmentBytesMax;
 

@@ -39,7 +39,7 @@ internal ref struct RecentChanges
     /// </summary>
     public static bool TryFind(HistoryStore history, Revision after, out RecentChanges changes)
     {
-        bool isWhole = history.Ahead.Chunks.Length == 0;
+        bool isWhole = history.Pending.Chunks.Length == 0;
         HistoryView view = history.View;
         var bound = ChangeRevision.LastOf(after);
         int chunk = isWhole ? view.FindChunk(bound) : -1;

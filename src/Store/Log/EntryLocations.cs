@@ -23,7 +23,7 @@ internal sealed class EntryLocations
     /// Adds the location of an entry, in place of all locations from its index on. The first entry of an empty list may
     /// have any index.
     /// </summary>
-    public void Add(LogIndex index, EntryLocation place)
+    public void Add(LogIndex index, EntryLocation location)
     {
         if (_locations.Count == 0 || index <= First)
         {
@@ -36,7 +36,7 @@ internal sealed class EntryLocations
         }
 
         Invariant.Require(index == Last.Next);
-        _locations.Add(place);
+        _locations.Add(location);
     }
 
     /// <summary>Removes the entries of segments before this one.</summary>

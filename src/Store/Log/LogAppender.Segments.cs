@@ -24,7 +24,7 @@ internal sealed partial class LogAppender
     /// Prepared segments that are too small for the next record. They must be gone before a later segment is written
     /// to: recovery would take the first of them for the end of the log.
     /// </summary>
-    private readonly Queue<PreparedSegment> _passedOver = new();
+    private readonly Queue<PreparedSegment> _skipped = new();
 
     private long _numberLast;
     private int _preparing;
@@ -123,7 +123,7 @@ internal sealed partial class LogAppender
     {
         Invariant.Require(IsIdle);
         _freeSegments.Clear();
-        _passedOver.Clear();
+        _skipped.Clear();
         _ready.Clear();
         var last = new PreparedSegment(++_numberLast, LogOptions.SegmentBytesMin);
         new LogSegmentWork(LogSegmentWorkKind.Prewrite, last.Number, 0, last.Bytes).Run(disk);
@@ -146,9 +146,9 @@ internal sealed partial class LogAppender
     /// </summary>
     public LogSegmentWork? TakeSegmentWork()
     {
-        if (IsUsed && _passedOver.TryDequeue(out PreparedSegment? passed))
+        if (IsUsed && _skipped.TryDequeue(out PreparedSegment? skipped))
         {
-            return new LogSegmentWork(LogSegmentWorkKind.Delete, 0, passed.Number, passed.Bytes);
+            return new LogSegmentWork(LogSegmentWorkKind.Delete, 0, skipped.Number, skipped.Bytes);
         }
 
         bool wanted = IsUsed && _ready.Count + _preparing < ReadySegmentsTarget;
@@ -184,10 +184,10 @@ internal sealed partial class LogAppender
             _freeSegments.Enqueue(free);
         }
 
-        int least = Math.Max(_bytesWanted, _options.FirstSegmentBytes);
+        int bytesMin = Math.Max(_bytesWanted, _options.FirstSegmentBytes);
         return prewrite with
         {
-            SegmentBytes = Math.Min(prewrite.SegmentBytes, least),
+            SegmentBytes = Math.Min(prewrite.SegmentBytes, bytesMin),
             IsFirst = !HasBegun && _ready.Count == 0,
         };
     }
@@ -200,7 +200,7 @@ internal sealed partial class LogAppender
             Invariant.Require(_preparing > 0);
             _preparing--;
             // A larger record may have come meanwhile.
-            Queue<PreparedSegment> target = work.SegmentBytes < _bytesWanted ? _passedOver : _ready;
+            Queue<PreparedSegment> target = work.SegmentBytes < _bytesWanted ? _skipped : _ready;
             target.Enqueue(new PreparedSegment(work.Number, work.SegmentBytes));
         }
     }
@@ -232,7 +232,7 @@ internal sealed partial class LogAppender
     {
         for (int position = 0; position < after.Count - 1; position++)
         {
-            _passedOver.Enqueue(new PreparedSegment(after[position].Number, after[position].Bytes));
+            _skipped.Enqueue(new PreparedSegment(after[position].Number, after[position].Bytes));
         }
 
         AdoptSegments([], after.Count == 0 ? before : [after[^1], .. before], numberLast);
@@ -292,9 +292,9 @@ internal sealed partial class LogAppender
             return true;
         }
 
-        while (_ready.TryDequeue(out PreparedSegment? passed))
+        while (_ready.TryDequeue(out PreparedSegment? skipped))
         {
-            _passedOver.Enqueue(passed);
+            _skipped.Enqueue(skipped);
         }
 
         _bytesWanted = Math.Max(_bytesWanted, needed);

@@ -113,7 +113,7 @@ internal sealed partial class LogAppender : IDisposable
     /// Whether a record with this payload can be staged now. If not: take the staged write first, or call
     /// <see cref="TakeSegmentWork"/> and wait for the segment, which will be large enough.
     /// </summary>
-    public bool HasRoom(int payloadBytes)
+    public bool HasSpace(int payloadBytes)
     {
         Invariant.Require(payloadBytes <= _options.PayloadBytesMax);
         int record = LogFormat.AlignRecord(LogFormat.HeaderBytes + payloadBytes);
@@ -134,7 +134,7 @@ internal sealed partial class LogAppender : IDisposable
     /// <param name="isConfiguration">Whether the entry is a configuration change and not a batch.</param>
     public void Stage(LogIndex index, Term term, ReadOnlySpan<byte> payload, bool isConfiguration = false)
     {
-        Invariant.Require(HasRoom(payload.Length));
+        Invariant.Require(HasSpace(payload.Length));
         Invariant.Require(_tail.Accepts(index));
         StageRecord(LogRecordKind.Entry, index, term, payload);
         _open = _open with { Flags = isConfiguration ? LogFormat.FlagConfiguration : (byte)0 };
@@ -144,7 +144,7 @@ internal sealed partial class LogAppender : IDisposable
     /// <summary>Adds a change of term or vote, durable with its write.</summary>
     public void StageHardState(HardStateRecord state)
     {
-        Invariant.Require(HasRoom(LogFormat.HardStateBytes));
+        Invariant.Require(HasSpace(LogFormat.HardStateBytes));
         Span<byte> payload = stackalloc byte[LogFormat.HardStateBytes];
         state.WriteTo(payload);
         StageRecord(LogRecordKind.HardState, _tail.Index, _tail.Term, payload);
@@ -153,7 +153,7 @@ internal sealed partial class LogAppender : IDisposable
     /// <summary>Adds a record that only proves the ones before it; see <see cref="NeedsWatermark"/>.</summary>
     public void StageWatermark()
     {
-        Invariant.Require(HasRoom(0));
+        Invariant.Require(HasSpace(0));
         StageRecord(LogRecordKind.Watermark, _tail.Index, _tail.Term, []);
     }
 

@@ -6,7 +6,7 @@ namespace Keelson.Store.Log;
 internal readonly ref struct LogEntryView(LogRecordHeader header, int offset, ReadOnlySpan<byte> payload)
 {
     /// <summary>The location of the entry's record.</summary>
-    public EntryLocation Place { get; } = new(header.Segment, offset);
+    public EntryLocation Location { get; } = new(header.Segment, offset);
 
     /// <summary>Whether it is a configuration change and not a batch.</summary>
     public bool IsConfiguration { get; } = header.IsConfiguration;

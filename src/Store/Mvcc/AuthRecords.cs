@@ -22,7 +22,7 @@ internal static class AuthRecords
 
     /// <summary>Whether the name is short enough for the part that cannot be split to fit in one setting.</summary>
     public static bool CanWrite(ReadOnlySpan<byte> setting, byte[]? record) =>
-        !IsInPieces(record) || SayPieces(setting, int.MaxValue).Length <= TreeEntry.PayloadBytesMax;
+        !IsInPieces(record) || EncodePlaceholder(setting, int.MaxValue).Length <= TreeEntry.PayloadBytesMax;
 
     public static bool IsInPieces(byte[]? record) => record?.Length > TreeEntry.PayloadBytesMax;
 
@@ -55,7 +55,7 @@ internal static class AuthRecords
             SettingsApplier.Write(request, NameOf(setting, count), record[start..end]);
         }
 
-        SettingsApplier.Write(request, setting, SayPieces(setting, count));
+        SettingsApplier.Write(request, setting, EncodePlaceholder(setting, count));
     }
 
     /// <summary>The settings with whole users and roles in place of pieces.</summary>
@@ -73,7 +73,7 @@ internal static class AuthRecords
 
             // Pieces sort by their numbers. An older program may have overwritten the user or role since.
             byte[][] own = [.. pieces.Where(piece => IsPieceOf(name, piece.Name)).Select(static piece => piece.Value)];
-            bool isJoined = own.Length > 0 && value.AsSpan().SequenceEqual(SayPieces(name, own.Length));
+            bool isJoined = own.Length > 0 && value.AsSpan().SequenceEqual(EncodePlaceholder(name, own.Length));
             yield return (name, isJoined ? [.. own.SelectMany(static piece => piece)] : value);
         }
     }
@@ -89,7 +89,7 @@ internal static class AuthRecords
         piece.Length == Pieces.Length + setting.Length + sizeof(int) && piece[Pieces.Length..].StartsWith(setting);
 
     /// <summary>The placeholder for a user or role that is stored in pieces: its name and their count.</summary>
-    private static byte[] SayPieces(ReadOnlySpan<byte> setting, int count)
+    private static byte[] EncodePlaceholder(ReadOnlySpan<byte> setting, int count)
     {
         int prefix = setting.StartsWith(AuthSettings.Users) ? AuthSettings.Users.Length : AuthSettings.Roles.Length;
         var record = new ProtoBuffer();

@@ -32,14 +32,14 @@ internal sealed class BatchWriter(int bytesMax = BatchLayout.BatchBytesMax)
     }
 
     /// <summary>Whether a request of this length fits; the first one always does.</summary>
-    public bool HasRoom(int requestBytes) =>
+    public bool HasSpace(int requestBytes) =>
         RequestCount == 0
         || (RequestCount < BatchLayout.RequestsMax
             && Length + BatchLayout.RequestHeaderBytes + requestBytes <= bytesMax);
 
     public void Add(RequestKind kind, ReadOnlySpan<byte> request)
     {
-        Invariant.Require(HasRoom(request.Length));
+        Invariant.Require(HasSpace(request.Length));
         Reserve(BatchLayout.RequestHeaderBytes + request.Length);
         Span<byte> target = _bytes.AsSpan(Length);
         BinaryPrimitives.WriteInt32LittleEndian(target[BatchLayout.RequestKindOffset..], (int)kind);

@@ -47,34 +47,34 @@ internal sealed class EndedLease : ILiveSelection
     /// <summary>The deletion of the first key.</summary>
     public ChangeRevision First { get; }
 
-    public ChangeRevision DeletionOf(int place) => First with { Sub = First.Sub + place };
+    public ChangeRevision DeletionOf(int index) => First with { Sub = First.Sub + index };
 
-    public int PlaceOf(ChangeRevision deletion) => deletion.Sub - First.Sub;
+    public int IndexOf(ChangeRevision deletion) => deletion.Sub - First.Sub;
 
     /// <summary>The attachments of adjacent keys: the first one, and the end after the last one.</summary>
-    public (byte[] Start, byte[] End) AttachmentsOf(int place, int count) =>
-        (AttachmentAt(place), [.. AttachmentAt(place + count - 1), 0]);
+    public (byte[] Start, byte[] End) AttachmentsOf(int index, int count) =>
+        (AttachmentAt(index), [.. AttachmentAt(index + count - 1), 0]);
 
     /// <summary>The deletion of one of the lease's keys.</summary>
-    public ChangeRevision DeletionOf(ReadOnlySpan<byte> key) => DeletionOf(PlaceFrom(key));
+    public ChangeRevision DeletionOf(ReadOnlySpan<byte> key) => DeletionOf(IndexFrom(key));
 
     /// <summary>Writes the tombstones of the lease's keys in an interval.</summary>
     public void Write(scoped KeyInterval interval)
     {
-        (int place, int count) = PlacesIn(interval);
-        Write(place, count);
+        (int index, int count) = IndexesIn(interval);
+        Write(index, count);
     }
 
     /// <summary>Writes the tombstones of adjacent keys.</summary>
-    public void Write(int place, int count)
+    public void Write(int index, int count)
     {
-        Span<bool> isWritten = _isWritten.AsSpan(place, count);
+        Span<bool> isWritten = _isWritten.AsSpan(index, count);
         while (isWritten.IndexOf(false) is var start and >= 0)
         {
             isWritten = isWritten[start..];
-            place += start;
+            index += start;
             int run = isWritten.IndexOf(true) is var end and > 0 ? end : isWritten.Length;
-            WriteRun(place, run);
+            WriteRun(index, run);
             isWritten[..run].Fill(true);
         }
     }
@@ -82,20 +82,20 @@ internal sealed class EndedLease : ILiveSelection
     /// <summary>
     /// Leaves these keys to the caller: the tree has dropped them, and gets them back with their tombstones.
     /// </summary>
-    public void Leave(int place, int count) => _isWritten.AsSpan(place, count).Fill(true);
+    public void Leave(int index, int count) => _isWritten.AsSpan(index, count).Fill(true);
 
     /// <inheritdoc cref="Leave(int, int)"/>
     public void Leave(scoped KeyInterval interval)
     {
-        (int place, int count) = PlacesIn(interval);
-        Leave(place, count);
+        (int index, int count) = IndexesIn(interval);
+        Leave(index, count);
     }
 
     /// <summary>The number of keys in an interval whose tombstones are neither written nor left to others.</summary>
     public int CountUnwritten(scoped KeyInterval interval)
     {
-        (int place, int count) = PlacesIn(interval);
-        return _isWritten.AsSpan(place, count).Count(false);
+        (int index, int count) = IndexesIn(interval);
+        return _isWritten.AsSpan(index, count).Count(false);
     }
 
     public bool Has(LeafPage leaf, int slot) =>
@@ -121,31 +121,31 @@ internal sealed class EndedLease : ILiveSelection
         return false;
     }
 
-    private void WriteRun(int place, int count)
+    private void WriteRun(int index, int count)
     {
-        (byte[] start, byte[] end) = AttachmentsOf(place, count);
+        (byte[] start, byte[] end) = AttachmentsOf(index, count);
         var interval = new KeyInterval(start.AsSpan(LeaseEntry.IdBytes), end.AsSpan(LeaseEntry.IdBytes));
-        Invariant.Require(_state.InsertTombstones(interval, DeletionOf(place), this) == count);
+        Invariant.Require(_state.InsertTombstones(interval, DeletionOf(index), this) == count);
     }
 
-    private (int Place, int Count) PlacesIn(scoped KeyInterval interval)
+    private (int Place, int Count) IndexesIn(scoped KeyInterval interval)
     {
-        int from = PlaceFrom(interval.Start);
-        int to = interval.IsSingleKey ? PlaceFrom([.. interval.Start, 0])
+        int from = IndexFrom(interval.Start);
+        int to = interval.IsSingleKey ? IndexFrom([.. interval.Start, 0])
             : interval.ToEnd ? Count
-            : PlaceFrom(interval.End);
+            : IndexFrom(interval.End);
         return (from, to - from);
     }
 
     /// <summary>The place of the first key that is not before this one.</summary>
-    private int PlaceFrom(ReadOnlySpan<byte> key) => (int)(CountAttachments([.. _prefix, .. key]) - _othersBefore);
+    private int IndexFrom(ReadOnlySpan<byte> key) => (int)(CountAttachments([.. _prefix, .. key]) - _othersBefore);
 
     private long CountAttachments(ReadOnlySpan<byte> end) =>
         TreeCounter.CountLive(_pages, Attachments, default, end, toEnd: false);
 
-    private byte[] AttachmentAt(int place)
+    private byte[] AttachmentAt(int index)
     {
-        _state.Cursor.SeekIndex(Attachments, _othersBefore + place);
+        _state.Cursor.SeekIndex(Attachments, _othersBefore + index);
         return _state.Cursor.CopyKey();
     }
 }

@@ -11,22 +11,22 @@ namespace Keelson.Store.Mvcc;
 internal sealed class KeyValueCollector(HistoryStore history)
 {
     private long[] _revisions = new long[64];
-    private Place[] _places = new Place[64];
+    private PendingKeyValue[] _items = new PendingKeyValue[64];
     private int _count;
     private bool _isAscending = true;
 
     /// <summary>Adds a result to the list; its place is filled when the chunk is full.</summary>
     public void Add(VersionEntry entry, int keyLength, List<KeyValue> results)
     {
-        if (_count == _places.Length)
+        if (_count == _items.Length)
         {
-            Array.Resize(ref _places, 2 * _count);
+            Array.Resize(ref _items, 2 * _count);
             Array.Resize(ref _revisions, 2 * _count);
         }
 
         _isAscending &= _count == 0 || _revisions[_count - 1] <= entry.Modified.Main;
         _revisions[_count] = entry.Modified.Main;
-        _places[_count] = new Place(entry, keyLength, results.Count);
+        _items[_count] = new PendingKeyValue(entry, keyLength, results.Count);
         _count++;
         results.Add(null!);
         if (_count == RangeValueWriter.ValuesMax)
@@ -43,21 +43,21 @@ internal sealed class KeyValueCollector(HistoryStore history)
     {
         if (!_isAscending)
         {
-            Array.Sort(_revisions, _places, 0, _count);
+            Array.Sort(_revisions, _items, 0, _count);
         }
 
         var reader = new HistoryReader(history);
-        foreach (ref readonly Place place in _places.AsSpan(0, _count))
+        foreach (ref readonly PendingKeyValue item in _items.AsSpan(0, _count))
         {
-            ReadOnlySpan<byte> keyValue = reader.Read(place.Entry.Modified);
-            ReadOnlySpan<byte> value = place.Entry.ValueIn(keyValue, place.KeyLength);
-            int keyOffset = ProtoSize.Bytes(KeyValueCodec.KeyField, place.KeyLength) - place.KeyLength;
-            results[place.Index] = place.Entry.Copy(keyValue.Slice(keyOffset, place.KeyLength), value);
+            ReadOnlySpan<byte> keyValue = reader.Read(item.Entry.Modified);
+            ReadOnlySpan<byte> value = item.Entry.ValueIn(keyValue, item.KeyLength);
+            int keyOffset = ProtoSize.Bytes(KeyValueCodec.KeyField, item.KeyLength) - item.KeyLength;
+            results[item.Index] = item.Entry.Copy(keyValue.Slice(keyOffset, item.KeyLength), value);
         }
 
         _count = 0;
         _isAscending = true;
     }
 
-    private readonly record struct Place(VersionEntry Entry, int KeyLength, int Index);
+    private readonly record struct PendingKeyValue(VersionEntry Entry, int KeyLength, int Index);
 }

@@ -13,7 +13,7 @@ namespace Keelson.Store.Mvcc;
 /// <para>
 /// Until then the tree has no old versions of these keys, and the history ends before the deletion. Reads of earlier
 /// revisions use the state before it (<see cref="StoreState.Before"/>), and later changes wait in
-/// <see cref="HistoryAhead"/> for their place. In the end, tree and history are the same as after a deletion in one
+/// <see cref="PendingHistory"/> for their place. In the end, tree and history are the same as after a deletion in one
 /// step, so each member decides by itself what it postpones, and a replay of the log postpones nothing.
 /// </para>
 /// <para>
@@ -48,7 +48,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     public bool AreOpen => state.Before is not null;
 
     /// <summary>The memory of the changes that wait behind the deletions.</summary>
-    public long AheadBytes => state.History.Ahead.Bytes;
+    public long AheadBytes => state.History.Pending.Bytes;
 
     /// <summary>
     /// Called before a transaction that will delete these keys, perhaps after other changes. If they are many, reads of
@@ -123,26 +123,26 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     /// Deletes adjacent keys of a lease. Where no other keys are between them, the tree drops them at once. Otherwise
     /// each half is tried, and what is small and mixed gets its tombstones later.
     /// </summary>
-    private void Delete(TreeRoot before, EndedLease lease, int place, int count)
+    private void Delete(TreeRoot before, EndedLease lease, int index, int count)
     {
-        (byte[] start, byte[] end) = lease.AttachmentsOf(place, count);
+        (byte[] start, byte[] end) = lease.AttachmentsOf(index, count);
         var interval = new KeyInterval(start.AsSpan(LeaseEntry.IdBytes), end.AsSpan(LeaseEntry.IdBytes));
         long all = TreeCounter.CountLive(pages, state.Keys.Root, interval.Start, interval.End, toEnd: false);
         if (all == count && !IsWithinKeyOf(interval))
         {
-            lease.Leave(place, count);
-            Cut(before, interval, lease.DeletionOf(place));
+            lease.Leave(index, count);
+            Cut(before, interval, lease.DeletionOf(index));
         }
         else if (count > KeysMin)
         {
-            Delete(before, lease, place, count / 2);
-            Delete(before, lease, place + (count / 2), count - (count / 2));
+            Delete(before, lease, index, count / 2);
+            Delete(before, lease, index + (count / 2), count - (count / 2));
         }
         else
         {
             state.Add(lease);
             _waiting.Enqueue(
-                new LargeDeletion(lease.Attachments, start, end, lease.DeletionOf(place)) { Lease = lease });
+                new LargeDeletion(lease.Attachments, start, end, lease.DeletionOf(index)) { Lease = lease });
         }
     }
 
@@ -162,7 +162,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     /// </summary>
     public void Step(int entriesMax)
     {
-        HistoryAhead ahead = state.History.Ahead;
+        PendingHistory ahead = state.History.Pending;
         for (int left = entriesMax; left > 0;)
         {
             bool hasChange = ahead.TryPeek(out HistoryFrame frame);
@@ -215,8 +215,8 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
         int written = 0;
         if (deletion.Lease is { } lease)
         {
-            int place = lease.PlaceOf(deletion.Next);
-            lease.Write(place, Math.Min(versionsMax, lease.Count - place));
+            int index = lease.IndexOf(deletion.Next);
+            lease.Write(index, Math.Min(versionsMax, lease.Count - index));
         }
 
         bool more = _cursor.Seek(deletion.Keys, deletion.Key, deletion.Revision) && deletion.Contains(_cursor.Key);

@@ -44,7 +44,7 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
                 return false;
             }
 
-            _pins.Add(state.PinPresent(out _));
+            _pins.Add(state.PinCurrent(out _));
             for (StoreState? before = state.Before; before is not null; before = before.Before)
             {
                 _pins.Add(pages.Pin(before.Keys));

@@ -203,12 +203,12 @@ internal sealed class RangeReader(
         long written = 0;
         _versions.Begin(view, interval, revision);
         long bytesMax = request.BytesMax > 0 ? request.BytesMax : long.MaxValue;
-        bool hasRoom = true;
-        while (hasRoom && _versions.MoveNext(interval, out VersionEntry entry))
+        bool hasSpace = true;
+        while (hasSpace && _versions.MoveNext(interval, out VersionEntry entry))
         {
             WriteCurrent(entry, request.KeysOnly, output);
             written++;
-            hasRoom = written < limit && output.Length < bytesMax && !output.IsOverflown;
+            hasSpace = written < limit && output.Length < bytesMax && !output.IsOverflown;
         }
 
         _values.Flush(output);

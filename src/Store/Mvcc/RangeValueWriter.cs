@@ -19,7 +19,7 @@ internal sealed class RangeValueWriter(HistoryStore history, int field)
     public const int BytesMax = 1 << 20;
 
     private long[] _revisions = new long[64];
-    private Place[] _places = new Place[64];
+    private PendingValue[] _items = new PendingValue[64];
     private int _count;
     private int _bytes;
     private bool _isAscending = true;
@@ -27,16 +27,16 @@ internal sealed class RangeValueWriter(HistoryStore history, int field)
     /// <summary>Adds a result, and writes the chunk if it is full.</summary>
     public void Add(VersionEntry entry, int keyLength, ProtoBuffer output)
     {
-        if (_count == _places.Length)
+        if (_count == _items.Length)
         {
-            Array.Resize(ref _places, 2 * _count);
+            Array.Resize(ref _items, 2 * _count);
             Array.Resize(ref _revisions, 2 * _count);
         }
 
         _isAscending &= _count == 0 || _revisions[_count - 1] <= entry.Modified.Main;
         int length = entry.KeyValueBytes(keyLength);
         _revisions[_count] = entry.Modified.Main;
-        _places[_count] = new Place(entry.Modified, _bytes, length);
+        _items[_count] = new PendingValue(entry.Modified, _bytes, length);
         _bytes += ProtoSize.Message(field, length);
         _count++;
         if (_count >= ValuesMax || _bytes >= BytesMax)
@@ -58,21 +58,21 @@ internal sealed class RangeValueWriter(HistoryStore history, int field)
 
         if (!_isAscending)
         {
-            Array.Sort(_revisions, _places, 0, _count);
+            Array.Sort(_revisions, _items, 0, _count);
         }
 
         Span<byte> target = output.GetSpan(_bytes);
         var reader = new HistoryReader(history);
-        foreach (Place place in _places.AsSpan(0, _count))
+        foreach (PendingValue item in _items.AsSpan(0, _count))
         {
-            ReadOnlySpan<byte> keyValue = reader.Read(place.Revision);
-            if (keyValue.Length != place.Length)
+            ReadOnlySpan<byte> keyValue = reader.Read(item.Revision);
+            if (keyValue.Length != item.Length)
             {
-                throw HistoryDamage.OtherLength(place.Revision, place.Length, keyValue.Length);
+                throw HistoryDamage.WrongLength(item.Revision, item.Length, keyValue.Length);
             }
 
-            var writer = new ProtoWriter(target[place.Offset..]);
-            writer.BeginMessage(field, place.Length);
+            var writer = new ProtoWriter(target[item.Offset..]);
+            writer.BeginMessage(field, item.Length);
             writer.Raw(keyValue);
         }
 
@@ -82,5 +82,5 @@ internal sealed class RangeValueWriter(HistoryStore history, int field)
         _isAscending = true;
     }
 
-    private readonly record struct Place(ChangeRevision Revision, int Offset, int Length);
+    private readonly record struct PendingValue(ChangeRevision Revision, int Offset, int Length);
 }

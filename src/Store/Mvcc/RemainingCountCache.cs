@@ -17,13 +17,13 @@ namespace Keelson.Store.Mvcc;
 internal sealed class RemainingCountCache
 {
     /// <summary>The number of pages that are remembered.</summary>
-    public const int PlacesMax = 256;
+    public const int SlotsMax = 256;
 
     /// <summary>The maximum length of the last key and the range end together.</summary>
     public const int KeyBytesMax = 4096;
 
     private readonly Lock _lock = new();
-    private readonly Place[] _places = new Place[PlacesMax];
+    private readonly CountSlot[] _slots = new CountSlot[SlotsMax];
     private int _next;
 
     /// <summary>Remembers how many keys of a list follow the last key of a page.</summary>
@@ -41,16 +41,16 @@ internal sealed class RemainingCountCache
 
         lock (_lock)
         {
-            ref Place place = ref _places[_next];
-            _next = (_next + 1) % PlacesMax;
-            if (place.Bytes is null || place.Bytes.Length < length)
+            ref CountSlot slot = ref _slots[_next];
+            _next = (_next + 1) % SlotsMax;
+            if (slot.Bytes is null || slot.Bytes.Length < length)
             {
-                place.Bytes = new byte[length];
+                slot.Bytes = new byte[length];
             }
 
-            rangeEnd.CopyTo(place.Bytes);
-            lastKey.CopyTo(place.Bytes.AsSpan(rangeEnd.Length));
-            place = place with { Revision = revision, EndLength = rangeEnd.Length, Length = length, Left = left };
+            rangeEnd.CopyTo(slot.Bytes);
+            lastKey.CopyTo(slot.Bytes.AsSpan(rangeEnd.Length));
+            slot = slot with { Revision = revision, EndLength = rangeEnd.Length, Length = length, Left = left };
         }
     }
 
@@ -59,16 +59,16 @@ internal sealed class RemainingCountCache
     {
         lock (_lock)
         {
-            foreach (ref readonly Place place in _places.AsSpan())
+            foreach (ref readonly CountSlot slot in _slots.AsSpan())
             {
-                if (place.Revision == revision && place.Bytes is not null && place.End.SequenceEqual(rangeEnd))
+                if (slot.Revision == revision && slot.Bytes is not null && slot.End.SequenceEqual(rangeEnd))
                 {
-                    ReadOnlySpan<byte> last = place.LastKey;
+                    ReadOnlySpan<byte> last = slot.LastKey;
                     bool isSame = start.SequenceEqual(last);
                     // No other key is between a key and the same key with a zero byte appended.
                     if (isSame || (start.Length == last.Length + 1 && start[^1] == 0 && start.StartsWith(last)))
                     {
-                        count = place.Left + (isSame ? 1 : 0);
+                        count = slot.Left + (isSame ? 1 : 0);
                         return true;
                     }
                 }
@@ -79,7 +79,7 @@ internal sealed class RemainingCountCache
         return false;
     }
 
-    private record struct Place
+    private record struct CountSlot
     {
         public Revision Revision;
         public byte[]? Bytes;

@@ -56,7 +56,7 @@ internal sealed class StateMachine
     public Trimmer Trimmer { get; }
 
     /// <summary>The maximum size of a response. A larger one is dropped, but its request is still applied.</summary>
-    public int AnswerBytesMax { get; init; } = Array.MaxLength;
+    public int ResponseBytesMax { get; init; } = Array.MaxLength;
 
     /// <inheritdoc cref="WorkingState.RecordedBytes"/>
     public long RecordedBytes => _state.RecordedBytes;
@@ -104,7 +104,7 @@ internal sealed class StateMachine
         {
             _state.BeginRequest();
             ProtoBuffer? response = outcomes?.ResponseOf(requests);
-            response?.GiveUpAbove(AnswerBytesMax);
+            response?.GiveUpAbove(ResponseBytesMax);
             StoreError error = Apply(reader.Kind, reader.Request, response);
             _state.EndRequest();
             LargeDeletions.EndRequest();

@@ -86,7 +86,7 @@ internal readonly record struct VersionEntry(
         int end = expected - ProtoSize.Int64(KeyValueCodec.LeaseField, Lease.Value);
         return keyValue.Length == expected
             ? keyValue[(end - ValueLength)..end]
-            : throw HistoryDamage.OtherLength(Modified, expected, keyValue.Length);
+            : throw HistoryDamage.WrongLength(Modified, expected, keyValue.Length);
     }
 
     /// <summary>Writes the payload and returns its length in bytes.</summary>

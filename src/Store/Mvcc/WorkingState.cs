@@ -258,7 +258,7 @@ internal sealed class WorkingState
     private Span<byte> AppendHistory(ChangeRevision change, HistoryFlags flags, int bytes)
     {
         Volatile.Write(ref _recordedBytes, _recordedBytes + bytes);
-        return Before is null ? History.Append(change, flags, bytes) : History.Ahead.Append(change, flags, bytes);
+        return Before is null ? History.Append(change, flags, bytes) : History.Pending.Append(change, flags, bytes);
     }
 
     /// <summary>Adds a deletion to the history, and returns the space into which the caller writes its key.</summary>
@@ -277,20 +277,20 @@ internal sealed class WorkingState
     {
         Invariant.Require(KeepsRequestStart);
         StoreState published = _published;
-        PagePin pin = PinPresent(out StoreState present);
-        Before = HasChanges ? Before : present with { Revision = Revision, Before = Before ?? published };
+        PagePin pin = PinCurrent(out StoreState current);
+        Before = HasChanges ? Before : current with { Revision = Revision, Before = Before ?? published };
         return pin;
     }
 
     /// <summary>
     /// Freezes the present trees. Keeps them and the published ones readable until the returned pin is disposed.
     /// </summary>
-    public PagePin PinPresent(out StoreState present)
+    public PagePin PinCurrent(out StoreState current)
     {
         StoreState published = _published;
-        present = FreezePart();
+        current = FreezePart();
         return _pages.Pin(
-            present.Keys, present.LeaseKeys,
+            current.Keys, current.LeaseKeys,
             published.Keys, published.Leases, published.LeaseKeys, published.LeaseDeadlines, published.Settings);
     }
 
@@ -331,7 +331,7 @@ internal sealed class WorkingState
             return History.EndBatch(index, term, ClusterTimeMilliseconds);
         }
 
-        Span<byte> payload = History.Ahead.Append(
+        Span<byte> payload = History.Pending.Append(
             ChangeRevision.LastOf(Revision), HistoryFlags.BatchEnd, HistoryFrameLayout.BatchEndBytes);
         new HistoryBatchEnd(index, term, ClusterTimeMilliseconds, ChainHash: 0).Write(payload);
         return _published.ChainHash;

@@ -30,7 +30,7 @@ internal sealed partial class EditableTree
             int bytes = LeafEditor.InsertBytes(leaf, keyOffset, entry);
             if (PageLayout.BodyBytes(page) + bytes <= _pages.Options.SplitBytes)
             {
-                LeafEditor.Insert(_pages.MakeRoom(frame, bytes), slot, keyOffset, entry);
+                LeafEditor.Insert(_pages.EnsureGap(frame, bytes), slot, keyOffset, entry);
                 return;
             }
         }
@@ -121,7 +121,7 @@ internal sealed partial class EditableTree
             int bytes = InnerEditor.InsertBytes(page, entry);
             if (PageLayout.BodyBytes(page) + bytes <= SplitBytesOf(page))
             {
-                InnerEditor.Insert(_pages.MakeRoom(frame, bytes), slot, entry);
+                InnerEditor.Insert(_pages.EnsureGap(frame, bytes), slot, entry);
                 return;
             }
         }

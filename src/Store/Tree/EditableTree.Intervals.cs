@@ -38,7 +38,7 @@ internal sealed partial class EditableTree
             int live = CountLive(leaf, from, to, selection);
             TreeEntry entry = Check(
                 default, new ChangeRevision(first.Main, first.Sub + added + live), payload, live: false);
-            if (live > 0 && !HasRoom(leaf, live, entry))
+            if (live > 0 && !HasSpace(leaf, live, entry))
             {
                 // The halves have room; the next descent finds the first one.
                 Halve(LeafEditor.VersionBytes(leaf, entry), selection);
@@ -65,7 +65,7 @@ internal sealed partial class EditableTree
         return live;
     }
 
-    private bool HasRoom(LeafPage leaf, int added, TreeEntry entry)
+    private bool HasSpace(LeafPage leaf, int added, TreeEntry entry)
     {
         int bytes = PageLayout.BodyBytes(leaf.Bytes) + (added * LeafEditor.VersionBytes(leaf, entry));
         return leaf.Count == 1 || bytes <= _pages.Options.SplitBytes;
@@ -90,9 +90,9 @@ internal sealed partial class EditableTree
         ReplaceLeaf();
     }
 
-    private Part CopyPart(LeafPage leaf, int from, int to, int room)
+    private Part CopyPart(LeafPage leaf, int from, int to, int freeBytes)
     {
-        NativeBlock page = _pages.Allocate(LeafPart.Measure(leaf, from, to) + room);
+        NativeBlock page = _pages.Allocate(LeafPart.Measure(leaf, from, to) + freeBytes);
         LeafPart.Copy(leaf, from, to, page.Span);
         return new Part(page, CountLive(leaf, from, to), to - from);
     }
@@ -129,7 +129,7 @@ internal sealed partial class EditableTree
         MakePathEditable();
         AddCounts(-live, live);
         int frame = _frames[_leafLevel];
-        Span<byte> page = _pages.MakeRoom(frame, live * LeafEditor.VersionBytes(Leaf(), entry));
+        Span<byte> page = _pages.EnsureGap(frame, live * LeafEditor.VersionBytes(Leaf(), entry));
         LeafEditor.InsertAboveLive(page, slots, live, entry, selection);
         if (PageLayout.BodyBytes(page) > _pages.Options.SplitBytes)
         {

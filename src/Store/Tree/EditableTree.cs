@@ -36,7 +36,7 @@ internal sealed partial class EditableTree
     private readonly int[] _slots = new int[PageLayout.DepthMax];
     private TreeRoot _root;
     private int _leafLevel;
-    private FoundPlace _found;
+    private FoundPosition _found;
 
     public EditableTree(PageStore pages, TreeRoot root)
     {
@@ -75,7 +75,7 @@ internal sealed partial class EditableTree
         revision = default;
         payload = default;
         Descend(key, ChangeRevision.Last, out int keyOffset, out int slot, inserts);
-        _found = new FoundPlace(_root, slot, keyOffset);
+        _found = new FoundPosition(_root, slot, keyOffset);
         if (_root.IsEmpty)
         {
             return false;
@@ -207,7 +207,7 @@ internal sealed partial class EditableTree
     }
 
     /// <summary>The place where a key was searched for; valid until the tree changes.</summary>
-    private readonly record struct FoundPlace(TreeRoot Root, int Slot, int KeyOffset);
+    private readonly record struct FoundPosition(TreeRoot Root, int Slot, int KeyOffset);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static TreeEntry Check(

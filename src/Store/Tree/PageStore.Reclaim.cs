@@ -43,7 +43,7 @@ internal sealed partial class PageStore
     {
         lock (_lock)
         {
-            CountDeathsLocked();
+            CountDeadPagesLocked();
 
             // Pages that the previous batch replaced are unreachable only now, since its roots were published after its
             // freeze.
@@ -150,8 +150,8 @@ internal sealed partial class PageStore
     /// <summary>The index of this batch among the pinned ones, or of the next higher one.</summary>
     private int FirstPinnedLocked(long batch)
     {
-        int place = _pinnedBatches.BinarySearch(batch);
-        return place < 0 ? ~place : place;
+        int position = _pinnedBatches.BinarySearch(batch);
+        return position < 0 ? ~position : position;
     }
 
     /// <summary>

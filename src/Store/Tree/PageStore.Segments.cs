@@ -63,13 +63,13 @@ internal sealed partial class PageStore
         {
             // The highest number stays in the table: the next segment must not take the name of a file that the older
             // root slot still reaches.
-            int place = FindLocked(segment);
-            if (_segments[place].LiveBytes != 0 || segment == LastSegmentLocked() || IsInUseLocked(segment))
+            int position = FindLocked(segment);
+            if (_segments[position].LiveBytes != 0 || segment == LastSegmentLocked() || IsInUseLocked(segment))
             {
                 return false;
             }
 
-            _segments.RemoveAt(place);
+            _segments.RemoveAt(position);
             // A reader that has a page's old address may still be about to open the file.
             _closing.Add(new ClosingSegment(segment, _epochs.Stamp()));
             return true;
@@ -143,14 +143,14 @@ internal sealed partial class PageStore
         _checkpointBatch = NoCheckpoint;
         foreach (int frame in _diedDuringCheckpoint)
         {
-            CountDeathLocked(frame);
+            CountDeadPageLocked(frame);
         }
 
         _diedDuringCheckpoint.Clear();
     }
 
     // Counts the pages that this batch replaced as garbage, while their frames still have their addresses.
-    private void CountDeathsLocked()
+    private void CountDeadPagesLocked()
     {
         foreach (int frame in _replacedNow)
         {
@@ -161,12 +161,12 @@ internal sealed partial class PageStore
             }
             else
             {
-                CountDeathLocked(frame);
+                CountDeadPageLocked(frame);
             }
         }
     }
 
-    private void CountDeathLocked(int frame)
+    private void CountDeadPageLocked(int frame)
     {
         PageAddress address = _frames[frame].Disk;
         if (!address.IsNone)
@@ -177,23 +177,23 @@ internal sealed partial class PageStore
 
     private void AddLiveLocked(int number, long bytes)
     {
-        int place = FindLocked(number);
-        TreeSegment segment = _segments[place];
+        int position = FindLocked(number);
+        TreeSegment segment = _segments[position];
         Invariant.Require(segment.LiveBytes + bytes >= 0);
-        _segments[place] = segment with { LiveBytes = segment.LiveBytes + bytes };
+        _segments[position] = segment with { LiveBytes = segment.LiveBytes + bytes };
     }
 
     private void AppendLocked(PageAddress address)
     {
-        int place = FindLocked(address.Segment);
-        if (place < 0)
+        int position = FindLocked(address.Segment);
+        if (position < 0)
         {
-            place = ~place;
-            _segments.Insert(place, new TreeSegment(address.Segment, 0, 0));
+            position = ~position;
+            _segments.Insert(position, new TreeSegment(address.Segment, 0, 0));
         }
 
-        TreeSegment segment = _segments[place];
-        _segments[place] = segment with
+        TreeSegment segment = _segments[position];
+        _segments[position] = segment with
         {
             Bytes = Math.Max(segment.Bytes, address.Offset + address.Length),
             LiveBytes = segment.LiveBytes + address.Length,

@@ -150,14 +150,14 @@ internal sealed partial class PageStore : IDisposable
     public int Copy(int frame)
     {
         ReadOnlySpan<byte> source = Page(frame);
-        NativeBlock block = Allocate(WithRoom(source, PageLayout.UsedBytes(source)));
+        NativeBlock block = Allocate(WithSlack(source, PageLayout.UsedBytes(source)));
         PageLayout.CopyTo(source, block.Span);
         Drop(frame);
         return Create(block);
     }
 
     /// <summary>Makes sure that the gap of a page of this batch has at least <paramref name="bytes"/>.</summary>
-    public Span<byte> MakeRoom(int frame, int bytes)
+    public Span<byte> EnsureGap(int frame, int bytes)
     {
         Span<byte> page = Editable(frame);
         if (PageLayout.GapBytes(page) >= bytes)
@@ -165,7 +165,7 @@ internal sealed partial class PageStore : IDisposable
             return page;
         }
 
-        NativeBlock block = Allocate(WithRoom(page, PageLayout.UsedBytes(page) + bytes));
+        NativeBlock block = Allocate(WithSlack(page, PageLayout.UsedBytes(page) + bytes));
         PageLayout.CopyTo(page, block.Span);
         Exchange(frame, block);
         return block.Span;
@@ -220,7 +220,7 @@ internal sealed partial class PageStore : IDisposable
 
     // Leaves a sixteenth free: enough for what a batch usually adds to a page, and little waste once the page is
     // frozen.
-    private int WithRoom(ReadOnlySpan<byte> page, int used)
+    private int WithSlack(ReadOnlySpan<byte> page, int used)
     {
         const int slackShift = 4;
         const int slackBytesMin = 32;

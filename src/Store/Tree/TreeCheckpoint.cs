@@ -89,8 +89,8 @@ internal sealed class TreeCheckpoint : IDisposable
                 break;
             }
 
-            int room = _pages.Options.PieceBytesMax - _piece.WrittenCount;
-            int length = Math.Min(room, _pageAddress.Length - _pageCopied);
+            int freeBytes = _pages.Options.PieceBytesMax - _piece.WrittenCount;
+            int length = Math.Min(freeBytes, _pageAddress.Length - _pageCopied);
             _piece.Write(_page.AsSpan(_pageCopied, length));
             _pageCopied += length;
         }
@@ -164,7 +164,7 @@ internal sealed class TreeCheckpoint : IDisposable
         var inner = new InnerPage(_pages.Page(visit.Frame));
         for (int child = visit.NextChild; child < inner.Count; child++)
         {
-            if (IsOfInterest(inner.Frame(child)))
+            if (MustVisit(inner.Frame(child)))
             {
                 _path.Push(visit with { NextChild = child + 1 });
                 Enter(inner.Frame(child));
@@ -177,14 +177,14 @@ internal sealed class TreeCheckpoint : IDisposable
 
     private void Enter(int frame)
     {
-        if (frame != 0 && IsOfInterest(frame))
+        if (frame != 0 && MustVisit(frame))
         {
             _path.Push(new Visit(frame, 0));
         }
     }
 
     // A clean page matters only if it, or a page below it, may have to move.
-    private bool IsOfInterest(int frame)
+    private bool MustVisit(int frame)
     {
         PageAddress address = _pages.AddressOf(frame);
         return !_written.ContainsKey(frame)

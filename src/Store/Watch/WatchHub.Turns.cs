@@ -84,7 +84,7 @@ internal sealed partial class WatchHub
         {
             WatchStream stream = turn.Value;
             Unschedule(stream);
-            if (!stream.HasRoom || stream.Lagging.First is not { } node)
+            if (!stream.HasCapacity || stream.Lagging.First is not { } node)
             {
                 continue;
             }
@@ -222,7 +222,7 @@ internal sealed partial class WatchHub
 
     private void JoinStream(WatchStream stream, long start)
     {
-        if (stream.HasRoom)
+        if (stream.HasCapacity)
         {
             foreach (Watcher watcher in stream.Lagging)
             {
@@ -329,7 +329,7 @@ internal sealed partial class WatchHub
         {
             Invariant.Require(found.Revision(first) >= watcher.Next);
             watcher.Next = found.Revision(first);
-            if (!watcher.Stream.HasRoom)
+            if (!watcher.Stream.HasCapacity)
             {
                 return false;
             }

@@ -26,7 +26,7 @@ namespace Keelson.Store.Watch;
 /// </remarks>
 internal sealed partial class WatchHub
 {
-    private const int FutureGoneMin = 64;
+    private const int CanceledFutureMin = 64;
 
     private readonly WatchOptions _options;
     private readonly WatchBacklog _backlog;
@@ -114,7 +114,7 @@ internal sealed partial class WatchHub
 
     /// <summary>
     /// Creates a watch; returns its id, or <see cref="WatchItem.NoWatchId"/> if it was refused. The response is queued.
-    /// Do not call this for a stream without room (<see cref="HasRoom"/>), but stop reading requests from its client.
+    /// Do not call this for a full stream (<see cref="HasCapacity"/>), but stop reading requests from its client.
     /// </summary>
     public long Create(WatchStreamId id, WatchRequest request)
     {
@@ -133,7 +133,7 @@ internal sealed partial class WatchHub
         {
             Id = IdFor(stream, request),
             Next = request.StartRevision.Value == 0 ? Acknowledged.Value + 1 : request.StartRevision.Value,
-            State = WatcherState.Gone,
+            State = WatcherState.Canceled,
         };
         stream.Watchers.Add(watcher.Id, watcher);
         Queue(stream, new WatchItem.Created(watcher.Id, Acknowledged));
@@ -170,7 +170,7 @@ internal sealed partial class WatchHub
     {
         WatchStream stream = _streams[id];
         bool isSynced = IsWritten && stream.Watchers.Values.All(watcher => watcher.State == WatcherState.Live);
-        if (isSynced && stream.Watchers.Count > 0 && stream.HasRoom)
+        if (isSynced && stream.Watchers.Count > 0 && stream.HasCapacity)
         {
             Queue(stream, new WatchItem.Progress(WatchItem.NoWatchId, Current));
         }
@@ -188,7 +188,7 @@ internal sealed partial class WatchHub
         {
             foreach (Watcher watcher in stream.Watchers.Values.Where(watcher => watcher.ProgressNotify))
             {
-                if (watcher is { State: WatcherState.Live, IsBusy: false } && stream.HasRoom)
+                if (watcher is { State: WatcherState.Live, IsBusy: false } && stream.HasCapacity)
                 {
                     Queue(stream, new WatchItem.Progress(watcher.Id, Current));
                 }
@@ -233,7 +233,7 @@ internal sealed partial class WatchHub
     }
 
     /// <summary>False while the items queued for the stream reach its byte limit.</summary>
-    public bool HasRoom(WatchStreamId id) => _streams[id].HasRoom;
+    public bool HasCapacity(WatchStreamId id) => _streams[id].HasCapacity;
 
     private static long IdFor(WatchStream stream, WatchRequest request)
     {
@@ -318,12 +318,13 @@ internal sealed partial class WatchHub
             watcher.Stream.Lagging.Remove(node);
             watcher.LaggingNode = null;
         }
-        else if (watcher.State == WatcherState.Future && ++_canceledFuture > Math.Max(FutureGoneMin, _future.Count / 2))
+        else if (watcher.State == WatcherState.Future
+            && ++_canceledFuture > Math.Max(CanceledFutureMin, _future.Count / 2))
         {
             SweepFuture(watcher);
         }
 
-        watcher.State = WatcherState.Gone;
+        watcher.State = WatcherState.Canceled;
     }
 
     /// <summary>
@@ -351,7 +352,7 @@ internal sealed partial class WatchHub
 
     private void Schedule(WatchStream stream)
     {
-        if (stream is { TurnNode: null, HasRoom: true, Lagging.Count: > 0 } && IsOpen(stream))
+        if (stream is { TurnNode: null, HasCapacity: true, Lagging.Count: > 0 } && IsOpen(stream))
         {
             stream.TurnNode = _turns.AddLast(stream);
         }

@@ -23,7 +23,7 @@ internal sealed class WatchStream(WatchStreamId id, WatchBacklog backlog)
 
     public long Bytes { get; private set; }
 
-    public bool HasRoom => Bytes < backlog.StreamBytesMax;
+    public bool HasCapacity => Bytes < backlog.StreamBytesMax;
 
     public bool IsEmpty => _items.Count == 0;
 

@@ -12,5 +12,5 @@ internal enum WatcherState
     Future,
 
     /// <summary>Canceled.</summary>
-    Gone,
+    Canceled,
 }

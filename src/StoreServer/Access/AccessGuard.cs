@@ -26,7 +26,7 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
     private volatile KnownState _known = new(null, new AccessState(0, []));
 
     /// <summary>Whether authentication is enabled.</summary>
-    public bool IsOn => member.Engine.State.IsProtected;
+    public bool IsEnabled => member.Engine.State.IsProtected;
 
     /// <summary>See <see cref="StoreState.AuthIndex"/>.</summary>
     public long Changed => member.Engine.State.AuthIndex.Value;
@@ -51,32 +51,33 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
     }
 
     /// <summary>Whether a call needs a permission that it does not have yet.</summary>
-    public bool Judges(RpcCall call) => IsOn && call is not IPermittedCall { Permit: not AccessPermit.None };
+    public bool NeedsAuthorization(RpcCall call) =>
+        IsEnabled && call is not IPermittedCall { Permit: not AccessPermit.None };
 
     /// <summary>Wraps a handler in the access rule of its call.</summary>
     public IUnaryHandler Protect(string path, IUnaryHandler handler) =>
-        AccessRules.Of(path) is { Judge: not null } rule ? new ProtectedUnary(this, rule, handler) : handler;
+        AccessRules.Of(path) is { Check: not null } rule ? new ProtectedUnary(this, rule, handler) : handler;
 
     /// <inheritdoc cref="Protect(string, IUnaryHandler)"/>
     public IStreamHandler Protect(string path, IStreamHandler handler) =>
-        AccessRules.Of(path) is { Judge: not null } rule ? new ProtectedStream(this, rule, handler) : handler;
+        AccessRules.Of(path) is { Check: not null } rule ? new ProtectedStream(this, rule, handler) : handler;
 
     /// <summary>Authorizes a request, or returns why it is denied.</summary>
-    public async ValueTask<RpcStatus> JudgeAsync(JudgedCall call, AccessRule rule, ReadOnlyMemory<byte> request)
+    public async ValueTask<RpcStatus> AuthorizeAsync(AuthorizedCall call, AccessRule rule, ReadOnlyMemory<byte> request)
     {
         try
         {
             bool isCurrent = rule.IsCurrent(request.Span);
             RpcStatus status = isCurrent ? await CatchUpAsync() : RpcStatus.OK;
-            status = status.IsOK ? await JudgeNowAsync(call, rule, request, isCurrent) : status;
+            status = status.IsOK ? await AuthorizeNowAsync(call, rule, request, isCurrent) : status;
             if (status.IsOK || isCurrent || rule.IsLocal(request.Span))
             {
                 return status;
             }
 
             // Other members may know a user, a role or a token that this one has not heard of yet.
-            RpcStatus late = await CatchUpAsync();
-            return late.IsOK ? await JudgeNowAsync(call, rule, request, isCurrent: true) : late;
+            RpcStatus catchUp = await CatchUpAsync();
+            return catchUp.IsOK ? await AuthorizeNowAsync(call, rule, request, isCurrent: true) : catchUp;
         }
         catch (StoreException exception)
         {
@@ -94,13 +95,13 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
                 state, token.StartsWith(HeaderScheme, StringComparison.Ordinal) ? token[HeaderScheme.Length..] : token);
         }
 
-        return trustsCertificates && call.ClientName is { } name ? new Caller(name, state.Revision) : Caller.Nobody;
+        return trustsCertificates && call.ClientName is { } name ? new Caller(name, state.Revision) : Caller.Anonymous;
     }
 
     private async ValueTask<RpcStatus> CatchUpAsync() => ErrorStatus.Of(await member.Replica.ReadAsync());
 
-    private async ValueTask<RpcStatus> JudgeNowAsync(
-        JudgedCall call, AccessRule rule, ReadOnlyMemory<byte> request, bool isCurrent)
+    private async ValueTask<RpcStatus> AuthorizeNowAsync(
+        AuthorizedCall call, AccessRule rule, ReadOnlyMemory<byte> request, bool isCurrent)
     {
         AccessState state = Read();
         if (!state.IsEnabled)
@@ -115,12 +116,12 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
         }
 
         var leases = new LeaseKeys(member.Engine);
-        var judge = new AccessJudge(state, caller, leases);
-        RpcStatus status = rule.Judge!(judge, request.Span);
+        var access = new AccessChecker(state, caller, leases);
+        RpcStatus status = rule.Check!(access, request.Span);
         if (status.IsOK)
         {
             call.Allow(state, isCurrent);
-            call.Limit(judge.Limits, leases);
+            call.Limit(access.Limits, leases);
         }
 
         return status;

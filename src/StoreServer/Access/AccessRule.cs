@@ -9,10 +9,10 @@ internal sealed record AccessRule
     public static AccessRule Anybody { get; } = new();
 
     /// <summary>The handler makes other calls on its caller's behalf, and each of them is authorized.</summary>
-    public static AccessRule ByItsCalls { get; } = new();
+    public static AccessRule Delegated { get; } = new();
 
     /// <summary>Authorizes a request; null if no check is needed.</summary>
-    public RequestJudge? Judge { get; init; }
+    public RequestCheck? Check { get; init; }
 
     /// <summary>Whether each message of a stream is authorized, instead of the stream as a whole.</summary>
     public bool IsForMessages { get; init; }
@@ -25,7 +25,7 @@ internal sealed record AccessRule
     /// </summary>
     public RequestTest IsLocal { get; init; } = static _ => false;
 
-    public delegate RpcStatus RequestJudge(AccessJudge judge, ReadOnlySpan<byte> request);
+    public delegate RpcStatus RequestCheck(AccessChecker access, ReadOnlySpan<byte> request);
 
     public delegate bool RequestTest(ReadOnlySpan<byte> request);
 }

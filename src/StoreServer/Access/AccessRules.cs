@@ -15,13 +15,13 @@ internal static class AccessRules
     private const string Maintenance = "/etcdserverpb.Maintenance/";
     private const string Users = "/etcdserverpb.Auth/";
 
-    private static readonly AccessRule Root = new() { Judge = static (judge, _) => judge.AllowRoot() };
+    private static readonly AccessRule Root = new() { Check = static (access, _) => access.AllowRoot() };
 
-    private static readonly AccessRule AnyUser = new() { Judge = static (judge, _) => judge.AllowUsers() };
+    private static readonly AccessRule AnyUser = new() { Check = static (access, _) => access.AllowUsers() };
 
     private static readonly AccessRule Range = new()
     {
-        Judge = KeyRules.Range,
+        Check = KeyRules.Range,
         IsCurrent = static request => !IsSerializable(request),
         IsLocal = IsSerializable,
     };
@@ -30,24 +30,24 @@ internal static class AccessRules
     {
         [KeyValues + "Range"] = Range,
         [KeyValues + "RangeStream"] = Range with { IsForMessages = true },
-        [KeyValues + "Put"] = new() { Judge = KeyRules.Put },
-        [KeyValues + "DeleteRange"] = new() { Judge = KeyRules.DeleteRange },
-        [KeyValues + "Txn"] = new() { Judge = KeyRules.Txn, IsCurrent = IsCurrentTxn, IsLocal = IsLocalTxn },
+        [KeyValues + "Put"] = new() { Check = KeyRules.Put },
+        [KeyValues + "DeleteRange"] = new() { Check = KeyRules.DeleteRange },
+        [KeyValues + "Txn"] = new() { Check = KeyRules.Txn, IsCurrent = IsCurrentTxn, IsLocal = IsLocalTxn },
         [KeyValues + "Compact"] = Root,
         // A denial is a message in the stream, so the handler authorizes each watch itself.
-        [Watch] = AccessRule.ByItsCalls,
+        [Watch] = AccessRule.Delegated,
         [Leases + "LeaseGrant"] = AnyUser,
-        [Leases + "LeaseRevoke"] = new() { Judge = KeyRules.LeaseRevoke },
-        [LeaseKeepAlive] = new() { Judge = KeyRules.LeaseRevoke, IsForMessages = true },
-        [Leases + "LeaseTimeToLive"] = new() { Judge = KeyRules.LeaseTimeToLive, IsCurrent = static _ => true },
-        [Leases + "LeaseLeases"] = new() { Judge = KeyRules.LeaseLeases },
+        [Leases + "LeaseRevoke"] = new() { Check = KeyRules.LeaseRevoke },
+        [LeaseKeepAlive] = new() { Check = KeyRules.LeaseRevoke, IsForMessages = true },
+        [Leases + "LeaseTimeToLive"] = new() { Check = KeyRules.LeaseTimeToLive, IsCurrent = static _ => true },
+        [Leases + "LeaseLeases"] = new() { Check = KeyRules.LeaseLeases },
         [Cluster + "MemberList"] = AnyUser with { IsLocal = static _ => true },
         [Cluster + "MemberAdd"] = Root,
         [Cluster + "MemberRemove"] = Root,
         [Cluster + "MemberUpdate"] = Root,
         [Cluster + "MemberPromote"] = Root,
         [Maintenance + "Status"] = AnyUser with { IsLocal = static _ => true },
-        [Maintenance + "Alarm"] = new() { Judge = KeyRules.Alarm },
+        [Maintenance + "Alarm"] = new() { Check = KeyRules.Alarm },
         [Maintenance + "Defragment"] = Root with { IsLocal = static _ => true },
         [Maintenance + "Hash"] = Root with { IsLocal = static _ => true },
         [Maintenance + "HashKV"] = Root with { IsLocal = static _ => true },
@@ -60,32 +60,32 @@ internal static class AccessRules
         [Users + "AuthEnable"] = Root,
         [Users + "AuthDisable"] = Root,
         [Users + "UserAdd"] = Root,
-        [Users + "UserGet"] = new() { Judge = GetUser },
+        [Users + "UserGet"] = new() { Check = GetUser },
         [Users + "UserList"] = Root,
         [Users + "UserDelete"] = Root,
         [Users + "UserChangePassword"] = Root,
         [Users + "UserGrantRole"] = Root,
         [Users + "UserRevokeRole"] = Root,
         [Users + "RoleAdd"] = Root,
-        [Users + "RoleGet"] = new() { Judge = GetRole },
+        [Users + "RoleGet"] = new() { Check = GetRole },
         [Users + "RoleList"] = Root,
         [Users + "RoleDelete"] = Root,
         [Users + "RoleGrantPermission"] = Root,
         [Users + "RoleRevokePermission"] = Root,
-        ["/v3lockpb.Lock/Lock"] = AccessRule.ByItsCalls,
-        ["/v3lockpb.Lock/Unlock"] = AccessRule.ByItsCalls,
-        ["/v3electionpb.Election/Campaign"] = AccessRule.ByItsCalls,
-        ["/v3electionpb.Election/Proclaim"] = AccessRule.ByItsCalls,
-        ["/v3electionpb.Election/Leader"] = AccessRule.ByItsCalls,
-        ["/v3electionpb.Election/Resign"] = AccessRule.ByItsCalls,
-        ["/v3electionpb.Election/Observe"] = AccessRule.ByItsCalls,
+        ["/v3lockpb.Lock/Lock"] = AccessRule.Delegated,
+        ["/v3lockpb.Lock/Unlock"] = AccessRule.Delegated,
+        ["/v3electionpb.Election/Campaign"] = AccessRule.Delegated,
+        ["/v3electionpb.Election/Proclaim"] = AccessRule.Delegated,
+        ["/v3electionpb.Election/Leader"] = AccessRule.Delegated,
+        ["/v3electionpb.Election/Resign"] = AccessRule.Delegated,
+        ["/v3electionpb.Election/Observe"] = AccessRule.Delegated,
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     public const string Watch = "/etcdserverpb.Watch/Watch";
     public const string LeaseKeepAlive = Leases + "LeaseKeepAlive";
 
     /// <summary>For a watch: its keys must be readable, as for a range on this member now.</summary>
-    public static AccessRule WatchedKeys { get; } = new() { Judge = KeyRules.Range };
+    public static AccessRule WatchedKeys { get; } = new() { Check = KeyRules.Range };
 
     /// <summary>For settings that are changed over HTTP, on one member.</summary>
     public static AccessRule LocalSettings { get; } = Root with { IsLocal = static _ => true };
@@ -110,21 +110,21 @@ internal static class AccessRules
         RequestValidator.IsReadOnly(new Store.Requests.TxnRequest(request));
 
     /// <summary>Users may see their own roles.</summary>
-    private static RpcStatus GetUser(AccessJudge judge, ReadOnlySpan<byte> request)
+    private static RpcStatus GetUser(AccessChecker access, ReadOnlySpan<byte> request)
     {
-        RpcStatus status = judge.AllowRoot();
-        return !status.IsOK && judge.Caller.Revision > 0
-            && ReadName(request) == judge.Caller.User
+        RpcStatus status = access.AllowRoot();
+        return !status.IsOK && access.Caller.Revision > 0
+            && ReadName(request) == access.Caller.User
             ? RpcStatus.OK
             : status;
     }
 
     /// <summary>Users may see the permissions of their own roles.</summary>
-    private static RpcStatus GetRole(AccessJudge judge, ReadOnlySpan<byte> request)
+    private static RpcStatus GetRole(AccessChecker access, ReadOnlySpan<byte> request)
     {
-        RpcStatus status = judge.AllowRoot();
+        RpcStatus status = access.AllowRoot();
         return !status.IsOK
-            && judge.State.FindUser(judge.Caller.User)?.Roles.Contains(ReadName(request)) == true
+            && access.State.FindUser(access.Caller.User)?.Roles.Contains(ReadName(request)) == true
             ? RpcStatus.OK
             : status;
     }

@@ -5,5 +5,5 @@ namespace Keelson.StoreServer.Access;
 /// <param name="Revision">The auth revision as of which the user is known; 0 for nobody.</param>
 internal readonly record struct Caller(string User, long Revision)
 {
-    public static Caller Nobody { get; } = new("", 0);
+    public static Caller Anonymous { get; } = new("", 0);
 }

@@ -16,21 +16,21 @@ internal sealed class JwtTokens : ICallerTokens
 
     private readonly JsonWebTokenHandler _handler = new() { SetDefaultTimesOnTokenCreation = false };
     private readonly JwtKey _key;
-    private readonly TimeSpan _life;
+    private readonly TimeSpan _ttl;
     private readonly TimeProvider _time;
 
     /// <exception cref="IOException">A key file is missing or has no such key.</exception>
     public JwtTokens(AuthTokenText options, TimeProvider time)
     {
         _key = JwtKey.Load(options);
-        _life = options.Life;
+        _ttl = options.Ttl;
         _time = time;
     }
 
     public string? Issue(AccessState state, string user) => _key.CanSign
         ? _handler.CreateToken(new SecurityTokenDescriptor
         {
-            Expires = (_time.GetUtcNow() + _life).UtcDateTime,
+            Expires = (_time.GetUtcNow() + _ttl).UtcDateTime,
             SigningCredentials = new SigningCredentials(_key.Key, _key.Algorithm),
             Claims = new Dictionary<string, object> { [UserClaim] = user, [RevisionClaim] = state.Revision },
         })

@@ -10,12 +10,12 @@ namespace Keelson.StoreServer.Access;
 /// </summary>
 internal static class KeyRules
 {
-    public static RpcStatus Range(AccessJudge judge, ReadOnlySpan<byte> message) =>
+    public static RpcStatus Range(AccessChecker access, ReadOnlySpan<byte> message) =>
         RequestValidator.CheckRange(message) == StoreError.None
-            ? judge.AllowRead(RangeRequest.Parse(message).Interval)
+            ? access.AllowRead(RangeRequest.Parse(message).Interval)
             : RpcStatus.OK;
 
-    public static RpcStatus Put(AccessJudge judge, ReadOnlySpan<byte> message)
+    public static RpcStatus Put(AccessChecker access, ReadOnlySpan<byte> message)
     {
         if (RequestValidator.CheckPut(message) != StoreError.None)
         {
@@ -24,12 +24,12 @@ internal static class KeyRules
 
         var put = PutRequest.Parse(message);
         var key = new KeyInterval(put.Key, default);
-        RpcStatus status = judge.AllowWrite(key);
-        status = status.IsOK && put.Lease != 0 ? judge.AllowLease(put.Lease, writes: true) : status;
-        return status.IsOK && put.PreviousKeyValue ? judge.AllowRead(key) : status;
+        RpcStatus status = access.AllowWrite(key);
+        status = status.IsOK && put.Lease != 0 ? access.AllowLease(put.Lease, writes: true) : status;
+        return status.IsOK && put.PreviousKeyValue ? access.AllowRead(key) : status;
     }
 
-    public static RpcStatus DeleteRange(AccessJudge judge, ReadOnlySpan<byte> message)
+    public static RpcStatus DeleteRange(AccessChecker access, ReadOnlySpan<byte> message)
     {
         if (RequestValidator.CheckDeleteRange(message) != StoreError.None)
         {
@@ -37,19 +37,19 @@ internal static class KeyRules
         }
 
         var deletion = DeleteRangeRequest.Parse(message);
-        RpcStatus status = judge.AllowWrite(deletion.Interval);
-        return status.IsOK && deletion.PreviousKeyValues ? judge.AllowRead(deletion.Interval) : status;
+        RpcStatus status = access.AllowWrite(deletion.Interval);
+        return status.IsOK && deletion.PreviousKeyValues ? access.AllowRead(deletion.Interval) : status;
     }
 
     /// <summary>All compares and both branches, those of nested transactions too.</summary>
-    public static RpcStatus Txn(AccessJudge judge, ReadOnlySpan<byte> message) =>
-        TxnShape.IsWellFormed(message) ? Txn(judge, new TxnRequest(message)) : RpcStatus.OK;
+    public static RpcStatus Txn(AccessChecker access, ReadOnlySpan<byte> message) =>
+        TxnShape.IsWellFormed(message) ? Txn(access, new TxnRequest(message)) : RpcStatus.OK;
 
-    public static RpcStatus LeaseRevoke(AccessJudge judge, ReadOnlySpan<byte> message) =>
-        Lease(judge, message, writes: true);
+    public static RpcStatus LeaseRevoke(AccessChecker access, ReadOnlySpan<byte> message) =>
+        Lease(access, message, writes: true);
 
     /// <summary>The keys of a lease are shown only on demand.</summary>
-    public static RpcStatus LeaseTimeToLive(AccessJudge judge, ReadOnlySpan<byte> message)
+    public static RpcStatus LeaseTimeToLive(AccessChecker access, ReadOnlySpan<byte> message)
     {
         const int KeysField = 2;
         bool showsKeys = false;
@@ -66,41 +66,41 @@ internal static class KeyRules
             }
         }
 
-        return showsKeys ? Lease(judge, message, writes: false) : judge.AllowUsers();
+        return showsKeys ? Lease(access, message, writes: false) : access.AllowUsers();
     }
 
-    public static RpcStatus LeaseLeases(AccessJudge judge, ReadOnlySpan<byte> message)
+    public static RpcStatus LeaseLeases(AccessChecker access, ReadOnlySpan<byte> message)
     {
-        RpcStatus status = judge.AllowUsers();
-        foreach (long lease in judge.Leases.Leases)
+        RpcStatus status = access.AllowUsers();
+        foreach (long lease in access.Leases.Leases)
         {
-            status = status.IsOK ? judge.AllowLease(lease, writes: false) : status;
+            status = status.IsOK ? access.AllowLease(lease, writes: false) : status;
         }
 
         return status;
     }
 
     /// <summary>Everybody may see alarms, but not change them.</summary>
-    public static RpcStatus Alarm(AccessJudge judge, ReadOnlySpan<byte> message) =>
+    public static RpcStatus Alarm(AccessChecker access, ReadOnlySpan<byte> message) =>
         AlarmRequest.TryParse(message, out AlarmRequest alarm) && alarm.Action == AlarmAction.Get
-            ? judge.AllowUsers()
-            : judge.AllowRoot();
+            ? access.AllowUsers()
+            : access.AllowRoot();
 
-    private static RpcStatus Lease(AccessJudge judge, ReadOnlySpan<byte> message, bool writes)
+    private static RpcStatus Lease(AccessChecker access, ReadOnlySpan<byte> message, bool writes)
     {
-        RpcStatus status = judge.AllowUsers();
+        RpcStatus status = access.AllowUsers();
         return status.IsOK && LeaseRequest.TryParseId(message, out LeaseRequest lease)
-            ? judge.AllowLease(lease.Id, writes)
+            ? access.AllowLease(lease.Id, writes)
             : status;
     }
 
-    private static RpcStatus Txn(AccessJudge judge, TxnRequest txn)
+    private static RpcStatus Txn(AccessChecker access, TxnRequest txn)
     {
         foreach (ReadOnlySpan<byte> message in txn.Compares)
         {
             if (Compare.TryParse(message, out Compare compare))
             {
-                RpcStatus status = judge.AllowRead(compare.Interval);
+                RpcStatus status = access.AllowRead(compare.Interval);
                 if (!status.IsOK)
                 {
                     return status;
@@ -108,21 +108,21 @@ internal static class KeyRules
             }
         }
 
-        RpcStatus first = Operations(judge, txn.Success);
-        return first.IsOK ? Operations(judge, txn.Failure) : first;
+        RpcStatus first = Operations(access, txn.Success);
+        return first.IsOK ? Operations(access, txn.Failure) : first;
     }
 
-    private static RpcStatus Operations(AccessJudge judge, RepeatedMessages operations)
+    private static RpcStatus Operations(AccessChecker access, RepeatedMessages operations)
     {
         foreach (ReadOnlySpan<byte> message in operations)
         {
             var operation = RequestOperation.Parse(message);
             RpcStatus status = operation.Kind switch
             {
-                OperationKind.Range => Range(judge, operation.Request),
-                OperationKind.Put => Put(judge, operation.Request),
-                OperationKind.DeleteRange => DeleteRange(judge, operation.Request),
-                OperationKind.Txn => Txn(judge, new TxnRequest(operation.Request)),
+                OperationKind.Range => Range(access, operation.Request),
+                OperationKind.Put => Put(access, operation.Request),
+                OperationKind.DeleteRange => DeleteRange(access, operation.Request),
+                OperationKind.Txn => Txn(access, new TxnRequest(operation.Request)),
                 _ => RpcStatus.OK,
             };
             if (!status.IsOK)

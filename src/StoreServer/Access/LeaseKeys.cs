@@ -16,7 +16,7 @@ internal sealed class LeaseKeys(StoreEngine engine) : ILeaseKeys
     /// </summary>
     private const int RangesMax = 100;
 
-    private readonly Dictionary<long, IReadOnlyCollection<byte[]>> _judged = [];
+    private readonly Dictionary<long, IReadOnlyCollection<byte[]>> _checked = [];
 
     public IEnumerable<long> Leases => engine.ListLeases().Select(static id => id.Value);
 
@@ -25,7 +25,7 @@ internal sealed class LeaseKeys(StoreEngine engine) : ILeaseKeys
         List<byte[]> keys = [];
         // The reader still finds an expired lease until a batch removes it and its keys.
         engine.Readers.TryGetLease(new LeaseId(lease), keys, out _);
-        _judged[lease] = keys;
+        _checked[lease] = keys;
         return keys;
     }
 
@@ -34,20 +34,20 @@ internal sealed class LeaseKeys(StoreEngine engine) : ILeaseKeys
     /// </summary>
     public ReadOnlyMemory<byte> ToConditions(KeyRanges writable)
     {
-        if (_judged.Count == 0)
+        if (_checked.Count == 0)
         {
             return default;
         }
 
         var conditions = new ProtoBuffer();
-        foreach (long lease in _judged.Keys)
+        foreach (long lease in _checked.Keys)
         {
             LeaseConditions.WriteLease(conditions, new LeaseId(lease));
         }
 
         foreach ((byte[] start, byte[]? end) in writable.All.Count <= RangesMax
             ? writable.All
-            : writable.With(_judged.Values.SelectMany(static keys => keys)))
+            : writable.With(_checked.Values.SelectMany(static keys => keys)))
         {
             LeaseConditions.WriteRange(conditions, start, end);
         }

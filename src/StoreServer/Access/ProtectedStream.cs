@@ -12,21 +12,22 @@ internal sealed class ProtectedStream(AccessGuard guard, AccessRule rule, IStrea
     public bool IsBrief => handler.IsBrief;
 
     public ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses) =>
-        !guard.Judges(call) ? handler.HandleAsync(call, requests, responses)
-        : rule.IsForMessages ? JudgeMessagesAsync(new JudgedCall(call), requests, responses)
-        : JudgeAsync(new JudgedCall(call), requests, responses);
+        !guard.NeedsAuthorization(call) ? handler.HandleAsync(call, requests, responses)
+        : rule.IsForMessages ? AuthorizeMessagesAsync(new AuthorizedCall(call), requests, responses)
+        : AuthorizeAsync(new AuthorizedCall(call), requests, responses);
 
-    private async ValueTask<RpcStatus> JudgeAsync(JudgedCall call, IMessageReader requests, IMessageWriter responses)
+    private async ValueTask<RpcStatus> AuthorizeAsync(
+        AuthorizedCall call, IMessageReader requests, IMessageWriter responses)
     {
-        RpcStatus status = await guard.JudgeAsync(call, rule, default);
+        RpcStatus status = await guard.AuthorizeAsync(call, rule, default);
         return status.IsOK ? await handler.HandleAsync(call, requests, responses) : status;
     }
 
-    private async ValueTask<RpcStatus> JudgeMessagesAsync(
-        JudgedCall call, IMessageReader requests, IMessageWriter responses)
+    private async ValueTask<RpcStatus> AuthorizeMessagesAsync(
+        AuthorizedCall call, IMessageReader requests, IMessageWriter responses)
     {
-        var judged = new JudgedRequests(guard, rule, call, requests);
-        RpcStatus end = await handler.HandleAsync(call, judged, responses);
-        return judged.Refusal.IsOK ? end : judged.Refusal;
+        var authorized = new AuthorizedRequests(guard, rule, call, requests);
+        RpcStatus end = await handler.HandleAsync(call, authorized, responses);
+        return authorized.Refusal.IsOK ? end : authorized.Refusal;
     }
 }

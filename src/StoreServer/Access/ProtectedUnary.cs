@@ -10,13 +10,15 @@ internal sealed class ProtectedUnary(AccessGuard guard, AccessRule rule, IUnaryH
 
     public ValueTask<RpcStatus> HandleAsync(
         RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) =>
-        guard.Judges(call) ? JudgeAsync(call, request, response) : handler.HandleAsync(call, request, response);
+        guard.NeedsAuthorization(call)
+            ? AuthorizeAsync(call, request, response)
+            : handler.HandleAsync(call, request, response);
 
-    private async ValueTask<RpcStatus> JudgeAsync(
+    private async ValueTask<RpcStatus> AuthorizeAsync(
         RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
     {
-        var judged = new JudgedCall(call);
-        RpcStatus status = await guard.JudgeAsync(judged, rule, request);
-        return status.IsOK ? await handler.HandleAsync(judged, request, response) : status;
+        var authorized = new AuthorizedCall(call);
+        RpcStatus status = await guard.AuthorizeAsync(authorized, rule, request);
+        return status.IsOK ? await handler.HandleAsync(authorized, request, response) : status;
     }
 }

@@ -17,17 +17,17 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
     public static readonly RpcStatus Revoked = EtcdErrors.AuthRevisionOld with { Code = StatusCode.Unavailable };
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<long, byte[]> _judged = [];
-    private bool _hasUnjudged;
+    private readonly Dictionary<long, byte[]> _authorized = [];
+    private bool _hasUnchecked;
     private long _seen = guard.Changed;
 
     /// <summary>Whether the users are unchanged since the watches were authorized.</summary>
     public bool IsCurrent => Volatile.Read(ref _seen) == guard.Changed;
 
     /// <summary>Authorizes a watch of these keys before it is created.</summary>
-    public async ValueTask<WatchPermit> JudgeAsync(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> rangeEnd)
+    public async ValueTask<WatchPermit> AuthorizeAsync(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> rangeEnd)
     {
-        if (!guard.Judges(call))
+        if (!guard.NeedsAuthorization(call))
         {
             return new WatchPermit(RpcStatus.OK, null, 0);
         }
@@ -38,9 +38,9 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
         request.Bytes(2, rangeEnd.Span);
         byte[] keys = request.Written.ToArray();
         request.Release();
-        var judged = new JudgedCall(call);
-        RpcStatus status = await guard.JudgeAsync(judged, AccessRules.WatchedKeys, keys);
-        return new WatchPermit(status, keys, judged.Permit);
+        var authorized = new AuthorizedCall(call);
+        RpcStatus status = await guard.AuthorizeAsync(authorized, AccessRules.WatchedKeys, keys);
+        return new WatchPermit(status, keys, authorized.Permit);
     }
 
     /// <summary>A permitted watch was created.</summary>
@@ -48,10 +48,10 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
     {
         lock (_lock)
         {
-            _hasUnjudged |= permit.Keys is null;
+            _hasUnchecked |= permit.Keys is null;
             if (permit.Keys is not null)
             {
-                _judged[watch] = permit.Keys;
+                _authorized[watch] = permit.Keys;
             }
 
             // If this watch and the others were checked against different versions of the users, check all again.
@@ -63,7 +63,7 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
     {
         lock (_lock)
         {
-            _judged.Remove(watch);
+            _authorized.Remove(watch);
         }
     }
 
@@ -71,29 +71,29 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
     public async ValueTask<bool> RenewAsync()
     {
         byte[][] watched;
-        bool hasUnjudged;
+        bool hasUnchecked;
         lock (_lock)
         {
             // Set first, so that a watch that is added meanwhile is checked the next time.
             _seen = guard.Changed;
-            watched = [.. _judged.Values];
-            hasUnjudged = _hasUnjudged;
+            watched = [.. _authorized.Values];
+            hasUnchecked = _hasUnchecked;
         }
 
-        if (guard.Judges(call))
+        if (guard.NeedsAuthorization(call))
         {
             // The caller may be on the hub's thread, which all streams share.
             await Task.Yield();
             foreach (byte[] keys in watched)
             {
-                RpcStatus status = await guard.JudgeAsync(new JudgedCall(call), AccessRules.WatchedKeys, keys);
+                RpcStatus status = await guard.AuthorizeAsync(new AuthorizedCall(call), AccessRules.WatchedKeys, keys);
                 if (!status.IsOK)
                 {
                     return false;
                 }
             }
 
-            if (hasUnjudged)
+            if (hasUnchecked)
             {
                 return false;
             }

@@ -15,7 +15,7 @@ namespace Keelson.StoreServer.CatchUp;
 internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
 {
     /// <summary>Election timeouts after which a missing piece is requested again: 5 s with etcd's defaults.</summary>
-    private const int ElectionTimesToRetry = 5;
+    private const int RetryElectionTimeouts = 5;
 
     private readonly Lock _lock = new();
     private readonly MemberEngineOptions _options;
@@ -43,7 +43,7 @@ internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
     public void Receive(StateMessage message)
     {
         EngineSession session = _session;
-        if (message.Kind == StateMessageKind.Ask)
+        if (message.Kind == StateMessageKind.Request)
         {
             session.Sender.Take(message);
         }
@@ -71,7 +71,7 @@ internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
         if (session.Receiver.IsReceiving)
         {
             // The requests in flight could be answered only from the snapshot, which has not arrived yet.
-            session.Engine.GiveUp();
+            session.Engine.SkipDrain();
         }
 
         session.Sender.Dispose();
@@ -95,15 +95,15 @@ internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
                 }
             },
             Behind = leader => session.Receiver?.Want(leader),
-            CaughtUp = () => session.Receiver?.GiveUp(),
-            LogNeededAfter = () => session.Sender?.Tidy(),
+            CaughtUp = () => session.Receiver?.Cancel(),
+            LogNeededAfter = () => session.Sender?.ReleaseIfIdle(),
         });
         StoreEngine engine = StoreEngine.Open(_options.Store, dependencies with { Ordering = ordering });
         session.Engine = engine;
         session.Order = ordering.Order;
         session.Sender = new StateSender(engine, dependencies.Clock, _options.Send)
         {
-            CannotRead = session.Order.Replica.GiveWay,
+            CannotRead = session.Order.Replica.YieldLeadership,
         };
         session.Receiver = new StateReceiver(engine, dependencies, new StateReceiverOptions
         {
@@ -114,7 +114,7 @@ internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
             Refused = _options.Refused,
             Progressed = _options.Progressed,
             Failed = _options.Store.Failed,
-            RetryMilliseconds = ElectionTimesToRetry * replica.ElectionTicks * replica.HeartbeatMilliseconds,
+            RetryMilliseconds = RetryElectionTimeouts * replica.ElectionTicks * replica.HeartbeatMilliseconds,
         });
         return session;
     }

@@ -37,7 +37,7 @@ internal sealed record StateMessage
     public ReadOnlyMemory<byte> Piece { get; init; }
 
     /// <summary>Bytes of the message.</summary>
-    public int Size => HeaderBytes + (Kind == StateMessageKind.Ask ? StatePosition.EncodedBytes : Piece.Length);
+    public int Size => HeaderBytes + (Kind == StateMessageKind.Request ? StatePosition.EncodedBytes : Piece.Length);
 
     /// <summary>Writes <see cref="Size"/> bytes.</summary>
     public int Write(Span<byte> bytes)
@@ -48,7 +48,7 @@ internal sealed record StateMessage
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[ToOffset..], To.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[TransferOffset..], Transfer);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[NumberOffset..], Number);
-        if (Kind == StateMessageKind.Ask)
+        if (Kind == StateMessageKind.Request)
         {
             Held.Write(bytes[HeaderBytes..]);
         }
@@ -74,7 +74,7 @@ internal sealed record StateMessage
         int bodyBytes = bytes.Length - HeaderBytes;
         bool fits = kind switch
         {
-            StateMessageKind.Ask => bodyBytes == StatePosition.EncodedBytes,
+            StateMessageKind.Request => bodyBytes == StatePosition.EncodedBytes,
             StateMessageKind.Piece => bodyBytes > 0,
             StateMessageKind.Gone => bodyBytes == 0,
             _ => false,
@@ -88,7 +88,7 @@ internal sealed record StateMessage
                 To = new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(span[ToOffset..])),
                 Transfer = BinaryPrimitives.ReadUInt64LittleEndian(span[TransferOffset..]),
                 Number = BinaryPrimitives.ReadInt64LittleEndian(span[NumberOffset..]),
-                Held = kind == StateMessageKind.Ask ? StatePosition.Read(span[HeaderBytes..]) : StatePosition.Start,
+                Held = kind == StateMessageKind.Request ? StatePosition.Read(span[HeaderBytes..]) : StatePosition.Start,
                 Piece = kind == StateMessageKind.Piece ? bytes[HeaderBytes..] : default,
             };
         }

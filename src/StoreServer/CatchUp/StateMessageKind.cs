@@ -4,7 +4,7 @@ namespace Keelson.StoreServer.CatchUp;
 internal enum StateMessageKind : byte
 {
     /// <summary>Requests the piece with this number; the first request begins a transfer.</summary>
-    Ask = 1,
+    Request = 1,
 
     /// <summary>Carries the requested piece.</summary>
     Piece = 2,

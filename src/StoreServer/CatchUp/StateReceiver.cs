@@ -30,16 +30,16 @@ internal sealed class StateReceiver : IDisposable
     private readonly StateReceiverOptions _options;
     private StateBuild? _build;
     private RootRecord? _own;
-    private StatePosition _place;
+    private StatePosition _position;
     private bool _hasBegun;
     private MemberId _source;
     private ulong _transfer;
     private long _number;
-    private long _askedMilliseconds;
-    private long _toldMilliseconds;
+    private long _requestedMilliseconds;
+    private long _reportedMilliseconds;
     private bool _wasRefused;
     private bool _isBusy;
-    private bool _isOver;
+    private bool _isClosed;
 
     public StateReceiver(StoreEngine engine, EngineDependencies dependencies, StateReceiverOptions options)
     {
@@ -66,10 +66,10 @@ internal sealed class StateReceiver : IDisposable
     /// </summary>
     public void Want(MemberId leader)
     {
-        StateMessage ask;
+        StateMessage request;
         lock (_lock)
         {
-            if (_isBusy || _isOver || IsWaitingLocked(leader))
+            if (_isBusy || _isClosed || IsWaitingLocked(leader))
             {
                 return;
             }
@@ -79,7 +79,7 @@ internal sealed class StateReceiver : IDisposable
                 _hasBegun = true;
                 RootRecord? held = _engine.HoldRoot();
                 _own = _options.TrustsOwnState() ? held : null;
-                _place = _own is null ? StatePosition.Start : StatePosition.Of(_own);
+                _position = _own is null ? StatePosition.Start : StatePosition.Of(_own);
             }
 
             if (_transfer == 0 || leader != _source)
@@ -89,10 +89,10 @@ internal sealed class StateReceiver : IDisposable
                 _number = 0;
             }
 
-            ask = AskLocked();
+            request = RequestLocked();
         }
 
-        _options.Send(ask);
+        _options.Send(request);
     }
 
     /// <summary>
@@ -100,11 +100,11 @@ internal sealed class StateReceiver : IDisposable
     /// deletes old files again. It has no effect while a piece is being added, and will be called again. On the commit
     /// loop.
     /// </summary>
-    public void GiveUp()
+    public void Cancel()
     {
         lock (_lock)
         {
-            if (!_hasBegun || _isBusy || _isOver)
+            if (!_hasBegun || _isBusy || _isClosed)
             {
                 return;
             }
@@ -124,7 +124,7 @@ internal sealed class StateReceiver : IDisposable
         StateMessage? next = null;
         lock (_lock)
         {
-            if (_isBusy || _isOver || message.Transfer != _transfer || message.From != _source
+            if (_isBusy || _isClosed || message.Transfer != _transfer || message.From != _source
                 || message.Number != _number)
             {
                 return;
@@ -139,7 +139,7 @@ internal sealed class StateReceiver : IDisposable
             _isBusy = true;
             _number++;
             // Request the next piece now, so that it travels while this one is added.
-            next = IsLast(message.Piece.Span) ? null : AskLocked();
+            next = IsLast(message.Piece.Span) ? null : RequestLocked();
         }
 
         if (next is not null)
@@ -162,7 +162,7 @@ internal sealed class StateReceiver : IDisposable
     {
         lock (_lock)
         {
-            _isOver = true;
+            _isClosed = true;
         }
 
         lock (_building)
@@ -181,10 +181,10 @@ internal sealed class StateReceiver : IDisposable
         RootRecord? result = null;
         string? fault = null;
         long bytes = 0;
-        StatePosition place = StatePosition.Start;
+        StatePosition position = StatePosition.Start;
         lock (_building)
         {
-            if (_isOver)
+            if (_isClosed)
             {
                 return;
             }
@@ -192,7 +192,7 @@ internal sealed class StateReceiver : IDisposable
             fault = TryAdd(piece);
             if (fault is null)
             {
-                place = _build!.Position;
+                position = _build!.Position;
                 bytes = _build.ReceivedBytes;
                 result = _build.Result;
             }
@@ -207,10 +207,10 @@ internal sealed class StateReceiver : IDisposable
         lock (_lock)
         {
             _isBusy = false;
-            _place = place;
+            _position = position;
             _transfer = fault is null ? _transfer : 0;
             _wasRefused = fault is not null;
-            _isOver |= result is not null;
+            _isClosed |= result is not null;
         }
 
         if (fault is not null)
@@ -223,16 +223,16 @@ internal sealed class StateReceiver : IDisposable
         }
         else
         {
-            TellProgress(bytes, place.BatchRevision);
+            ReportProgress(bytes, position.BatchRevision);
         }
     }
 
-    private void TellProgress(long bytes, Revision revision)
+    private void ReportProgress(long bytes, Revision revision)
     {
         long now = _dependencies.Clock.MonotonicMilliseconds;
-        if (now - _toldMilliseconds >= ProgressMilliseconds)
+        if (now - _reportedMilliseconds >= ProgressMilliseconds)
         {
-            _toldMilliseconds = now;
+            _reportedMilliseconds = now;
             _options.Progressed(bytes, revision);
         }
     }
@@ -253,24 +253,24 @@ internal sealed class StateReceiver : IDisposable
 
     private bool IsWaitingLocked(MemberId leader)
     {
-        long waited = _dependencies.Clock.MonotonicMilliseconds - _askedMilliseconds;
+        long waited = _dependencies.Clock.MonotonicMilliseconds - _requestedMilliseconds;
         return _wasRefused
             ? waited < RetriesAfterRefusal * _options.RetryMilliseconds
             : _transfer != 0 && leader == _source && waited < _options.RetryMilliseconds;
     }
 
-    private StateMessage AskLocked()
+    private StateMessage RequestLocked()
     {
         _wasRefused = false;
-        _askedMilliseconds = _dependencies.Clock.MonotonicMilliseconds;
+        _requestedMilliseconds = _dependencies.Clock.MonotonicMilliseconds;
         return new StateMessage
         {
-            Kind = StateMessageKind.Ask,
+            Kind = StateMessageKind.Request,
             From = _options.Self,
             To = _source,
             Transfer = _transfer,
             Number = _number,
-            Held = _number == 0 ? _place : StatePosition.Start,
+            Held = _number == 0 ? _position : StatePosition.Start,
         };
     }
 }

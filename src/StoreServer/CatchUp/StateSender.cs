@@ -26,9 +26,9 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
     private readonly Lock _lock = new();
     private StateSource? _source;
     private StateMessage? _last;
-    private long _askedMilliseconds;
+    private long _requestedMilliseconds;
     private long _neededAfter = long.MaxValue;
-    private bool _isOver;
+    private bool _isClosed;
 
     /// <summary>Called when this member cannot read its state, and so cannot give it to anybody.</summary>
     public Action CannotRead { get; init; } = static () => { };
@@ -36,13 +36,13 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
     /// <summary>Answers a request for a piece, and reads the disk while doing so.</summary>
     /// <exception cref="StoreDamageException">The state is damaged.</exception>
     /// <exception cref="DiskException">The disk failed.</exception>
-    public void Take(StateMessage ask)
+    public void Take(StateMessage request)
     {
         StateMessage? answer;
         lock (_lock)
         {
             // After the stop nothing may be started, since it would not be closed any more.
-            answer = _isOver ? null : Read(ask);
+            answer = _isClosed ? null : Read(request);
         }
 
         if (answer is not null)
@@ -55,7 +55,7 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
     /// Releases a snapshot that is no longer requested. Returns the entry after which the log is needed for the current
     /// receiver, or null without one. Any thread; does not block.
     /// </summary>
-    public LogIndex? Tidy()
+    public LogIndex? ReleaseIfIdle()
     {
         long neededAfter = Volatile.Read(ref _neededAfter);
         if (neededAfter == long.MaxValue)
@@ -63,7 +63,7 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
             return null;
         }
 
-        if (SilentMilliseconds > IdleMilliseconds && _lock.TryEnter())
+        if (SinceRequestMilliseconds > IdleMilliseconds && _lock.TryEnter())
         {
             End();
             _lock.Exit();
@@ -76,18 +76,18 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
     {
         lock (_lock)
         {
-            _isOver = true;
+            _isClosed = true;
             End();
         }
     }
 
-    private long SilentMilliseconds => clock.MonotonicMilliseconds - Volatile.Read(ref _askedMilliseconds);
+    private long SinceRequestMilliseconds => clock.MonotonicMilliseconds - Volatile.Read(ref _requestedMilliseconds);
 
-    private StateMessage? Read(StateMessage ask)
+    private StateMessage? Read(StateMessage request)
     {
         try
         {
-            return Answer(ask);
+            return Answer(request);
         }
         catch (Exception exception) when (exception is StoreDamageException or DiskException)
         {
@@ -96,36 +96,36 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
         }
     }
 
-    private StateMessage? Answer(StateMessage ask)
+    private StateMessage? Answer(StateMessage request)
     {
-        if (_last is null || _last.Transfer != ask.Transfer || _last.To != ask.From)
+        if (_last is null || _last.Transfer != request.Transfer || _last.To != request.From)
         {
-            if (ask.Number != 0)
+            if (request.Number != 0)
             {
-                return GoneTo(ask);
+                return GoneTo(request);
             }
 
-            if (_source is not null && _last?.To != ask.From && SilentMilliseconds < YieldMilliseconds)
+            if (_source is not null && _last?.To != request.From && SinceRequestMilliseconds < YieldMilliseconds)
             {
                 return null;
             }
 
-            return Begin(ask);
+            return Begin(request);
         }
 
-        Volatile.Write(ref _askedMilliseconds, clock.MonotonicMilliseconds);
-        return ask.Number == _last.Number ? _last
-            : ask.Number == _last.Number + 1 ? Next(ask)
-            : GoneTo(ask);
+        Volatile.Write(ref _requestedMilliseconds, clock.MonotonicMilliseconds);
+        return request.Number == _last.Number ? _last
+            : request.Number == _last.Number + 1 ? Next(request)
+            : GoneTo(request);
     }
 
-    private StateMessage? Begin(StateMessage ask)
+    private StateMessage? Begin(StateMessage request)
     {
         End();
-        Volatile.Write(ref _askedMilliseconds, clock.MonotonicMilliseconds);
+        Volatile.Write(ref _requestedMilliseconds, clock.MonotonicMilliseconds);
         try
         {
-            _source = engine.SendState(ask.Held);
+            _source = engine.SendState(request.Held);
         }
         catch (StoreException)
         {
@@ -133,17 +133,17 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
         }
 
         Volatile.Write(ref _neededAfter, _source.State.AppliedIndex.Value);
-        return Next(ask);
+        return Next(request);
     }
 
-    private StateMessage? Next(StateMessage ask)
+    private StateMessage? Next(StateMessage request)
     {
         try
         {
             if (_source?.Next() is { } piece)
             {
                 // A repeated request gets the same piece, because the source only moves forward.
-                return _last = Answer(ask, StateMessageKind.Piece) with { Piece = piece.ToArray() };
+                return _last = Answer(request, StateMessageKind.Piece) with { Piece = piece.ToArray() };
             }
 
             return null;
@@ -152,19 +152,19 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
         {
             // The snapshot expired. The next transfer continues from the position reached.
             End();
-            return GoneTo(ask);
+            return GoneTo(request);
         }
     }
 
-    private static StateMessage GoneTo(StateMessage ask) => Answer(ask, StateMessageKind.Gone);
+    private static StateMessage GoneTo(StateMessage request) => Answer(request, StateMessageKind.Gone);
 
-    private static StateMessage Answer(StateMessage ask, StateMessageKind kind) => new()
+    private static StateMessage Answer(StateMessage request, StateMessageKind kind) => new()
     {
         Kind = kind,
-        From = ask.To,
-        To = ask.From,
-        Transfer = ask.Transfer,
-        Number = ask.Number,
+        From = request.To,
+        To = request.From,
+        Transfer = request.Transfer,
+        Number = request.Number,
     };
 
     private void End()

@@ -29,8 +29,8 @@ internal static class SelfSignedFiles
         if (!IsValid(certificate, key, now))
         {
             PrivateFiles.CreateDirectory(folder);
-            TimeSpan life = TimeSpan.FromDays(DaysPerYear * Math.Min(years, YearsMax));
-            using X509Certificate2 made = Create(urls, now, life);
+            TimeSpan lifetime = TimeSpan.FromDays(DaysPerYear * Math.Min(years, YearsMax));
+            using X509Certificate2 made = Create(urls, now, lifetime);
             // The certificate comes last, because its date says whether both are there.
             PrivateFiles.Write(key, made.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
             PrivateFiles.Write(certificate, made.ExportCertificatePem());
@@ -50,7 +50,7 @@ internal static class SelfSignedFiles
         return now < new DateTimeOffset(kept.NotAfter);
     }
 
-    private static X509Certificate2 Create(IEnumerable<EndpointUrl> urls, DateTimeOffset now, TimeSpan life)
+    private static X509Certificate2 Create(IEnumerable<EndpointUrl> urls, DateTimeOffset now, TimeSpan lifetime)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("O=etcd", key, HashAlgorithmName.SHA256);
@@ -60,7 +60,7 @@ internal static class SelfSignedFiles
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
             [new Oid(Authority.ServerAuthentication), new Oid(Authority.ClientAuthentication)], critical: false));
         request.CertificateExtensions.Add(Names(urls));
-        return request.CreateSelfSigned(now, now + life);
+        return request.CreateSelfSigned(now, now + lifetime);
     }
 
     private static X509Extension Names(IEnumerable<EndpointUrl> urls)

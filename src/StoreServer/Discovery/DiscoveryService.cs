@@ -17,7 +17,7 @@ namespace Keelson.StoreServer.Discovery;
 /// </summary>
 internal sealed class DiscoveryService(StoreServerOptions options, ILogger logger)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly string _registry = $"/_etcd/registry/{options.Discovery.Token}";
 
@@ -43,7 +43,7 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
             Tls = ReadTls(),
         });
         string own = OwnKey;
-        for (bool isRegistered = false; ; await Task.Delay(Pause, cancellationToken))
+        for (bool isRegistered = false; ; await Task.Delay(RetryDelay, cancellationToken))
         {
             EtcdClient? client = await TrySignInAsync(channel, cancellationToken);
             if (client is null || await TryReadAsync(client, cancellationToken) is not { } cluster)
@@ -51,7 +51,7 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
                 continue;
             }
 
-            if (!cluster.HasRoomFor(own))
+            if (!cluster.HasSlotFor(own))
             {
                 throw Fault("discovery: cluster is full");
             }

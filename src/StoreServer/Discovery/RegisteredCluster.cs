@@ -14,7 +14,7 @@ internal sealed record RegisteredCluster(int Size, IReadOnlyList<RegisteredMembe
     public string Text => string.Join(',', Members.Take(Size).Select(static member => member.Urls));
 
     /// <summary>Whether a member with this key is in it, or would be if it came now.</summary>
-    public bool HasRoomFor(string key) => Members.TakeWhile(member => member.Key != key).Count() < Size;
+    public bool HasSlotFor(string key) => Members.TakeWhile(member => member.Key != key).Count() < Size;
 
     /// <summary>Leaves out entries that are not registrations.</summary>
     public static RegisteredCluster Of(int size, IEnumerable<RegisteredMember> members) => new(

@@ -39,8 +39,8 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
         var faults = new List<string>();
         List<SrvTarget> targets =
         [
-            .. await AskAsync("https", $"{service}-ssl{suffix}", faults, cancellationToken),
-            .. await AskAsync("http", $"{service}{suffix}", faults, cancellationToken),
+            .. await QueryAsync("https", $"{service}-ssl{suffix}", faults, cancellationToken),
+            .. await QueryAsync("http", $"{service}{suffix}", faults, cancellationToken),
         ];
         return targets.Count > 0 ? targets : throw new IOException(string.Join('\n', faults));
     }
@@ -49,14 +49,14 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
     /// The library finds no server where loopback is the only network. Go's resolver, and so etcd, then asks port 53 of
     /// the machine itself.
     /// </summary>
-    internal static NameServer[] OrThisMachine(IEnumerable<NameServer> found) =>
+    internal static NameServer[] OrLoopback(IEnumerable<NameServer> found) =>
         [.. found.DefaultIfEmpty(new IPEndPoint(IPAddress.Loopback, DnsPort))];
 
     private static NameServer[] FindServers(StoreServerOptions options) => options.DiscoveryNameServer is { } server
         ? [server]
-        : OrThisMachine(NameServer.ResolveNameServers(fallbackToGooglePublicDns: false));
+        : OrLoopback(NameServer.ResolveNameServers(fallbackToGooglePublicDns: false));
 
-    private async Task<IEnumerable<SrvTarget>> AskAsync(
+    private async Task<IEnumerable<SrvTarget>> QueryAsync(
         string scheme, string service, List<string> faults, CancellationToken cancellationToken)
     {
         string name = $"{service}._tcp.{options.DiscoverySrv}";

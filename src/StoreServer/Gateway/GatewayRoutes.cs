@@ -8,7 +8,7 @@ internal static class GatewayRoutes
     private const string Prefix = "/v3/";
 
     /// <summary>The gateway's path prefix before etcd 3.4.</summary>
-    private const string EarlierPrefix = "/v3beta/";
+    private const string LegacyPrefix = "/v3beta/";
 
     private static readonly FrozenDictionary<string, string> Methods = new Dictionary<string, string>
     {
@@ -70,12 +70,12 @@ internal static class GatewayRoutes
 
     /// <summary>Whether the path belongs to the gateway, known or not.</summary>
     public static bool IsGateway(string path) =>
-        path.StartsWith(Prefix, StringComparison.Ordinal) || path.StartsWith(EarlierPrefix, StringComparison.Ordinal);
+        path.StartsWith(Prefix, StringComparison.Ordinal) || path.StartsWith(LegacyPrefix, StringComparison.Ordinal);
 
     /// <summary>The method for a path of the gateway, such as <c>/etcdserverpb.KV/Range</c>, or null.</summary>
     public static string? MethodOf(string path)
     {
-        string prefix = path.StartsWith(Prefix, StringComparison.Ordinal) ? Prefix : EarlierPrefix;
+        string prefix = path.StartsWith(Prefix, StringComparison.Ordinal) ? Prefix : LegacyPrefix;
         return Methods.GetValueOrDefault(path[prefix.Length..]);
     }
 }

@@ -19,7 +19,7 @@ namespace Keelson.StoreServer.Gateway;
 internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver observer, int messageBytesMax)
 {
     private static readonly RpcStatus NotFound = new(StatusCode.NotFound, "Not Found");
-    private static readonly RpcStatus WrongVerb = new(StatusCode.Unimplemented, "Method Not Allowed");
+    private static readonly RpcStatus MethodNotAllowed = new(StatusCode.Unimplemented, "Method Not Allowed");
     private static readonly RpcStatus HandlerFault = new(StatusCode.Internal, "internal error");
 
     /// <summary>Answers a request whose path is the gateway's; null for other paths.</summary>
@@ -36,7 +36,7 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
             return EndAsync(context, NotFound);
         }
 
-        if (WebSocketUpgrade.IsAsked(context) && router.TryFind(method, out RpcRoute? stream)
+        if (WebSocketUpgrade.IsRequested(context) && router.TryFind(method, out RpcRoute? stream)
             && stream.Stream is not null)
         {
             return WebSocketUpgrade.RunAsync(context, () => RunAsync(context, stream));
@@ -44,7 +44,7 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
 
         if (!HttpMethods.IsPost(context.Request.Method))
         {
-            return EndAsync(context, WrongVerb);
+            return EndAsync(context, MethodNotAllowed);
         }
 
         return router.TryFind(method, out RpcRoute? route)
@@ -137,7 +137,7 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
         }
         catch (Exception exception)
         {
-            if (observer.Explain(exception) is { } status)
+            if (observer.StatusOf(exception) is { } status)
             {
                 return status;
             }

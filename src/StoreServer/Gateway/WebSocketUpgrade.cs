@@ -13,7 +13,7 @@ internal static class WebSocketUpgrade
     /// <summary>Browsers cannot set headers: the token is in the list of protocols, after this one.</summary>
     private const string TokenProtocol = "Bearer";
 
-    public static bool IsAsked(HttpContext context) => WebSocketHandshake.IsAsked(context);
+    public static bool IsRequested(HttpContext context) => WebSocketHandshake.IsRequested(context);
 
     /// <summary>Runs a call whose messages and answers are those of the WebSocket, and closes it.</summary>
     public static async Task RunAsync(HttpContext context, Func<Task> call)

@@ -32,14 +32,14 @@ internal sealed class AccessAdministration(ServedStore store, Passwords password
             }
 
             AccessState state = store.Access.Read();
-            RpcStatus allowed = await JudgeAsync(call, state);
+            RpcStatus allowed = await AuthorizeAsync(call, state);
             RpcResult<AccessChange> change = allowed.IsOK ? compute(state) : allowed;
             if (!change.IsOK || change.Value.IsEmpty)
             {
                 return change.Status;
             }
 
-            if (!store.Cluster.Understands(change.Value.Needs))
+            if (!store.Cluster.Supports(change.Value.Needs))
             {
                 // Members whose version predates users would ignore them; those whose version predates large users or
                 // roles would not know their permissions.
@@ -95,7 +95,7 @@ internal sealed class AccessAdministration(ServedStore store, Passwords password
     }
 
     /// <summary>The caller may have lost the right meanwhile.</summary>
-    private async ValueTask<RpcStatus> JudgeAsync(RpcCall call, AccessState state)
+    private async ValueTask<RpcStatus> AuthorizeAsync(RpcCall call, AccessState state)
     {
         if (!state.IsEnabled || call is LocalCall { Permit: AccessPermit.Owner })
         {
@@ -103,7 +103,7 @@ internal sealed class AccessAdministration(ServedStore store, Passwords password
         }
 
         return await store.Access.FindCallerAsync(state, call) is { } caller
-            ? new AccessJudge(state, caller, new LeaseKeys(store.Engine)).AllowRoot()
+            ? new AccessChecker(state, caller, new LeaseKeys(store.Engine)).AllowRoot()
             : EtcdErrors.InvalidAuthToken;
     }
 

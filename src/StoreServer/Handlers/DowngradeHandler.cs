@@ -31,7 +31,7 @@ internal static class DowngradeHandler
         }
 
         var roster = MemberRoster.Read(store.Engine);
-        RpcStatus status = Judge(request, roster);
+        RpcStatus status = Validate(request, roster);
         if (status.IsOK && request.Action != DowngradeAction.Validate)
         {
             status = await SetAsync(
@@ -47,14 +47,14 @@ internal static class DowngradeHandler
             : status;
     }
 
-    private static RpcStatus Judge(DowngradeRequest request, MemberRoster roster)
+    private static RpcStatus Validate(DowngradeRequest request, MemberRoster roster)
     {
         if (request.Action == DowngradeAction.Cancel)
         {
             return roster.DowngradeTarget is null ? EtcdErrors.NoDowngradeInProgress : RpcStatus.OK;
         }
 
-        RpcStatus status = DowngradeRules.Judge(request.Version, roster.ClusterVersion, EtcdVersion.OldestFormat);
+        RpcStatus status = DowngradeRules.Validate(request.Version, roster.ClusterVersion, EtcdVersion.OldestFormat);
         return status.IsOK && roster.DowngradeTarget is not null ? EtcdErrors.DowngradeInProgress : status;
     }
 

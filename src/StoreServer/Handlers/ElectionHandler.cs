@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Elections for clients without a library for them (etcd 3.5, server/etcdserver/api/v3election).</summary>
 internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken stopping)
 {
-    private readonly TurnQueue _queue = new(store);
+    private readonly TicketQueue _queue = new(store);
 
     /// <summary>Returns when the caller is elected.</summary>
     public async ValueTask<RpcResult<CampaignResponse>> CampaignAsync(RpcCall call, CampaignRequest request)
@@ -33,7 +33,7 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
         }
 
         RpcResult<TxnReply> proclaimed =
-            await ProclaimAsync(TurnOf(leader), request.Value.Memory, call.CancellationToken);
+            await ProclaimAsync(TicketOf(leader), request.Value.Memory, call.CancellationToken);
         return proclaimed.IsOK
             ? new ProclaimResponse { Header = MessageMapping.ToMessage(proclaimed.Value.Header) }
             : proclaimed.Status;
@@ -46,7 +46,7 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
             return EtcdErrors.LeaderKeyMissing;
         }
 
-        RpcResult<TxnReply> left = await _queue.LeaveAsync(TurnOf(leader), call.CancellationToken);
+        RpcResult<TxnReply> left = await _queue.LeaveAsync(TicketOf(leader), call.CancellationToken);
         return left.IsOK ? new ResignResponse { Header = MessageMapping.ToMessage(left.Value.Header) } : left.Status;
     }
 
@@ -85,9 +85,9 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
             return status;
         }
 
-        RpcResult<TurnEntry> entered =
+        RpcResult<TicketEntry> entered =
             await _queue.EnterAsync(request.Name.Memory, request.Value.Memory, lease, cancellation);
-        if (entered.Value is not { Turn: { } turn } entry)
+        if (entered.Value is not { Ticket: { } ticket } entry)
         {
             return entered.Status;
         }
@@ -97,14 +97,14 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
             // The candidate may have campaigned before, with another value.
             status = entry.Value.Span.SequenceEqual(request.Value.Span)
                 ? RpcStatus.OK
-                : (await ProclaimAsync(turn, request.Value.Memory, cancellation)).Status;
-            status = status.IsOK ? await _queue.WaitAsync(request.Name.Memory, turn.Created, cancellation) : status;
+                : (await ProclaimAsync(ticket, request.Value.Memory, cancellation)).Status;
+            status = status.IsOK ? await _queue.WaitAsync(request.Name.Memory, ticket.Created, cancellation) : status;
         }
         finally
         {
             if (waiting.IsAbandoned)
             {
-                await _queue.LeaveAsync(turn, CancellationToken.None);
+                await _queue.LeaveAsync(ticket, CancellationToken.None);
             }
         }
 
@@ -112,19 +112,19 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
             ? new CampaignResponse
             {
                 Header = MessageMapping.ToMessage(entry.Header),
-                Leader = KeyOf(turn, request.Name),
+                Leader = KeyOf(ticket, request.Name),
             }
             : status;
     }
 
     private async ValueTask<RpcResult<TxnReply>> ProclaimAsync(
-        Turn turn, ReadOnlyMemory<byte> value, CancellationToken cancellation)
+        QueueTicket ticket, ReadOnlyMemory<byte> value, CancellationToken cancellation)
     {
         RpcResult<TxnReply> result = await store.TxnAsync(
             new TxnCommand
             {
-                Compares = [TxnCompare.CreateRevisionIs(turn.Key, turn.Created)],
-                Success = [new TxnOperation.Put(new PutCommand(turn.Key, value) { Lease = turn.Lease })],
+                Compares = [TxnCompare.CreateRevisionIs(ticket.Key, ticket.Created)],
+                Success = [new TxnOperation.Put(new PutCommand(ticket.Key, value) { Lease = ticket.Lease })],
             },
             cancellation);
         return result.Value is { Succeeded: false } ? EtcdErrors.NotElected : result;
@@ -145,7 +145,7 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
         using (RangeReply reply = first.Value)
         {
             bool isElected = reply.Values.Count > 0;
-            keys = isElected ? KeyBounds.Single(reply.Values[0].Key.ToArray()) : TurnQueue.KeysOf(request.Name.Span);
+            keys = isElected ? KeyBounds.Single(reply.Values[0].Key.ToArray()) : TicketQueue.KeysOf(request.Name.Span);
             from = new Revision(reply.Header.Revision.Value + 1);
             if (isElected && !await responses.SendAsync(Response(reply.Header, reply.Values[0])))
             {
@@ -177,7 +177,7 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
 
     private ValueTask<RpcResult<RangeReply>> ReadLeaderAsync(LeaderRequest request, CancellationToken cancellation) =>
         store.RangeAsync(
-            new RangeCommand(TurnQueue.KeysOf(request.Name.Span))
+            new RangeCommand(TicketQueue.KeysOf(request.Name.Span))
             {
                 Limit = 1,
                 SortOrder = RangeRequest.Types.SortOrder.Ascend,
@@ -188,14 +188,14 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
     private static LeaderResponse Response(AnswerHeader header, StoredValue leader) =>
         new() { Header = MessageMapping.ToMessage(header), Kv = MessageMapping.ToMessage(leader) };
 
-    private static Turn TurnOf(LeaderKey leader) =>
+    private static QueueTicket TicketOf(LeaderKey leader) =>
         new(leader.Key.Memory, new Revision(leader.Rev), new LeaseId(leader.Lease));
 
-    private static LeaderKey KeyOf(Turn turn, ByteString name) => new()
+    private static LeaderKey KeyOf(QueueTicket ticket, ByteString name) => new()
     {
         Name = name,
-        Key = ByteString.CopyFrom(turn.Key.Span),
-        Rev = turn.Created.Value,
-        Lease = turn.Lease.Value,
+        Key = ByteString.CopyFrom(ticket.Key.Span),
+        Rev = ticket.Created.Value,
+        Lease = ticket.Lease.Value,
     };
 }

@@ -17,12 +17,13 @@ internal sealed class LeaseGrantHandler(ServedStore store, StoreMetrics metrics)
     public ValueTask<RpcStatus> HandleAsync(
         RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
     {
-        if (!LeaseRequest.TryParseGrant(request.Span, out LeaseRequest asked))
+        if (!LeaseRequest.TryParseGrant(request.Span, out LeaseRequest requested))
         {
             return new ValueTask<RpcStatus>(ErrorStatus.Of(StoreError.Malformed));
         }
 
-        StoreError error = store.Engine.PrepareGrant(asked.TtlSeconds, new LeaseId(asked.Id), out LeaseRequest grant);
+        StoreError error =
+            store.Engine.PrepareGrant(requested.TtlSeconds, new LeaseId(requested.Id), out LeaseRequest grant);
         return error == StoreError.None
             ? ProposeAsync(call, grant, response)
             : new ValueTask<RpcStatus>(ErrorStatus.Of(error));

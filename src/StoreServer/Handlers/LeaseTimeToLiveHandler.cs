@@ -11,7 +11,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>What is left of a lease. One that is gone is no error: its TTL is -1.</summary>
 internal static class LeaseTimeToLiveHandler
 {
-    private const long Gone = -1;
+    private const long ExpiredTtl = -1;
     private const long MillisecondsPerSecond = 1000;
 
     public static async ValueTask<RpcResult<LeaseTimeToLiveResponse>> AnswerAsync(
@@ -26,7 +26,7 @@ internal static class LeaseTimeToLiveHandler
         }
 
         List<byte[]>? keys = request.Keys ? [] : null;
-        var response = new LeaseTimeToLiveResponse { ID = request.ID, TTL = Gone };
+        var response = new LeaseTimeToLiveResponse { ID = request.ID, TTL = ExpiredTtl };
         if (store.Engine.TryGetLease(new LeaseId(request.ID), keys, out Store.Host.Engine.LeaseStatus lease))
         {
             response.TTL = lease.RemainingMilliseconds / MillisecondsPerSecond;

@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Locks for clients without a library for them (etcd 3.5, server/etcdserver/api/v3lock).</summary>
 internal sealed class LockHandler(IKeyValueStore store, CancellationToken stopping)
 {
-    private readonly TurnQueue _queue = new(store);
+    private readonly TicketQueue _queue = new(store);
 
     /// <summary>Returns when the caller has the lock.</summary>
     public async ValueTask<RpcResult<LockResponse>> LockAsync(RpcCall call, LockRequest request)
@@ -42,8 +42,8 @@ internal sealed class LockHandler(IKeyValueStore store, CancellationToken stoppi
             return status;
         }
 
-        RpcResult<TurnEntry> entered = await _queue.EnterAsync(request.Name.Memory, default, lease, cancellation);
-        if (entered.Value?.Turn is not { } turn)
+        RpcResult<TicketEntry> entered = await _queue.EnterAsync(request.Name.Memory, default, lease, cancellation);
+        if (entered.Value?.Ticket is not { } ticket)
         {
             return entered.Status;
         }
@@ -51,8 +51,8 @@ internal sealed class LockHandler(IKeyValueStore store, CancellationToken stoppi
         bool hasFailed = false;
         try
         {
-            status = await _queue.WaitAsync(request.Name.Memory, turn.Created, cancellation);
-            RpcResult<LockResponse> confirmed = status.IsOK ? await ConfirmAsync(turn, cancellation) : status;
+            status = await _queue.WaitAsync(request.Name.Memory, ticket.Created, cancellation);
+            RpcResult<LockResponse> confirmed = status.IsOK ? await ConfirmAsync(ticket, cancellation) : status;
             hasFailed = !confirmed.IsOK;
             return confirmed;
         }
@@ -61,23 +61,23 @@ internal sealed class LockHandler(IKeyValueStore store, CancellationToken stoppi
             // A caller that leaves without the lock must not block others (client/v3/concurrency/mutex.go: Lock).
             if (hasFailed || waiting.IsAbandoned)
             {
-                await _queue.LeaveAsync(turn, CancellationToken.None);
+                await _queue.LeaveAsync(ticket, CancellationToken.None);
             }
         }
     }
 
     /// <summary>The lease may have expired while the caller waited, and the key with it.</summary>
-    private async ValueTask<RpcResult<LockResponse>> ConfirmAsync(Turn turn, CancellationToken cancellation)
+    private async ValueTask<RpcResult<LockResponse>> ConfirmAsync(QueueTicket ticket, CancellationToken cancellation)
     {
         RpcResult<RangeReply> own = await store.RangeAsync(
-            new RangeCommand(KeyBounds.Single(turn.Key)) { KeysOnly = true }, cancellation);
+            new RangeCommand(KeyBounds.Single(ticket.Key)) { KeysOnly = true }, cancellation);
         using RangeReply? reply = own.Value;
         return reply is null ? own.Status
             : reply.Values.Count == 0 ? EtcdErrors.LockSessionExpired
             : new LockResponse
             {
                 Header = MessageMapping.ToMessage(reply.Header),
-                Key = ByteString.CopyFrom(turn.Key.Span),
+                Key = ByteString.CopyFrom(ticket.Key.Span),
             };
     }
 }

@@ -28,7 +28,8 @@ internal static class MoveLeaderHandler
             return EtcdErrors.BadLeaderTransferee;
         }
 
-        bool moved = target == store.Identity.Member || await store.Replica.HandOverAsync(target, TimeProvider.System);
+        bool moved = target == store.Identity.Member
+            || await store.Replica.TransferLeadershipAsync(target, TimeProvider.System);
         return moved ? new MoveLeaderResponse() : EtcdErrors.LeaderTransferTimedOut;
     }
 }

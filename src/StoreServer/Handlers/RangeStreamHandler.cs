@@ -31,10 +31,10 @@ internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics
             return status;
         }
 
-        StoreError late = await CurrentAsync(request);
-        if (late != StoreError.None)
+        StoreError readError = await CurrentAsync(request);
+        if (readError != StoreError.None)
         {
-            return ErrorStatus.Of(late);
+            return ErrorStatus.Of(readError);
         }
 
         var chunks = new RangeChunks(store, request, store.PermitOf(call));

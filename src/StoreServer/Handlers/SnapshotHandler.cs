@@ -26,7 +26,7 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
     private const int PieceBytes = 1 << 20;
 
     /// <summary>As long as compaction waits for a backup.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(10);
 
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
     {
@@ -60,7 +60,7 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
     private async Task<RpcStatus> SendAsync(
         BackupStream snapshot, byte[] version, RpcCall call, IMessageWriter responses)
     {
-        await using var reader = new ReaderWatch(call, Patience);
+        await using var reader = new StalledReaderTimer(call, IdleTimeout);
         byte[] piece = BytePool.Rent(PieceBytes);
         try
         {
@@ -82,7 +82,7 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
                         return call.CancellationStatus;
                     }
 
-                    reader.Reads();
+                    reader.Reset();
                 }
             }
 

@@ -18,7 +18,7 @@ internal sealed class WatchBackpressure(WatchSubscription subscription)
 
     public async ValueTask WaitAsync(CancellationToken cancellationToken)
     {
-        while (!subscription.HasRoom)
+        while (!subscription.HasCapacity)
         {
             await _taken.Reader.ReadAsync(cancellationToken);
         }

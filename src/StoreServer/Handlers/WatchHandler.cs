@@ -30,10 +30,10 @@ internal sealed class WatchHandler(ServedStore store, ReadGates gates) : IStream
         using (subscription)
         using (var ended = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, store.Stopping))
         {
-            var room = new WatchBackpressure(subscription);
+            var backpressure = new WatchBackpressure(subscription);
             var permits = new WatchPermits(store.Access, call);
-            var receiver = new WatchReceiver(subscription, room, permits);
-            var sender = new WatchSender(store, subscription, room) { Gates = gates, Permits = permits };
+            var receiver = new WatchReceiver(subscription, backpressure, permits);
+            var sender = new WatchSender(store, subscription, backpressure) { Gates = gates, Permits = permits };
             Task<RpcStatus> receiving = receiver.RunAsync(requests, ended.Token);
             Task<RpcStatus> sending = sender.RunAsync(responses, ended.Token);
             Task<RpcStatus> first = await Task.WhenAny(receiving, sending);

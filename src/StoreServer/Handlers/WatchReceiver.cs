@@ -10,7 +10,7 @@ namespace Keelson.StoreServer.Handlers;
 
 /// <summary>Takes a watch stream's requests.</summary>
 internal sealed class WatchReceiver(
-    WatchSubscription subscription, WatchBackpressure room, WatchPermits permits)
+    WatchSubscription subscription, WatchBackpressure backpressure, WatchPermits permits)
 {
     /// <summary>
     /// Returns the stream's error. If the client only closes its sending half, waits for cancellation.
@@ -33,7 +33,7 @@ internal sealed class WatchReceiver(
                     await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
                 }
 
-                await room.WaitAsync(cancellationToken);
+                await backpressure.WaitAsync(cancellationToken);
                 await ServeAsync(request!);
             }
         }
@@ -66,7 +66,7 @@ internal sealed class WatchReceiver(
 
     private async ValueTask CreateAsync(WatchCreateRequest create)
     {
-        WatchPermit permit = await permits.JudgeAsync(create.Key.Memory, create.RangeEnd.Memory);
+        WatchPermit permit = await permits.AuthorizeAsync(create.Key.Memory, create.RangeEnd.Memory);
         if (permit.Status.IsOK)
         {
             permits.Add(subscription.Create(ToRequest(create)), permit);

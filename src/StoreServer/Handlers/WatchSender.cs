@@ -12,9 +12,9 @@ using Keelson.StoreServer.Serving;
 namespace Keelson.StoreServer.Handlers;
 
 /// <summary>Sends a stream's items in order. A slow client delays only its own stream.</summary>
-internal sealed class WatchSender(ServedStore store, WatchSubscription subscription, WatchBackpressure room)
+internal sealed class WatchSender(ServedStore store, WatchSubscription subscription, WatchBackpressure backpressure)
 {
-    private static readonly TimeSpan RefusedPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RefusalDelay = TimeSpan.FromMilliseconds(100);
 
     public required ReadGates Gates { get; init; }
 
@@ -28,7 +28,7 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
             {
                 while (subscription.TryTake(out WatchItem? item))
                 {
-                    room.Taken();
+                    backpressure.Taken();
                     long began = store.Metrics.Watches.Begin();
                     if (!Permits.IsCurrent && !await Permits.RenewAsync())
                     {
@@ -70,7 +70,7 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
                 return turn;
             }
 
-            await Task.Delay(RefusedPause, cancellationToken);
+            await Task.Delay(RefusalDelay, cancellationToken);
         }
     }
 

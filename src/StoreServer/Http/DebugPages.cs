@@ -34,7 +34,7 @@ internal sealed class DebugPages(ServedStore store)
 
     private async Task HandleAsync(HttpContext context, string path)
     {
-        RpcStatus permission = await LocalAccess.JudgeAsync(store, context);
+        RpcStatus permission = await LocalAccess.AuthorizeAsync(store, context);
         if (!permission.IsOK)
         {
             await HttpResponseWriter.WriteTextAsync(

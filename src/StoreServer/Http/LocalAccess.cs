@@ -12,14 +12,14 @@ namespace Keelson.StoreServer.Http;
 /// </summary>
 internal static class LocalAccess
 {
-    public static async Task<RpcStatus> JudgeAsync(ServedStore store, HttpContext context)
+    public static async Task<RpcStatus> AuthorizeAsync(ServedStore store, HttpContext context)
     {
-        if (!store.Access.IsOn)
+        if (!store.Access.IsEnabled)
         {
             return RpcStatus.OK;
         }
 
         using var call = new GatewayCall(context, context.Request.Path.Value ?? "");
-        return await store.Access.JudgeAsync(new JudgedCall(call), AccessRules.LocalSettings, default);
+        return await store.Access.AuthorizeAsync(new AuthorizedCall(call), AccessRules.LocalSettings, default);
     }
 }

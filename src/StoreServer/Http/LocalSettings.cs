@@ -29,7 +29,7 @@ internal sealed class LocalSettings(ServedStore store, ILogger logger)
             return;
         }
 
-        RpcStatus permission = await LocalAccess.JudgeAsync(store, context);
+        RpcStatus permission = await LocalAccess.AuthorizeAsync(store, context);
         if (!permission.IsOK)
         {
             context.Response.StatusCode = StatusCodes.Status403Forbidden;

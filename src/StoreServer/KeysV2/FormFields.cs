@@ -29,7 +29,7 @@ internal sealed class FormFields
     /// <summary>
     /// False for a value that Go does not accept as a boolean (strconv.ParseBool); an absent one reads as false.
     /// </summary>
-    public bool TryReadTruth(string name, out bool value)
+    public bool TryReadBoolean(string name, out bool value)
     {
         string text = Encoding.UTF8.GetString(ValueOf(name));
         value = text is "1" or "t" or "T" or "true" or "TRUE" or "True";
@@ -65,8 +65,8 @@ internal sealed class FormFields
         int equals = pair.IndexOf((byte)'=');
         ReadOnlySpan<byte> name = equals < 0 ? pair : pair[..equals];
         ReadOnlySpan<byte> value = equals < 0 ? [] : pair[(equals + 1)..];
-        if (PercentText.TryDecode(name, out byte[] decodedName, out string fault, plusIsSpace: true)
-            && PercentText.TryDecode(value, out byte[] decodedValue, out fault, plusIsSpace: true))
+        if (PercentEncoding.TryDecode(name, out byte[] decodedName, out string fault, plusIsSpace: true)
+            && PercentEncoding.TryDecode(value, out byte[] decodedValue, out fault, plusIsSpace: true))
         {
             _fields.TryAdd(Encoding.UTF8.GetString(decodedName), decodedValue);
         }

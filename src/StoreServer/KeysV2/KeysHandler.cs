@@ -15,7 +15,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
     /// <summary>The most that form encoding multiplies a value's length by, when every byte is escaped.</summary>
     private const int EscapedLength = 3;
 
-    public required WaitAnswer Waits { get; init; }
+    public required WaitResponder Waits { get; init; }
 
     public required V3KeyView View { get; init; }
 
@@ -26,7 +26,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
     /// <param name="permission">The request's authorization.</param>
     public async Task HandleAsync(HttpContext context, RequestTarget target, KeysPermission permission)
     {
-        if (!await HttpAnswer.AllowsAsync(context, "HEAD", "GET", "PUT", "POST", "DELETE"))
+        if (!await V2Response.AllowsAsync(context, "HEAD", "GET", "PUT", "POST", "DELETE"))
         {
             return;
         }
@@ -35,7 +35,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
         (KeysRequest? request, KeysError? error) = await ReadAsync(context, target);
         if (request is null)
         {
-            await HttpAnswer.WriteAsync(context, error!);
+            await V2Response.WriteAsync(context, error!);
             return;
         }
 
@@ -45,7 +45,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
         }
         catch (StoreException exception)
         {
-            await HttpAnswer.WriteAsync(context, KeysWriter.Refuse(exception.Error));
+            await V2Response.WriteAsync(context, KeysWriter.Refuse(exception.Error));
         }
     }
 
@@ -73,8 +73,8 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
     {
         if (request.Method is not (KeysMethod.Get or KeysMethod.Head))
         {
-            KeysResult result = FindObstacle(request, permission) is { } obstacle
-                ? obstacle
+            KeysResult result = FindConflict(request, permission) is { } conflict
+                ? conflict
                 : await writer.WriteAsync(request, permission);
             Counts.Written(request, result);
             await WriteAsync(context, request, result);
@@ -84,13 +84,13 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
         StoreError error = request.IsQuorum ? await store.ReadAsync()
             : store.Replica.IsOutvoted ? StoreError.Corrupt
             : StoreError.None;
-        await (error != StoreError.None ? HttpAnswer.WriteAsync(context, KeysWriter.Refuse(error))
+        await (error != StoreError.None ? V2Response.WriteAsync(context, KeysWriter.Refuse(error))
             : request.IsWait ? Waits.WriteAsync(context, request, permission)
             : GetAsync(context, request, permission));
     }
 
     /// <summary>Writes where v3 keys are shown are refused: a node there would hide them.</summary>
-    private KeysError? FindObstacle(KeysRequest request, KeysPermission permission)
+    private KeysError? FindConflict(KeysRequest request, KeysPermission permission)
     {
         KeysError? error = keys.Read((_, tree) => tree.Find(request.Path).Error);
         return error is { Code: KeysErrorCode.KeyNotFound }
@@ -107,13 +107,13 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
         var small = new LimitedOutput(ReadGates.NarrowBytesMax);
         if (Write(context, request, permission, small) is { } error)
         {
-            await HttpAnswer.WriteAsync(context, error);
+            await V2Response.WriteAsync(context, error);
             return;
         }
 
-        if (!small.IsOver || HttpMethods.IsHead(context.Request.Method))
+        if (!small.IsOverLimit || HttpMethods.IsHead(context.Request.Method))
         {
-            await HttpAnswer.WriteJsonAsync(
+            await V2Response.WriteJsonAsync(
                 context, StatusCodes.Status200OK, output => output.Write(small.Written));
             return;
         }
@@ -124,8 +124,8 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
             ? KeysWriter.Refuse(StoreError.TooManyRequests)
             : Write(context, request, permission, context.Response.BodyWriter);
         await (gone is null
-            ? HttpAnswer.WriteJsonAsync(context, StatusCodes.Status200OK, static _ => { })
-            : HttpAnswer.WriteAsync(context, gone));
+            ? V2Response.WriteJsonAsync(context, StatusCodes.Status200OK, static _ => { })
+            : V2Response.WriteAsync(context, gone));
     }
 
     /// <summary>
@@ -160,12 +160,12 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
     {
         if (!result.IsOK)
         {
-            return HttpAnswer.WriteAsync(context, result.Error);
+            return V2Response.WriteAsync(context, result.Error);
         }
 
         AddHeaders(context, result.Event.TreeIndex);
         bool hidesNodes = request.HidesValue && request.Method != KeysMethod.Delete;
-        return HttpAnswer.WriteJsonAsync(
+        return V2Response.WriteJsonAsync(
             context, result.Event.HasCreated ? StatusCodes.Status201Created : StatusCodes.Status200OK,
             output => KeysJson.Write(output, result.Event, hidesNodes));
     }

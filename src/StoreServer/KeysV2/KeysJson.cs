@@ -72,7 +72,7 @@ internal static class KeysJson
         output.Write("\""u8);
     }
 
-    private static void Write(IBufferWriter<byte> output, ShownNode node)
+    private static void Write(IBufferWriter<byte> output, NodeView node)
     {
         output.Write("{"u8);
         var fields = new FieldWriter(output);
@@ -107,10 +107,10 @@ internal static class KeysJson
         output.Write("}"u8);
     }
 
-    private static void WriteNodes(IBufferWriter<byte> output, ref FieldWriter fields, IEnumerable<ShownNode> nodes)
+    private static void WriteNodes(IBufferWriter<byte> output, ref FieldWriter fields, IEnumerable<NodeView> nodes)
     {
         bool any = false;
-        foreach (ShownNode node in nodes)
+        foreach (NodeView node in nodes)
         {
             if (!any)
             {

@@ -12,12 +12,13 @@ namespace Keelson.StoreServer.KeysV2;
 internal sealed record KeysPermission(long Changed, ReadOnlyMemory<byte> Conditions)
 {
     /// <summary>Authentication is disabled: everybody may do everything.</summary>
-    public static readonly KeysPermission ForAll = new(0, NobodyIsUser());
+    public static readonly KeysPermission Unrestricted = new(0, AuthDisabledCondition());
 
     /// <summary>Whether the authorization still holds.</summary>
-    public bool IsValid(ServedStore store) => this == ForAll ? !store.Access.IsOn : Changed == store.Access.Changed;
+    public bool IsValid(ServedStore store) =>
+        this == Unrestricted ? !store.Access.IsEnabled : Changed == store.Access.Changed;
 
-    private static byte[] NobodyIsUser()
+    private static byte[] AuthDisabledCondition()
     {
         var conditions = new ProtoBuffer();
         SettingsApplier.Write(conditions, AuthSettings.Enabled, null);

@@ -51,7 +51,7 @@ internal static class KeysRequestReader
         ReadOnlySpan<string> names = ["recursive", "sorted", "wait", "dir", "quorum", "stream"];
         for (int flag = 0; flag < names.Length; flag++)
         {
-            if (!form.TryReadTruth(names[flag], out values[flag]))
+            if (!form.TryReadBoolean(names[flag], out values[flag]))
             {
                 return Invalid(KeysErrorCode.InvalidField, names[flag]);
             }
@@ -79,7 +79,7 @@ internal static class KeysRequestReader
             return new KeysError(KeysErrorCode.PreviousValueRequired, "\"prevValue\" cannot be empty");
         }
 
-        if (!form.TryReadTruth("noValueOnSuccess", out bool hidesValue))
+        if (!form.TryReadBoolean("noValueOnSuccess", out bool hidesValue))
         {
             return Invalid(KeysErrorCode.InvalidField, "noValueOnSuccess");
         }
@@ -97,12 +97,12 @@ internal static class KeysRequestReader
             return Invalid(KeysErrorCode.InvalidTtl, "ttl");
         }
 
-        if (!form.TryReadTruth("prevExist", out bool exists))
+        if (!form.TryReadBoolean("prevExist", out bool exists))
         {
             return new KeysError(KeysErrorCode.InvalidField, "invalid value for prevExist");
         }
 
-        if (!form.TryReadTruth("refresh", out bool isRefresh))
+        if (!form.TryReadBoolean("refresh", out bool isRefresh))
         {
             return new KeysError(KeysErrorCode.InvalidField, "invalid value for refresh");
         }

@@ -21,7 +21,7 @@ internal sealed class KeysService : IDisposable
     private readonly StatisticsHandler _statistics;
     private readonly UsersHandler _users;
     private readonly KeysWriter _writer;
-    private readonly KeysTidier _tidier;
+    private readonly KeysSweeper _sweeper;
     private readonly WaitHub _waits;
     private readonly ILogger _logger;
 
@@ -32,12 +32,12 @@ internal sealed class KeysService : IDisposable
         var tree = new KeysStore(store, time);
         var counts = new KeysCounts();
         _writer = new KeysWriter(tree, store, counts);
-        _tidier = new KeysTidier(tree, _writer, store, time);
+        _sweeper = new KeysSweeper(tree, _writer, store, time);
         _waits = new WaitHub(tree);
         _waits.Follow(store.Engine.State);
         _keys = new KeysHandler(store, tree, _writer, gates)
         {
-            Waits = new WaitAnswer(store, tree, _waits),
+            Waits = new WaitResponder(store, tree, _waits),
             View = new V3KeyView(store),
             Counts = counts,
         };
@@ -51,7 +51,7 @@ internal sealed class KeysService : IDisposable
 
     /// <summary>Runs until the node stops.</summary>
     public Task RunAsync(CancellationToken stopping) =>
-        Task.WhenAll(_writer.RunAsync(stopping), _waits.RunAsync(stopping), _tidier.RunAsync(stopping));
+        Task.WhenAll(_writer.RunAsync(stopping), _waits.RunAsync(stopping), _sweeper.RunAsync(stopping));
 
     public void Dispose()
     {
@@ -69,7 +69,7 @@ internal sealed class KeysService : IDisposable
 
         if (RequestTarget.Of(context) is not { } target)
         {
-            return HttpAnswer.WriteTextAsync(context, StatusCodes.Status400BadRequest, "400 Bad Request");
+            return V2Response.WriteTextAsync(context, StatusCodes.Status400BadRequest, "400 Bad Request");
         }
 
         if (target.CleanPath != target.Path)
@@ -87,7 +87,7 @@ internal sealed class KeysService : IDisposable
     {
         try
         {
-            KeysPermission? permission = await JudgeAsync(context);
+            KeysPermission? permission = await AuthorizeAsync(context);
             await (permission is null ? RefuseAsync(context, target) : Route(context, target, permission));
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException)
@@ -104,7 +104,7 @@ internal sealed class KeysService : IDisposable
 
             if (!context.Response.HasStarted)
             {
-                await HttpAnswer.WriteErrorAsync(
+                await V2Response.WriteErrorAsync(
                     context, StatusCodes.Status500InternalServerError, fault?.Message ?? "Internal Server Error");
             }
         }
@@ -114,24 +114,24 @@ internal sealed class KeysService : IDisposable
     /// While authentication is enabled, only root may use the v2 API, with a token as for the JSON gateway. Null for
     /// others.
     /// </summary>
-    private async ValueTask<KeysPermission?> JudgeAsync(HttpContext context)
+    private async ValueTask<KeysPermission?> AuthorizeAsync(HttpContext context)
     {
-        if (!_store.Access.IsOn)
+        if (!_store.Access.IsEnabled)
         {
-            return KeysPermission.ForAll;
+            return KeysPermission.Unrestricted;
         }
 
         // Read before the check, so that a change during it invalidates the permission.
         long changed = _store.Access.Changed;
         using var call = new GatewayCall(context, KeysHandler.Path);
-        var judged = new JudgedCall(call);
-        RpcStatus status = await _store.Access.JudgeAsync(judged, AccessRules.LocalSettings, default);
-        return status.IsOK ? new KeysPermission(changed, judged.Conditions) : null;
+        var authorized = new AuthorizedCall(call);
+        RpcStatus status = await _store.Access.AuthorizeAsync(authorized, AccessRules.LocalSettings, default);
+        return status.IsOK ? new KeysPermission(changed, authorized.Conditions) : null;
     }
 
     private static Task RefuseAsync(HttpContext context, RequestTarget target) => IsIn(target.Path, KeysHandler.Path)
-        ? HttpAnswer.WriteAsync(context, new KeysError(KeysErrorCode.Unauthorized, NoAccess))
-        : HttpAnswer.WriteErrorAsync(context, StatusCodes.Status401Unauthorized, NoAccess);
+        ? V2Response.WriteAsync(context, new KeysError(KeysErrorCode.Unauthorized, NoAccess))
+        : V2Response.WriteErrorAsync(context, StatusCodes.Status401Unauthorized, NoAccess);
 
     private Task Route(HttpContext context, RequestTarget target, KeysPermission permission)
     {
@@ -145,7 +145,7 @@ internal sealed class KeysService : IDisposable
                 _statistics.HandleAsync(context, path["/v2/stats/".Length..]),
             _ when path == "/v2/auth/enable" || IsIn(path, "/v2/auth/users") || IsIn(path, "/v2/auth/roles") =>
                 _users.HandleAsync(context, path["/v2/auth/".Length..]),
-            _ => HttpAnswer.WriteTextErrorAsync(context, StatusCodes.Status404NotFound, "404 page not found"),
+            _ => V2Response.WriteTextErrorAsync(context, StatusCodes.Status404NotFound, "404 page not found"),
         };
     }
 

@@ -10,7 +10,7 @@ internal sealed class KeysStore(ServedStore store, TimeProvider time)
 {
     private const long NanosecondsPerTick = 100;
 
-    private KeysMoment Now => new(
+    private KeysTime Now => new(
         store.Engine.ClusterMilliseconds,
         (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * NanosecondsPerTick);
 
@@ -18,15 +18,15 @@ internal sealed class KeysStore(ServedStore store, TimeProvider time)
     /// <exception cref="StoreException">Stopped.</exception>
     public T Read<T>(Func<ISettings, NodeTree, T> read)
     {
-        KeysMoment now = Now;
+        KeysTime now = Now;
         return store.Engine.Readers.ReadSettings(settings => read(settings, new NodeTree(settings, now)));
     }
 
     /// <summary>Computes changes from one state.</summary>
     /// <exception cref="StoreException">Stopped.</exception>
-    public WritePlan Plan(Func<ISettings, KeysMoment, WritePlan> plan)
+    public WritePlan Plan(Func<ISettings, KeysTime, WritePlan> plan)
     {
-        KeysMoment now = Now;
+        KeysTime now = Now;
         return store.Engine.Readers.ReadSettings(settings => plan(settings, now));
     }
 

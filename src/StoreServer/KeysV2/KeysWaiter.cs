@@ -19,7 +19,7 @@ internal sealed record KeysWaiter(WaitRange Range, long First, long Seen)
     /// <summary>The later changes; ends when the client is too slow.</summary>
     public ChannelReader<KeysEvent> Changes => _changes.Reader;
 
-    public void Tell(KeysEvent change)
+    public void Notify(KeysEvent change)
     {
         if (change.Index > Seen && change.Index >= First && Range.Includes(change)
             && !_changes.Writer.TryWrite(change))

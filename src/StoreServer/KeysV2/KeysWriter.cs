@@ -17,7 +17,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
 {
     private const int WaitingMax = 10_000;
     private const long WaitingBytesMax = 64 << 20;
-    private const int TogetherMax = 500;
+    private const int BatchWritesMax = 500;
 
     /// <summary>With five members writing constantly, one loses this many races in a row once in 10⁹ writes.</summary>
     private const int AttemptsMax = 100;
@@ -34,7 +34,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     /// <param name="permission">The request's authorization.</param>
     public async Task<KeysResult> WriteAsync(KeysRequest request, KeysPermission permission)
     {
-        if (!store.Cluster.Understands(RequestFeatures.Conditions))
+        if (!store.Cluster.Supports(RequestFeatures.Conditions))
         {
             return new KeysError(KeysErrorCode.RaftInternal, EtcdErrors.NotCapable.Message ?? "");
         }
@@ -60,13 +60,13 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     /// nothing can be done now.
     /// </summary>
     /// <exception cref="StoreException">Stopped.</exception>
-    public async Task<bool> TidyAsync()
+    public async Task<bool> SweepAsync()
     {
         await _turn.WaitAsync();
         try
         {
-            WritePlan plan = keys.Plan(WritePlan.Tidy);
-            return !plan.Changes.IsEmpty && store.Cluster.Understands(RequestFeatures.Conditions)
+            WritePlan plan = keys.Plan(WritePlan.Sweep);
+            return !plan.Changes.IsEmpty && store.Cluster.Supports(RequestFeatures.Conditions)
                 && await ProposeAsync(plan, default) is StoreError.None or StoreError.ConditionFailed;
         }
         finally
@@ -104,7 +104,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     {
         List<PendingWrite> writes = [];
         long bytes = 0;
-        while (writes.Count < TogetherMax && _waiting.Reader.TryPeek(out PendingWrite? next)
+        while (writes.Count < BatchWritesMax && _waiting.Reader.TryPeek(out PendingWrite? next)
             && (writes.Count == 0 || next.Permission.Changed == writes[0].Permission.Changed))
         {
             bytes += next.Bytes;

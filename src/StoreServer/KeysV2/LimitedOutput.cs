@@ -8,14 +8,14 @@ internal sealed class LimitedOutput(int bytesMax) : IBufferWriter<byte>
 
     public long Bytes { get; private set; }
 
-    public bool IsOver => Bytes > bytesMax;
+    public bool IsOverLimit => Bytes > bytesMax;
 
     public ReadOnlySpan<byte> Written => _kept.WrittenSpan;
 
     public void Advance(int count)
     {
         Bytes += count;
-        if (!IsOver)
+        if (!IsOverLimit)
         {
             _kept.Write(_piece.AsSpan(0, count));
         }

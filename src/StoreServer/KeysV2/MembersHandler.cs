@@ -18,7 +18,7 @@ internal sealed class MembersHandler(ServedStore store)
 
     public async Task HandleAsync(HttpContext context, RequestTarget target)
     {
-        if (!await HttpAnswer.AllowsAsync(context, "GET", "POST", "DELETE", "PUT"))
+        if (!await V2Response.AllowsAsync(context, "GET", "POST", "DELETE", "PUT"))
         {
             return;
         }
@@ -35,11 +35,11 @@ internal sealed class MembersHandler(ServedStore store)
 
     public async Task WriteMachinesAsync(HttpContext context)
     {
-        if (await HttpAnswer.AllowsAsync(context, "GET", "HEAD"))
+        if (await V2Response.AllowsAsync(context, "GET", "HEAD"))
         {
             IEnumerable<string> urls = MemberRoster.Read(store.Engine).Members
                 .SelectMany(static member => member.ClientURLs).Order(StringComparer.Ordinal);
-            await HttpAnswer.WriteTextAsync(context, StatusCodes.Status200OK, string.Join(", ", urls));
+            await V2Response.WriteTextAsync(context, StatusCodes.Status200OK, string.Join(", ", urls));
         }
     }
 
@@ -49,13 +49,13 @@ internal sealed class MembersHandler(ServedStore store)
         MemberId leader = store.Replica.Status.Leader;
         return name switch
         {
-            "" => HttpAnswer.WriteJsonAsync(
+            "" => V2Response.WriteJsonAsync(
                 context, StatusCodes.Status200OK, output => MemberJson.Write(output, roster.Members)),
-            "leader" when roster.Find(leader) is { } member => HttpAnswer.WriteJsonAsync(
+            "leader" when roster.Find(leader) is { } member => V2Response.WriteJsonAsync(
                 context, StatusCodes.Status200OK, output => MemberJson.Write(output, member)),
-            "leader" => HttpAnswer.WriteErrorAsync(
+            "leader" => V2Response.WriteErrorAsync(
                 context, StatusCodes.Status503ServiceUnavailable, "During election"),
-            _ => HttpAnswer.WriteErrorAsync(context, StatusCodes.Status404NotFound, "Not found"),
+            _ => V2Response.WriteErrorAsync(context, StatusCodes.Status404NotFound, "Not found"),
         };
     }
 
@@ -70,7 +70,7 @@ internal sealed class MembersHandler(ServedStore store)
         request.PeerURLs.AddRange(urls);
         RpcResult<MemberAddResponse> result = await MakeAsync(context, PeerRequestKind.MemberAdd, request);
         await (result.IsOK
-            ? HttpAnswer.WriteJsonAsync(
+            ? V2Response.WriteJsonAsync(
                 context, StatusCodes.Status201Created, output => MemberJson.Write(output, result.Value.Member))
             : WriteAsync(context, result.Status, default));
     }
@@ -79,14 +79,14 @@ internal sealed class MembersHandler(ServedStore store)
     {
         if (name.Length == 0)
         {
-            await HttpAnswer.WriteTextErrorAsync(
+            await V2Response.WriteTextErrorAsync(
                 context, StatusCodes.Status405MethodNotAllowed, "Method Not Allowed");
             return;
         }
 
         if (!ulong.TryParse(name, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong id))
         {
-            await HttpAnswer.WriteErrorAsync(context, StatusCodes.Status404NotFound, $"No such member: {name}");
+            await V2Response.WriteErrorAsync(context, StatusCodes.Status404NotFound, $"No such member: {name}");
             return;
         }
 
@@ -118,9 +118,9 @@ internal sealed class MembersHandler(ServedStore store)
     private static async Task<string[]?> ReadUrlsAsync(HttpContext context)
     {
         string type = (context.Request.ContentType ?? "").Split(';')[0].Trim();
-        if (!type.Equals(HttpAnswer.Json, StringComparison.OrdinalIgnoreCase))
+        if (!type.Equals(V2Response.Json, StringComparison.OrdinalIgnoreCase))
         {
-            await HttpAnswer.WriteErrorAsync(
+            await V2Response.WriteErrorAsync(
                 context, StatusCodes.Status415UnsupportedMediaType,
                 $"Bad Content-Type {type}, accept application/json");
             return null;
@@ -132,7 +132,7 @@ internal sealed class MembersHandler(ServedStore store)
             return urls;
         }
 
-        await HttpAnswer.WriteErrorAsync(context, StatusCodes.Status400BadRequest, fault);
+        await V2Response.WriteErrorAsync(context, StatusCodes.Status400BadRequest, fault);
         return null;
     }
 
@@ -142,15 +142,15 @@ internal sealed class MembersHandler(ServedStore store)
         {
             bool wasRemoved = MemberRoster.Read(store.Engine).WasRemoved(id);
             return wasRemoved
-                ? HttpAnswer.WriteErrorAsync(
+                ? V2Response.WriteErrorAsync(
                     context, StatusCodes.Status410Gone, $"Member permanently removed: {id}")
-                : HttpAnswer.WriteErrorAsync(context, StatusCodes.Status404NotFound, $"No such member: {id}");
+                : V2Response.WriteErrorAsync(context, StatusCodes.Status404NotFound, $"No such member: {id}");
         }
 
         return status == EtcdErrors.PeerUrlExists || status == EtcdErrors.MemberExists
-            ? HttpAnswer.WriteErrorAsync(
+            ? V2Response.WriteErrorAsync(
                 context, StatusCodes.Status409Conflict,
                 status == EtcdErrors.MemberExists ? "membership: ID exists" : "membership: peerURL exists")
-            : HttpAnswer.WriteErrorAsync(context, StatusCodes.Status500InternalServerError, status.Message ?? "");
+            : V2Response.WriteErrorAsync(context, StatusCodes.Status500InternalServerError, status.Message ?? "");
     }
 }

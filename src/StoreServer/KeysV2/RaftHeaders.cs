@@ -8,7 +8,7 @@ internal static class RaftHeaders
 {
     public static void Add(HttpContext context, ServedStore store, long index)
     {
-        HttpAnswer.AddIndex(context, index);
+        V2Response.AddIndex(context, index);
         IHeaderDictionary headers = context.Response.Headers;
         headers["X-Raft-Index"] = store.Replica.Committed.Value.ToString(CultureInfo.InvariantCulture);
         headers["X-Raft-Term"] = store.Replica.Status.Term.Value.ToString(CultureInfo.InvariantCulture);

@@ -20,7 +20,7 @@ internal readonly record struct RequestTarget(string Path, byte[] Query)
         // Proxies may send the whole URL.
         string path = target.StartsWith('/') ? target.Split('?', 2)[0] : context.Request.Path.ToUriComponent();
         byte[] query = Encoding.UTF8.GetBytes(context.Request.QueryString.Value ?? "");
-        return PercentText.TryDecode(Encoding.UTF8.GetBytes(path), out byte[] decoded, out _, plusIsSpace: false)
+        return PercentEncoding.TryDecode(Encoding.UTF8.GetBytes(path), out byte[] decoded, out _, plusIsSpace: false)
             ? new RequestTarget(Encoding.UTF8.GetString(decoded), query.Length == 0 ? query : query[1..])
             : null;
     }

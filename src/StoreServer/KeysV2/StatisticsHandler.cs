@@ -17,7 +17,7 @@ internal sealed class StatisticsHandler(ServedStore store, KeysCounts counts, Wa
 
     public async Task HandleAsync(HttpContext context, string name)
     {
-        if (!await HttpAnswer.AllowsAsync(context, "GET"))
+        if (!await V2Response.AllowsAsync(context, "GET"))
         {
             return;
         }
@@ -25,7 +25,7 @@ internal sealed class StatisticsHandler(ServedStore store, KeysCounts counts, Wa
         bool leads = store.Replica.Status.Role == RaftRole.Leader;
         await (name switch
         {
-            "leader" when !leads => HttpAnswer.WriteErrorAsync(
+            "leader" when !leads => V2Response.WriteErrorAsync(
                 context, StatusCodes.Status403Forbidden, "not current leader"),
             "leader" => WriteAsync(context, WriteLeader),
             "self" => WriteAsync(context, WriteSelf),
@@ -34,7 +34,7 @@ internal sealed class StatisticsHandler(ServedStore store, KeysCounts counts, Wa
     }
 
     private static Task WriteAsync(HttpContext context, Action<Utf8JsonWriter> write) =>
-        HttpAnswer.WriteJsonAsync(context, StatusCodes.Status200OK, output =>
+        V2Response.WriteJsonAsync(context, StatusCodes.Status200OK, output =>
         {
             using var json = new Utf8JsonWriter(output);
             json.WriteStartObject();

@@ -16,14 +16,14 @@ internal sealed class UsersHandler(ServedStore store)
     private const string ReadOnly = "auth: the v2 API has no users of its own here; manage those of the v3 API";
 
     /// <param name="context">The request.</param>
-    /// <param name="place">Its path below /v2/auth/.</param>
-    public async Task HandleAsync(HttpContext context, string place)
+    /// <param name="path">Its path below /v2/auth/.</param>
+    public async Task HandleAsync(HttpContext context, string path)
     {
-        string[] names = place.TrimEnd('/').Split('/');
+        string[] names = path.TrimEnd('/').Split('/');
         bool isList = names.Length == 1 && names[0] != "enable";
         if (!await (isList
-            ? HttpAnswer.AllowsAsync(context, "GET")
-            : HttpAnswer.AllowsAsync(context, "GET", "PUT", "DELETE")))
+            ? V2Response.AllowsAsync(context, "GET")
+            : V2Response.AllowsAsync(context, "GET", "PUT", "DELETE")))
         {
             return;
         }
@@ -45,8 +45,8 @@ internal sealed class UsersHandler(ServedStore store)
             _ => (StatusCodes.Status400BadRequest, "Invalid path"),
         };
         await (status == StatusCodes.Status200OK
-            ? HttpAnswer.WriteJsonAsync(context, status, output => output.Write(Encoding.UTF8.GetBytes(text)))
-            : HttpAnswer.WriteErrorAsync(context, status, text));
+            ? V2Response.WriteJsonAsync(context, status, output => output.Write(Encoding.UTF8.GetBytes(text)))
+            : V2Response.WriteErrorAsync(context, status, text));
     }
 
     private static (int Status, string Text) Enable(string method) => method switch

@@ -23,14 +23,14 @@ internal sealed class V3KeyPages(StoreEngine engine, bool readsAll, long permit)
     /// <exception cref="StoreException">Stopped, or the revision was compacted in the meantime.</exception>
     public StoredValue? Next(ReadOnlySpan<byte> from)
     {
-        int place = from.SequenceCompareTo(_from) < 0 ? _page.Count : FindInPage(from);
-        if (place == _page.Count)
+        int index = from.SequenceCompareTo(_from) < 0 ? _page.Count : FindInPage(from);
+        if (index == _page.Count)
         {
             Read(from);
-            place = 0;
+            index = 0;
         }
 
-        return place < _page.Count ? _page[place] : null;
+        return index < _page.Count ? _page[index] : null;
     }
 
     /// <summary>The place of the first key at or after this one; the page's length when there is none.</summary>

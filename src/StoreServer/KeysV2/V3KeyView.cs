@@ -50,9 +50,9 @@ internal sealed class V3KeyView(ServedStore store)
                 $"{missing} shows keys of the v3 API and can only be written with it", index);
 
     /// <summary>A key with others below it is a directory, since v2 has no node that is both.</summary>
-    private static ShownNode? Find(V3KeyPages keys, byte[] key, string path) =>
-        IsDirectory(keys, key) ? new ShownNode(path) { IsDirectory = true }
-        : keys.Next(key) is { } found && found.Key.Span.SequenceEqual(key) ? Show(found, path)
+    private static NodeView? Find(V3KeyPages keys, byte[] key, string path) =>
+        IsDirectory(keys, key) ? new NodeView(path) { IsDirectory = true }
+        : keys.Next(key) is { } found && found.Key.Span.SequenceEqual(key) ? ToView(found, path)
         : null;
 
     private static bool IsDirectory(V3KeyPages keys, ReadOnlySpan<byte> key)
@@ -61,7 +61,7 @@ internal sealed class V3KeyView(ServedStore store)
         return keys.Next(below) is { } first && first.Key.Span.StartsWith(below);
     }
 
-    private static IEnumerable<ShownNode> List(V3KeyPages keys, byte[] directory, string path, bool isRecursive)
+    private static IEnumerable<NodeView> List(V3KeyPages keys, byte[] directory, string path, bool isRecursive)
     {
         byte[] from = directory;
         while (keys.Next(from) is { } next && next.Key.Span.StartsWith(directory))
@@ -69,27 +69,27 @@ internal sealed class V3KeyView(ServedStore store)
             ReadOnlyMemory<byte> rest = next.Key[directory.Length..];
             int slash = rest.Span.IndexOf((byte)'/');
             byte[] name = rest[..(slash < 0 ? rest.Length : slash)].ToArray();
-            string place = NodePath.Join(path, Encoding.UTF8.GetString(name));
+            string childPath = NodePath.Join(path, Encoding.UTF8.GetString(name));
             bool isShown = name.Length > 0 && name[0] != '_';
             // The character after '/' is '0', so this is the end of the keys below this name.
             from = slash < 0 ? [.. next.Key.Span, 0] : [.. directory, .. name, (byte)'/' + 1];
             if (isShown && slash < 0 && !IsDirectory(keys, next.Key.Span))
             {
-                yield return Show(next, place);
+                yield return ToView(next, childPath);
             }
             else if (isShown && slash >= 0)
             {
                 byte[] below = [.. directory, .. name, (byte)'/'];
-                yield return new ShownNode(place)
+                yield return new NodeView(childPath)
                 {
                     IsDirectory = true,
-                    Nodes = isRecursive ? List(keys, below, place, isRecursive) : null,
+                    Nodes = isRecursive ? List(keys, below, childPath, isRecursive) : null,
                 };
             }
         }
     }
 
-    private static ShownNode Show(StoredValue found, string path) => new(path)
+    private static NodeView ToView(StoredValue found, string path) => new(path)
     {
         Value = found.Value,
         Modified = found.ModRevision.Value,

@@ -63,12 +63,12 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
 
             _seen = Count++ == 0 ? index : _seen;
             var waiter = new KeysWaiter(range, first == 0 ? index + 1 : first, _seen);
-            if (!_waiters.TryGetValue(range.Path, out HashSet<KeysWaiter>? beside))
+            if (!_waiters.TryGetValue(range.Path, out HashSet<KeysWaiter>? samePath))
             {
-                _waiters.Add(range.Path, beside = new(ReferenceEqualityComparer.Instance));
+                _waiters.Add(range.Path, samePath = new(ReferenceEqualityComparer.Instance));
             }
 
-            beside.Add(waiter);
+            samePath.Add(waiter);
             return waiter;
         }
     }
@@ -77,10 +77,10 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
     {
         lock (_lock)
         {
-            HashSet<KeysWaiter> beside = _waiters[waiter.Range.Path];
-            beside.Remove(waiter);
+            HashSet<KeysWaiter> samePath = _waiters[waiter.Range.Path];
+            samePath.Remove(waiter);
             Count--;
-            if (beside.Count == 0)
+            if (samePath.Count == 0)
             {
                 _waiters.Remove(waiter.Range.Path);
             }
@@ -95,7 +95,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
             while (true)
             {
                 await _signal.WaitAsync(stopping);
-                Look();
+                Poll();
             }
         }
         catch (OperationCanceledException)
@@ -114,7 +114,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         }
     }
 
-    private void Look()
+    private void Poll()
     {
         long seen;
         lock (_lock)
@@ -131,7 +131,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
             while (keys.Read((settings, tree) => ReadNext(settings, tree, seen)) is { } change)
             {
                 seen = change.Index;
-                Tell(change);
+                Notify(change);
             }
         }
         catch (StoreException)
@@ -144,7 +144,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         ? KeysHistory.Read(settings, tree, Math.Max(seen + 1, KeysHistory.FirstOf(tree.Head)))
         : null;
 
-    private void Tell(KeysEvent change)
+    private void Notify(KeysEvent change)
     {
         lock (_lock)
         {
@@ -155,27 +155,27 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
             }
 
             _seen = change.Index;
-            Each(PlacesOf(change), waiter => waiter.Tell(change));
+            Each(WaitersOf(change), waiter => waiter.Notify(change));
         }
     }
 
-    private static void Each(IEnumerable<HashSet<KeysWaiter>> places, Action<KeysWaiter> act)
+    private static void Each(IEnumerable<HashSet<KeysWaiter>> groups, Action<KeysWaiter> act)
     {
-        foreach (KeysWaiter waiter in places.SelectMany(static waiters => waiters))
+        foreach (KeysWaiter waiter in groups.SelectMany(static waiters => waiters))
         {
             act(waiter);
         }
     }
 
     /// <summary>The waiters at the changed node or above it; for a removed directory also those below it.</summary>
-    private IEnumerable<HashSet<KeysWaiter>> PlacesOf(KeysEvent change)
+    private IEnumerable<HashSet<KeysWaiter>> WaitersOf(KeysEvent change)
     {
         string path = change.Node.Path;
         if (change.HasRemoved && change.Node.IsDirectory)
         {
-            foreach ((string place, HashSet<KeysWaiter> waiters) in _waiters)
+            foreach ((string waitedPath, HashSet<KeysWaiter> waiters) in _waiters)
             {
-                if (NodePath.IsBelow(place, path))
+                if (NodePath.IsBelow(waitedPath, path))
                 {
                     yield return waiters;
                 }

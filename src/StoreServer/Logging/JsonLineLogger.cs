@@ -87,8 +87,8 @@ public sealed class JsonLineLogger : ILogger, IDisposable
         {
             _line.ResetWrittenCount();
             _json.Reset();
-            var facts = state as IReadOnlyList<KeyValuePair<string, object?>>;
-            string message = Cut(facts is null ? formatter(state, exception) : MessageOf(facts));
+            var fields = state as IReadOnlyList<KeyValuePair<string, object?>>;
+            string message = Truncate(fields is null ? formatter(state, exception) : MessageOf(fields));
             string time = _time.GetUtcNow().UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
             if (IsConsole)
             {
@@ -105,7 +105,7 @@ public sealed class JsonLineLogger : ILogger, IDisposable
                 _json.WriteString("msg", message);
             }
 
-            WriteFacts(facts ?? []);
+            WriteFields(fields ?? []);
             WriteException(exception);
             _json.WriteEndObject();
             _json.Flush();
@@ -115,17 +115,17 @@ public sealed class JsonLineLogger : ILogger, IDisposable
         }
     }
 
-    private static string MessageOf(IEnumerable<KeyValuePair<string, object?>> facts) =>
-        facts.FirstOrDefault(static fact => fact.Key == TemplateKey).Value?.ToString() ?? "";
+    private static string MessageOf(IEnumerable<KeyValuePair<string, object?>> fields) =>
+        fields.FirstOrDefault(static field => field.Key == TemplateKey).Value?.ToString() ?? "";
 
-    private void WriteFacts(IReadOnlyList<KeyValuePair<string, object?>> facts)
+    private void WriteFields(IReadOnlyList<KeyValuePair<string, object?>> fields)
     {
-        foreach (KeyValuePair<string, object?> fact in facts)
+        foreach (KeyValuePair<string, object?> field in fields)
         {
-            if (fact.Key != TemplateKey)
+            if (field.Key != TemplateKey)
             {
-                _json.WritePropertyName(ToKebab(fact.Key));
-                WriteValue(fact.Value);
+                _json.WritePropertyName(ToKebab(field.Key));
+                WriteValue(field.Value);
             }
         }
     }
@@ -137,14 +137,14 @@ public sealed class JsonLineLogger : ILogger, IDisposable
             case null:
                 _json.WriteNullValue();
                 break;
-            case bool truth:
-                _json.WriteBooleanValue(truth);
+            case bool boolean:
+                _json.WriteBooleanValue(boolean);
                 break;
             case int or long:
                 _json.WriteNumberValue(Convert.ToInt64(value, CultureInfo.InvariantCulture));
                 break;
             case string text:
-                _json.WriteStringValue(Cut(text));
+                _json.WriteStringValue(Truncate(text));
                 break;
             case TimeSpan duration:
                 _json.WriteStringValue(
@@ -154,7 +154,7 @@ public sealed class JsonLineLogger : ILogger, IDisposable
                 WriteList(list);
                 break;
             default:
-                _json.WriteStringValue(Cut(Convert.ToString(value, CultureInfo.InvariantCulture) ?? ""));
+                _json.WriteStringValue(Truncate(Convert.ToString(value, CultureInfo.InvariantCulture) ?? ""));
                 break;
         }
     }
@@ -174,12 +174,12 @@ public sealed class JsonLineLogger : ILogger, IDisposable
     {
         if (exception is not null)
         {
-            _json.WriteString("error", Cut(exception.Message));
-            _json.WriteString("errorVerbose", Cut(exception.ToString()));
+            _json.WriteString("error", Truncate(exception.Message));
+            _json.WriteString("errorVerbose", Truncate(exception.ToString()));
         }
     }
 
-    private static string Cut(string text) =>
+    private static string Truncate(string text) =>
         text.Length <= TextCharactersMax ? text : string.Concat(text.AsSpan(0, TextCharactersMax), "…");
 
     /// <summary>localMemberId → local-member-id, as etcd writes its keys.</summary>

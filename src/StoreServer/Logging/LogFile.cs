@@ -68,12 +68,12 @@ public sealed class LogFile : IDisposable
         full.Dispose();
         _file = null;
         DateTimeOffset now = rotation.HasLocalTime ? _time.GetLocalNow() : _time.GetUtcNow();
-        string former = Stem + now.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
-        File.Move(_path, former, overwrite: true);
+        string rotated = Stem + now.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
+        File.Move(_path, rotated, overwrite: true);
         _file = Open();
         if (rotation.IsCompressed)
         {
-            Compress(former);
+            Compress(rotated);
         }
 
         DeleteOld(rotation);
@@ -95,25 +95,25 @@ public sealed class LogFile : IDisposable
     private void DeleteOld(LogRotation rotation)
     {
         string name = Path.GetFileName(Stem);
-        string[] former =
+        string[] rotated =
         [
             .. Directory.EnumerateFiles(Path.GetDirectoryName(_path)!, $"{name}*{Extension}*")
-                .Where(file => IsFormer(Path.GetFileName(file)[name.Length..]))
+                .Where(file => IsRotated(Path.GetFileName(file)[name.Length..]))
                 .OrderDescending(StringComparer.Ordinal),
         ];
         DateTime oldest = rotation.Days > 0 ? _time.GetUtcNow().UtcDateTime.AddDays(-rotation.Days) : default;
-        for (int number = 0; number < former.Length; number++)
+        for (int number = 0; number < rotated.Length; number++)
         {
             bool isTooMany = rotation.Backups > 0 && number >= rotation.Backups;
-            if (isTooMany || File.GetLastWriteTimeUtc(former[number]) < oldest)
+            if (isTooMany || File.GetLastWriteTimeUtc(rotated[number]) < oldest)
             {
-                File.Delete(former[number]);
+                File.Delete(rotated[number]);
             }
         }
     }
 
     /// <summary>Other files may have similar names.</summary>
-    private bool IsFormer(string rest)
+    private bool IsRotated(string rest)
     {
         string plain = rest.EndsWith(Compressed, StringComparison.Ordinal) ? rest[..^Compressed.Length] : rest;
         return plain.EndsWith(Extension, StringComparison.Ordinal) && DateTime.TryParseExact(

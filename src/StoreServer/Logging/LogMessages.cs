@@ -253,7 +253,7 @@ internal static partial class LogMessages
     public static partial void JoinsTakeover(this ILogger logger, string etcdFiles);
 
     [LoggerMessage(87, LogLevel.Information, "etcd's files were taken over and are not used; they may be deleted")]
-    public static partial void KeptEtcdsFiles(this ILogger logger, string etcdFiles);
+    public static partial void KeptEtcdFiles(this ILogger logger, string etcdFiles);
 
     [LoggerMessage(88, LogLevel.Information, "The server is ready to downgrade")]
     public static partial void HandedBack(this ILogger logger, string etcdFiles);

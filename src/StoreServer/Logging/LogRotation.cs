@@ -26,7 +26,7 @@ public sealed record LogRotation(int Megabytes, int Days, int Backups, bool HasL
             int size = Number(json, "maxsize");
             return new LogRotation(
                 size > 0 ? size : MegabytesDefault, Number(json, "maxage"), Number(json, "maxbackups"),
-                Truth(json, "localtime"), Truth(json, "compress"));
+                ReadBoolean(json, "localtime"), ReadBoolean(json, "compress"));
         }
         catch (JsonException exception)
         {
@@ -43,6 +43,6 @@ public sealed record LogRotation(int Megabytes, int Days, int Backups, bool HasL
     private static int Number(JsonDocument json, string name) =>
         json.RootElement.TryGetProperty(name, out JsonElement value) ? value.GetInt32() : 0;
 
-    private static bool Truth(JsonDocument json, string name) =>
+    private static bool ReadBoolean(JsonDocument json, string name) =>
         json.RootElement.TryGetProperty(name, out JsonElement value) && value.GetBoolean();
 }

@@ -11,7 +11,7 @@ internal sealed record AutomaticPromotion(MemberId Id) : IMemberChange
 {
     public IReadOnlyList<MemberChange> Steps => [new MemberChange(ChangeKind.AddVoter, Id)];
 
-    public RpcStatus Judge(MembershipView view) =>
+    public RpcStatus Validate(MembershipView view) =>
         view.Roster.Find(Id) is { IsLearner: false } ? RpcStatus.OK : EtcdErrors.MemberNotFound;
 
     public void WriteTo(ProtoBuffer settings, MemberRoster roster)

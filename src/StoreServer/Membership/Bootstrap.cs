@@ -32,9 +32,9 @@ internal static class Bootstrap
 
         bool isJoining = options.InitialClusterState == "existing" || options.Introducers.Count > 0;
         RequireNoWrites(disk, options, isJoining);
-        MemberStart start = options.Introducers.Count > 0 ? await IntroduceAsync(options, tls, cancellationToken)
+        MemberStart start = options.Introducers.Count > 0 ? await SelfJoinAsync(options, tls, cancellationToken)
             : isJoining ? await JoinAsync(options, tls, cancellationToken)
-            : await FoundAsync(options, tls, cancellationToken);
+            : await CreateClusterAsync(options, tls, cancellationToken);
         IdentityFile.Write(disk, start.Origin);
         return start;
     }
@@ -45,7 +45,7 @@ internal static class Bootstrap
     /// </summary>
     private static void RequireNoWrites(IDisk disk, StoreServerOptions options, bool isJoining)
     {
-        if ((isJoining || InitialMembers.Of(options).Count > 1) && EarlierWrites.AreIn(disk))
+        if ((isJoining || InitialMembers.Of(options).Count > 1) && EarlierWrites.ExistIn(disk))
         {
             throw new IOException(
                 $"{options.EffectiveDataDirectory} has the data of a store that was alone, and that of the other "
@@ -55,7 +55,7 @@ internal static class Bootstrap
         }
     }
 
-    private static async Task<MemberStart> FoundAsync(
+    private static async Task<MemberStart> CreateClusterAsync(
         StoreServerOptions options, PeerTls tls, CancellationToken cancellationToken)
     {
         var origin = MemberOrigin.Of(options);
@@ -101,7 +101,7 @@ internal static class Bootstrap
         return Join(existing, added ?? ExistingMembers.Match(existing, options));
     }
 
-    private static async Task<MemberStart> IntroduceAsync(
+    private static async Task<MemberStart> SelfJoinAsync(
         StoreServerOptions options, PeerTls tls, CancellationToken cancellationToken)
     {
         MemberListResponse existing = await new SelfIntroduction(options, tls).RunAsync(cancellationToken);
@@ -177,12 +177,12 @@ internal static class Bootstrap
             Self = default,
             LocalAddress = options.LocalPeerAddress,
             Random = new SystemRandom(),
-            ConnectMax = timeout,
+            ConnectTimeout = timeout,
             SecureOutgoing = tls.ConnectAsync,
         });
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        late.CancelAfter(timeout);
-        PeerResponse[] answers = await Task.WhenAll(urls.Select(url => AskAsync(caller, url, late.Token)));
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(timeout);
+        PeerResponse[] answers = await Task.WhenAll(urls.Select(url => AskAsync(caller, url, deadline.Token)));
         MemberListResponse[] lists =
         [
             .. answers.Where(answer => answer.Status.IsOK)

@@ -27,12 +27,12 @@ internal sealed class ClusterMember : IAsyncDisposable
     private readonly PeerNetwork _network;
     private readonly ILogger _logger;
     private readonly UsersMark _users;
-    private Task _keeping = Task.CompletedTask;
+    private Task _reconciling = Task.CompletedTask;
     private MemberEngine? _member;
     private MemberChanges? _changes;
     private MembershipReconciler? _reconciler;
     private (StoreEngine Engine, TreeRoot Settings)? _seen;
-    private RequestFeatures _understood;
+    private RequestFeatures _supported;
 
     public ClusterMember(StoreServerOptions options, MemberStart start, PeerTls tls, Meter meter, ILogger logger)
     {
@@ -64,8 +64,8 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>The version of etcd for which backups are written.</summary>
     public string StorageVersion => DowngradeTarget ?? EtcdVersion.Storage;
 
-    /// <inheritdoc cref="MemberRoster.Understood"/>
-    public bool Understands(RequestFeatures features) => _understood.HasFlag(features);
+    /// <inheritdoc cref="MemberRoster.SupportedFeatures"/>
+    public bool Supports(RequestFeatures features) => _supported.HasFlag(features);
 
     /// <summary>Null unless the v2 API is served.</summary>
     public AppendStatistics? Appends => _network.Appends;
@@ -88,7 +88,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         HeartbeatMilliseconds = _options.HeartbeatMilliseconds,
         ElectionTicks = (int)_options.ElectionTicks,
         RequestTimeoutMilliseconds = _options.RequestTimeoutMilliseconds,
-        DecidesAlone = _options.ForceNewCluster && _start.HasData,
+        ForcesNewCluster = _options.ForceNewCluster && _start.HasData,
     };
 
     /// <summary>See <see cref="MemberEngineOptions.Send"/>.</summary>
@@ -130,7 +130,7 @@ internal sealed class ClusterMember : IAsyncDisposable
 
         _network.Begin(_start.Others, _start.Memory);
         Follow(member.Engine.State);
-        _keeping = _reconciler.RunAsync(_stopping.Token);
+        _reconciling = _reconciler.RunAsync(_stopping.Token);
     }
 
     /// <summary>Returns when the cluster knows this member's name and addresses, or it was removed.</summary>
@@ -154,11 +154,11 @@ internal sealed class ClusterMember : IAsyncDisposable
             await _stopping.CancelAsync();
         }
 
-        await _keeping;
+        await _reconciling;
         // Without a leader no pending request will be decided in time; the callers have already timed out.
         if (Removed.IsCompleted || _member?.Replica.Status.Leader.Value == 0)
         {
-            _member?.Engine.GiveUp();
+            _member?.Engine.SkipDrain();
         }
     }
 
@@ -178,17 +178,17 @@ internal sealed class ClusterMember : IAsyncDisposable
     private void RequireOwnDirectory(MemberRoster roster)
     {
         // A new cluster is forced from whichever directory is left, on whichever machine.
-        if (!_options.ForceNewCluster && FindMeant(roster) is { } meant && meant != Identity.Member)
+        if (!_options.ForceNewCluster && FindConfigured(roster) is { } configured && configured != Identity.Member)
         {
             string owner = $"{roster.Find(Identity.Member)?.Name} ({Identity.Member})".TrimStart();
             throw new IOException(
                 $"{_options.EffectiveDataDirectory} is the directory of member {owner}, but the name and the peer URLs "
-                + $"are those of member {_options.Name} ({meant}): start each member with its own directory");
+                + $"are those of member {_options.Name} ({configured}): start each member with its own directory");
         }
     }
 
     /// <summary>The member that these flags describe; null if they match none.</summary>
-    private MemberId? FindMeant(MemberRoster roster)
+    private MemberId? FindConfigured(MemberRoster roster)
     {
         string[] urls = [.. _options.InitialAdvertisePeerUrls.Select(static url => url.ToString())];
         if (roster.Members.Count > 0)
@@ -223,7 +223,7 @@ internal sealed class ClusterMember : IAsyncDisposable
             IsLearner = roster.Find(Identity.Member)?.IsLearner == true;
             DowngradeTarget = roster.DowngradeTarget;
             ClusterVersion = roster.DowngradeTarget ?? roster.ClusterVersion;
-            _understood = roster.Understood;
+            _supported = roster.SupportedFeatures;
             _network.Follow(roster);
             _reconciler?.Wake();
             if (roster.IsGone(Identity.Member))

@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Membership;
 internal static class ClusterVersions
 {
     /// <param name="versions">The versions of all members; null for one that has not published its own.</param>
-    public static string Agree(IEnumerable<string?> versions)
+    public static string Decide(IEnumerable<string?> versions)
     {
         Version lowest = versions.Select(static text => DowngradeRules.Read(text ?? EtcdVersion.Cluster))
             .OfType<Version>().DefaultIfEmpty(DowngradeRules.Read(EtcdVersion.Cluster)!).Min()!;

@@ -17,7 +17,7 @@ internal static class ExistingMembers
         IReadOnlyList<InitialMember> named = InitialMembers.Of(options);
         if (existing.Members.Count != named.Count)
         {
-            throw Misfit(
+            throw Mismatch(
                 existing,
                 $"member count is unequal: the cluster has {existing.Members.Count}, and this one was told of "
                 + $"{named.Count}. {options.Names.Addition} comes first, and {options.Names.Members} names all that "
@@ -28,14 +28,14 @@ internal static class ExistingMembers
         foreach (Member member in existing.Members)
         {
             string urls = Normalize(member.PeerURLs);
-            InitialMember match = named.FirstOrDefault(each => Normalize(each.PeerUrls) == urls) ?? throw Misfit(
+            InitialMember match = named.FirstOrDefault(each => Normalize(each.PeerUrls) == urls) ?? throw Mismatch(
                 existing,
                 $"PeerURLs: no match found for existing member ({new MemberId(member.ID)}, "
                 + $"[{string.Join(' ', member.PeerURLs)}])");
             found = match.Name == options.Name ? member : found;
         }
 
-        return found ?? throw Misfit(existing, $"couldn't find local name \"{options.Name}\"");
+        return found ?? throw Mismatch(existing, $"couldn't find local name \"{options.Name}\"");
     }
 
     /// <summary>The member with these options' URLs; null if there is none.</summary>
@@ -45,7 +45,7 @@ internal static class ExistingMembers
         return existing.Members.FirstOrDefault(member => Normalize(member.PeerURLs) == urls);
     }
 
-    private static IOException Misfit(MemberListResponse existing, string fault) =>
+    private static IOException Mismatch(MemberListResponse existing, string fault) =>
         new($"error validating peerURLs {Describe(existing)}: {fault}");
 
     /// <summary>localhost and its address are the same.</summary>

@@ -13,7 +13,7 @@ internal sealed record FirstMembers(IReadOnlyList<InitialMember> Members) : IMem
 {
     public IReadOnlyList<MemberChange> Steps => [];
 
-    public RpcStatus Judge(MembershipView view) =>
+    public RpcStatus Validate(MembershipView view) =>
         view.Roster.Members.Count == 0 ? RpcStatus.OK : EtcdErrors.MemberExists;
 
     public void WriteTo(ProtoBuffer settings, MemberRoster roster)

@@ -10,7 +10,7 @@ internal static class HistoryVerdict
 {
     /// <param name="reports">The first is that of the member that asks.</param>
     /// <param name="members">The number of members, including those that did not answer.</param>
-    public static IReadOnlyList<MemberId> Accuse(IReadOnlyList<HistoryReport> reports, int members)
+    public static IReadOnlyList<MemberId> FindCorrupt(IReadOnlyList<HistoryReport> reports, int members)
     {
         HistoryReport[] readable = [.. reports.Where(static report => report.Hash is not null)];
         IGrouping<uint?, HistoryReport>[] groups =

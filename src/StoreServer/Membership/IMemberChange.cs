@@ -14,7 +14,7 @@ internal interface IMemberChange
     IReadOnlyList<MemberChange> Steps { get; }
 
     /// <summary>Why it is refused, in etcd's words.</summary>
-    RpcStatus Judge(MembershipView view);
+    RpcStatus Validate(MembershipView view);
 
     /// <summary>Adds the resulting member records to a Settings request.</summary>
     void WriteTo(ProtoBuffer settings, MemberRoster roster);

@@ -23,7 +23,7 @@ internal static class IdentityFile
     internal const int UsersVersion = 2;
 
     /// <summary>Older programs would begin an empty log beside the data. The store may have users, too.</summary>
-    internal const int LogApartVersion = 3;
+    internal const int SeparateLogVersion = 3;
     internal const int MagicOffset = IdentityHeader.MagicOffset;
     internal const int ChecksumOffset = IdentityHeader.ChecksumOffset;
     internal const int VersionOffset = IdentityHeader.VersionOffset;
@@ -94,7 +94,7 @@ internal static class IdentityFile
         return new MemberOrigin(new NodeIdentity(cluster, ReadMember(bytes, MemberOffset)), members)
         {
             HasUsers = version >= UsersVersion,
-            HasLogApart = version == LogApartVersion,
+            HasSeparateLog = version == SeparateLogVersion,
         };
     }
 
@@ -104,7 +104,7 @@ internal static class IdentityFile
         var bytes = new byte[HeaderBytes + (origin.FirstMembers.Count * sizeof(ulong))];
         Span<byte> span = bytes;
         BinaryPrimitives.WriteUInt32LittleEndian(span[MagicOffset..], Magic);
-        int version = origin.HasLogApart ? LogApartVersion : origin.HasUsers ? UsersVersion : Version;
+        int version = origin.HasSeparateLog ? SeparateLogVersion : origin.HasUsers ? UsersVersion : Version;
         BinaryPrimitives.WriteInt32LittleEndian(span[VersionOffset..], version);
         BinaryPrimitives.WriteInt32LittleEndian(span[CountOffset..], origin.FirstMembers.Count);
         BinaryPrimitives.WriteUInt64LittleEndian(span[ClusterOffset..], origin.Identity.Cluster.Value);

@@ -11,7 +11,7 @@ internal sealed class LogPlacement
 {
     private readonly string _directory;
     private readonly string _wanted;
-    private readonly bool _isApart;
+    private readonly bool _isSeparate;
 
     /// <summary>Changes nothing yet.</summary>
     /// <exception cref="IOException">The log is missing, or another one is in its place.</exception>
@@ -19,13 +19,13 @@ internal sealed class LogPlacement
     {
         _directory = directory;
         _wanted = LogDirectory.Wanted(directory, wanted);
-        _isApart = LogDirectory.WillBeApart(directory, _wanted);
+        _isSeparate = LogDirectory.WillBeSeparate(directory, _wanted);
     }
 
     /// <summary>Returns the origin as the identity file records it afterwards.</summary>
-    public MemberOrigin Carry(MemberOrigin origin, ILogger logger)
+    public MemberOrigin Move(MemberOrigin origin, ILogger logger)
     {
-        origin = _isApart ? Mark(origin) : origin;
+        origin = _isSeparate ? Mark(origin) : origin;
         if (_wanted.Length > 0 && LogDirectory.Move(_directory, _wanted))
         {
             logger.MovedLog(_wanted);
@@ -36,8 +36,8 @@ internal sealed class LogPlacement
 
     private MemberOrigin Mark(MemberOrigin origin)
     {
-        MemberOrigin marked = origin with { HasLogApart = _isApart };
-        if (origin.HasLogApart != _isApart)
+        MemberOrigin marked = origin with { HasSeparateLog = _isSeparate };
+        if (origin.HasSeparateLog != _isSeparate)
         {
             using var disk = RealDisk.Open(_directory);
             IdentityFile.Write(disk, marked);

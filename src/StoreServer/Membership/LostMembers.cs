@@ -13,7 +13,7 @@ internal sealed record LostMembers : IMemberChange
 {
     public IReadOnlyList<MemberChange> Steps => [];
 
-    public RpcStatus Judge(MembershipView view) =>
+    public RpcStatus Validate(MembershipView view) =>
         view.Roster.Lost.Any() ? RpcStatus.OK : EtcdErrors.MemberNotFound;
 
     public void WriteTo(ProtoBuffer settings, MemberRoster roster)

@@ -27,9 +27,9 @@ internal sealed record MemberAddition(MemberId Id, IReadOnlyList<string> PeerUrl
         return new MemberAddition(NodeIdentity.MemberOf(peerUrls, moment), peerUrls, isLearner);
     }
 
-    public RpcStatus Judge(MembershipView view)
+    public RpcStatus Validate(MembershipView view)
     {
-        RpcStatus quorum = QuorumRules.JudgeAddition(view, IsLearner);
+        RpcStatus quorum = QuorumRules.ValidateAddition(view, IsLearner);
         MemberRoster roster = view.Roster;
         return !quorum.IsOK ? quorum
             : roster.WasRemoved(Id) ? EtcdErrors.MemberNotFound

@@ -14,7 +14,7 @@ namespace Keelson.StoreServer.Membership;
 internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreServerOptions options)
     : IDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -38,7 +38,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
                     return result;
                 }
 
-                await Task.Delay(Pause, cancellationToken);
+                await Task.Delay(PollInterval, cancellationToken);
             }
         }
         finally
@@ -52,7 +52,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
     /// <summary>Null if the change must be validated again.</summary>
     private async Task<RpcResult<MemberRoster>?> TryOnceAsync(IMemberChange change, CancellationToken cancellationToken)
     {
-        if (await member.Replica.Changes.LookAsync().WaitAsync(cancellationToken) is not { } leader)
+        if (await member.Replica.Changes.GetLeaderViewAsync().WaitAsync(cancellationToken) is not { } leader)
         {
             return EtcdErrors.NotLeader;
         }
@@ -66,7 +66,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
         }
 
         var roster = MemberRoster.Read(member.Engine);
-        RpcStatus refusal = change.Judge(new MembershipView(self, roster, leader)
+        RpcStatus refusal = change.Validate(new MembershipView(self, roster, leader)
         {
             IsStrict = options.StrictReconfigurationCheck,
             LearnersMax = options.LearnersMax,
@@ -81,7 +81,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
         ConfigurationResult outcome = await member.Replica.Changes.ProposeAsync(request).WaitAsync(cancellationToken);
         return outcome.Outcome switch
         {
-            ConfigurationOutcome.Committed => await ShowAsync(outcome.Index, cancellationToken),
+            ConfigurationOutcome.Committed => await ReadRosterAsync(outcome.Index, cancellationToken),
             ConfigurationOutcome.NotLeader => EtcdErrors.NotLeader,
             ConfigurationOutcome.Unknown => EtcdErrors.TimedOutLeaderFailure,
             _ => null,
@@ -89,12 +89,12 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
     }
 
     /// <summary>Returns the members once this member has applied the index.</summary>
-    public async Task<MemberRoster> ShowAsync(LogIndex index, CancellationToken cancellationToken)
+    public async Task<MemberRoster> ReadRosterAsync(LogIndex index, CancellationToken cancellationToken)
     {
         // Polling is simple, and this is short and rare.
         while (member.Engine.State.AppliedIndex < index)
         {
-            await Task.Delay(Pause, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
 
         return MemberRoster.Read(member.Engine);

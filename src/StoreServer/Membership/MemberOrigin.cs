@@ -12,7 +12,7 @@ internal sealed record MemberOrigin(NodeIdentity Identity, IReadOnlyList<MemberI
     public bool HasUsers { get; init; }
 
     /// <summary>Its log has a directory of its own: a program that does not look there must not serve it.</summary>
-    public bool HasLogApart { get; init; }
+    public bool HasSeparateLog { get; init; }
 
     /// <summary>The origin of a member that starts for the first time.</summary>
     public static MemberOrigin Of(StoreServerOptions options) =>

@@ -10,24 +10,24 @@ namespace Keelson.StoreServer.Membership;
 internal sealed record MemberPromotion(MemberId Id) : IMemberChange
 {
     /// <summary>etcd 3.5, server.go: readyPercent.</summary>
-    private const double ReadyShare = 0.9;
+    private const double ReadyRatio = 0.9;
 
     public IReadOnlyList<MemberChange> Steps => [new MemberChange(ChangeKind.AddVoter, Id)];
 
     /// <summary>In etcd's order: whether it is in sync comes before whether it is a learner at all.</summary>
-    public RpcStatus Judge(MembershipView view)
+    public RpcStatus Validate(MembershipView view)
     {
         if (view.Roster.Find(Id) is not { } member)
         {
             return EtcdErrors.MemberNotFound;
         }
 
-        if (Id != view.Self && view.Leader.MatchOf(Id).Value < view.Leader.Last.Value * ReadyShare)
+        if (Id != view.Self && view.Leader.MatchOf(Id).Value < view.Leader.Last.Value * ReadyRatio)
         {
             return EtcdErrors.LearnerNotReady;
         }
 
-        RpcStatus quorum = QuorumRules.JudgePromotion(view);
+        RpcStatus quorum = QuorumRules.ValidatePromotion(view);
         return !quorum.IsOK ? quorum : member.IsLearner ? RpcStatus.OK : EtcdErrors.MemberNotLearner;
     }
 

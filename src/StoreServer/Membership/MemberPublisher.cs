@@ -12,7 +12,7 @@ namespace Keelson.StoreServer.Membership;
 /// <summary>Publishes the member's name, client URLs and version to the cluster when it starts.</summary>
 internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity, StoreServerOptions options)
 {
-    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
     /// Returns when the record is committed, which also proves that the log can be written. Retries while there is no
@@ -34,7 +34,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
 
             logger.PublishFailed(identity.Member.ToString(), error.ToString());
             // Pause, because everything is refused at once while a received snapshot is installed.
-            await Task.Delay(RetryPauses.UntilReady, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RetryDelays.UntilReady, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -47,7 +47,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
                 RequestKind.Settings, request, null, ContinuesOn.OwnThread, timeout);
             if (outcome.Error == StoreError.None)
             {
-                await AppearAsync(stopping);
+                await WaitUntilListedAsync(stopping);
             }
 
             return outcome.Error;
@@ -62,13 +62,13 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
     /// Clients may request the member list at any time, so this waits until the new cluster's leader has recorded the
     /// members.
     /// </summary>
-    private async Task AppearAsync(CancellationToken stopping)
+    private async Task WaitUntilListedAsync(CancellationToken stopping)
     {
-        while (!stopping.IsCancellationRequested && !Appears(MemberRoster.Read(member.Engine)))
+        while (!stopping.IsCancellationRequested && !IsListed(MemberRoster.Read(member.Engine)))
         {
-            await Task.Delay(LookPause, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(PollInterval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private bool Appears(MemberRoster roster) => roster.Find(identity.Member) is not null && !roster.Lost.Any();
+    private bool IsListed(MemberRoster roster) => roster.Find(identity.Member) is not null && !roster.Lost.Any();
 }

@@ -93,9 +93,9 @@ internal static class MemberRecord
         return new MemberRoster(
             seen, members, Select(settings, RemovedPrefix), ConfigurationSetting.Find(settings))
         {
-            Understood = Find(settings, ClientPrefix).Aggregate(
-                RequestFeatures.All, static (all, setting) => all & ReadUnderstood(setting.Value)),
-            ClusterVersion = ClusterVersions.Agree(members.Select(member => FindVersion(settings, member))),
+            SupportedFeatures = Find(settings, ClientPrefix).Aggregate(
+                RequestFeatures.All, static (all, setting) => all & ReadFeatures(setting.Value)),
+            ClusterVersion = ClusterVersions.Decide(members.Select(member => FindVersion(settings, member))),
             DowngradeTarget = Find(settings, DowngradeName)
                 .Select(static setting => System.Text.Encoding.ASCII.GetString(setting.Value)).FirstOrDefault(),
         };
@@ -110,7 +110,7 @@ internal static class MemberRecord
             .FirstOrDefault();
     }
 
-    private static RequestFeatures ReadUnderstood(ReadOnlySpan<byte> attributes)
+    private static RequestFeatures ReadFeatures(ReadOnlySpan<byte> attributes)
     {
         ulong requests = 0;
         var reader = new ProtoReader(attributes);

@@ -11,9 +11,9 @@ internal sealed record MemberRemoval(MemberId Id) : IMemberChange
 {
     public IReadOnlyList<MemberChange> Steps => [new MemberChange(ChangeKind.Remove, Id)];
 
-    public RpcStatus Judge(MembershipView view)
+    public RpcStatus Validate(MembershipView view)
     {
-        RpcStatus quorum = QuorumRules.JudgeRemoval(view, Id);
+        RpcStatus quorum = QuorumRules.ValidateRemoval(view, Id);
         return !quorum.IsOK ? quorum
             : view.Roster.Find(Id) is null ? EtcdErrors.MemberNotFound
             : RpcStatus.OK;

@@ -30,7 +30,7 @@ internal sealed record MemberRoster(
     /// The features that may be proposed, because every started member supports them. A program that joins later
     /// without them refuses the log.
     /// </summary>
-    public RequestFeatures Understood { get; init; }
+    public RequestFeatures SupportedFeatures { get; init; }
 
     /// <summary>Those that vote, or will once they have the log.</summary>
     public IEnumerable<Member> Voters => Members.Where(member => !member.IsLearner);
@@ -43,20 +43,20 @@ internal sealed record MemberRoster(
     /// </summary>
     public IEnumerable<Member> Lost => Configuration is null
         ? []
-        : Members.Where(member => !Decides(new MemberId(member.ID)));
+        : Members.Where(member => !IsInConfiguration(new MemberId(member.ID)));
 
     public bool WasRemoved(MemberId id) => Removed.Any(member => member.ID == id.Value);
 
     /// <summary>
     /// Whether the member was removed and is no longer needed: during the change it may still have to vote.
     /// </summary>
-    public bool IsGone(MemberId id) => WasRemoved(id) && !Decides(id);
+    public bool IsGone(MemberId id) => WasRemoved(id) && !IsInConfiguration(id);
 
     /// <summary>All that this member may have to talk to.</summary>
     public IEnumerable<Member> Connected =>
-        Members.Concat(Removed.Where(member => Decides(new MemberId(member.ID))));
+        Members.Concat(Removed.Where(member => IsInConfiguration(new MemberId(member.ID))));
 
-    private bool Decides(MemberId id) => Configuration?.Configuration.Contains(id) == true;
+    private bool IsInConfiguration(MemberId id) => Configuration?.Configuration.Contains(id) == true;
 
     public static MemberRoster Read(StoreEngine engine)
     {

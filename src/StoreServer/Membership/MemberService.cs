@@ -15,7 +15,7 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal sealed class MemberService(MemberEngine member, MemberChanges changes, PeerNetwork network)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
 
     public required NodeIdentity Identity { get; init; }
 
@@ -30,18 +30,18 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     /// member was removed.
     /// </summary>
     public async Task<RpcResult<MemberAddResponse>> ChangeAsync(
-        PeerRequestKind kind, IMessage message, CancellationToken gone)
+        PeerRequestKind kind, IMessage message, CancellationToken aborted)
     {
         var request = new PeerRequest(kind, message.ToByteArray());
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(gone);
-        late.CancelAfter(RequestTimeout);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(aborted);
+        timeout.CancelAfter(RequestTimeout);
         try
         {
-            PeerResponse response = await AskLeaderAsync(request, late.Token);
+            PeerResponse response = await AskLeaderAsync(request, timeout.Token);
             while (response.Status == EtcdErrors.NotLeader)
             {
-                await Task.Delay(Pause, late.Token);
-                response = await AskLeaderAsync(request, late.Token);
+                await Task.Delay(RetryDelay, timeout.Token);
+                response = await AskLeaderAsync(request, timeout.Token);
             }
 
             if (!response.Status.IsOK)
@@ -50,12 +50,12 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
             }
 
             var answer = MemberAddResponse.Parser.ParseFrom(response.Message.Span);
-            await FollowAsync(answer, response.Index, late.Token);
+            await FollowAsync(answer, response.Index, timeout.Token);
             return answer;
         }
         catch (OperationCanceledException)
         {
-            return gone.IsCancellationRequested ? EtcdErrors.RequestCanceled : EtcdErrors.RequestTimedOut;
+            return aborted.IsCancellationRequested ? EtcdErrors.RequestCanceled : EtcdErrors.RequestTimedOut;
         }
         catch (StoreException exception)
         {
@@ -70,14 +70,14 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     public async Task<PeerResponse> RespondAsync(
         PeerHello hello, PeerRequest request, CancellationToken cancellationToken)
     {
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        late.CancelAfter(RequestTimeout);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(RequestTimeout);
         try
         {
             return request.Kind == PeerRequestKind.MemberList ? ListMembers()
                 : hello.Cluster != Identity.Cluster ? PeerResponse.Of(EtcdErrors.ClusterIdMismatch)
-                : request.Kind == PeerRequestKind.HistoryHash ? await History.AnswerAsync(request, late.Token)
-                : await MakeAsync(request, late.Token);
+                : request.Kind == PeerRequestKind.HistoryHash ? await History.AnswerAsync(request, timeout.Token)
+                : await MakeAsync(request, timeout.Token);
         }
         catch (InvalidProtocolBufferException)
         {
@@ -151,7 +151,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     {
         if (answer.Members.Any(each => each.ID == Identity.Member.Value))
         {
-            await changes.ShowAsync(index, cancellationToken);
+            await changes.ReadRosterAsync(index, cancellationToken);
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed record MemberUrlChange(MemberId Id, IReadOnlyList<string> PeerUr
 {
     public IReadOnlyList<MemberChange> Steps => [];
 
-    public RpcStatus Judge(MembershipView view)
+    public RpcStatus Validate(MembershipView view)
     {
         IEnumerable<Member> others = view.Roster.Members.Where(member => member.ID != Id.Value);
         return view.Roster.Find(Id) is null ? EtcdErrors.MemberNotFound

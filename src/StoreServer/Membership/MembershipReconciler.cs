@@ -35,7 +35,7 @@ internal sealed class MembershipReconciler(
         {
             while (true)
             {
-                bool isDone = await TryLookAsync(stopping);
+                bool isDone = await TryReconcileAsync(stopping);
                 await _signal.WaitAsync(isDone ? Timeout.InfiniteTimeSpan : Interval, stopping);
             }
         }
@@ -47,11 +47,11 @@ internal sealed class MembershipReconciler(
 
     public void Dispose() => _signal.Dispose();
 
-    private async Task<bool> TryLookAsync(CancellationToken stopping)
+    private async Task<bool> TryReconcileAsync(CancellationToken stopping)
     {
         try
         {
-            return await LookAsync(stopping);
+            return await ReconcileAsync(stopping);
         }
         catch (StoreException)
         {
@@ -61,7 +61,7 @@ internal sealed class MembershipReconciler(
     }
 
     /// <summary>True when there is nothing to do until <see cref="Wake"/>.</summary>
-    private async Task<bool> LookAsync(CancellationToken stopping)
+    private async Task<bool> ReconcileAsync(CancellationToken stopping)
     {
         if (member.Replica.Status.Role != RaftRole.Leader)
         {
@@ -87,7 +87,7 @@ internal sealed class MembershipReconciler(
             [.. roster.Voters.Select(voter => new MemberId(voter.ID)).Where(id => !configuration.IsVoter(id))];
         foreach (MemberId id in waiting)
         {
-            await GiveVoteAsync(id, stopping);
+            await PromoteAsync(id, stopping);
         }
 
         return waiting.Count == 0;
@@ -97,9 +97,9 @@ internal sealed class MembershipReconciler(
     /// Promotes a member that now has everything that the leader had at the last check, which shows that it keeps up
     /// (dissertation, section 4.2.1).
     /// </summary>
-    private async Task GiveVoteAsync(MemberId id, CancellationToken stopping)
+    private async Task PromoteAsync(MemberId id, CancellationToken stopping)
     {
-        if (await member.Replica.Changes.LookAsync().WaitAsync(stopping) is not { } leader)
+        if (await member.Replica.Changes.GetLeaderViewAsync().WaitAsync(stopping) is not { } leader)
         {
             return;
         }

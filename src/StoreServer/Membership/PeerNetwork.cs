@@ -16,10 +16,10 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 {
-    private const int StrangersMax = 64;
+    private const int UnknownPeersMax = 64;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<MemberId, Peer> _strangers = [];
+    private readonly Dictionary<MemberId, Peer> _unknownPeers = [];
     private readonly StoreServerOptions _options;
     private readonly PeerOptions _peers;
     private readonly PeerMetrics _metrics;
@@ -92,7 +92,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             _memory = memory;
             foreach (Peer other in others.Where(other => !_roster.IsGone(other.Id)))
             {
-                _strangers[other.Id] = other;
+                _unknownPeers[other.Id] = other;
             }
 
             Connect();
@@ -114,7 +114,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     public void Send(StateMessage message)
     {
-        if (message.Kind != StateMessageKind.Ask)
+        if (message.Kind != StateMessageKind.Request)
         {
             _metrics.Of(message.To).SentStates.Take(message);
         }
@@ -152,8 +152,9 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         lock (_lock)
         {
             _roster = roster;
-            IEnumerable<MemberId> known = _strangers.Keys.Where(id => roster.Find(id) is not null || roster.IsGone(id));
-            known.ToList().ForEach(id => _strangers.Remove(id));
+            IEnumerable<MemberId> known =
+                _unknownPeers.Keys.Where(id => roster.Find(id) is not null || roster.IsGone(id));
+            known.ToList().ForEach(id => _unknownPeers.Remove(id));
 
             try
             {
@@ -179,7 +180,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     public void Received(StateMessage message)
     {
-        if (message.Kind != StateMessageKind.Ask)
+        if (message.Kind != StateMessageKind.Request)
         {
             _metrics.Of(message.From).ReceivedStates.Take(message);
         }
@@ -208,11 +209,11 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
                 return false;
             }
 
-            bool isStranger = hello.Urls.Length > 0 && _roster.Find(hello.From) is null
-                && !_strangers.ContainsKey(hello.From) && _strangers.Count < StrangersMax;
-            if (isStranger && PeerUrls.Parse(hello.Urls.Split(',')) is { } urls)
+            bool isUnknown = hello.Urls.Length > 0 && _roster.Find(hello.From) is null
+                && !_unknownPeers.ContainsKey(hello.From) && _unknownPeers.Count < UnknownPeersMax;
+            if (isUnknown && PeerUrls.Parse(hello.Urls.Split(',')) is { } urls)
             {
-                _strangers[hello.From] = new Peer(hello.From, urls);
+                _unknownPeers[hello.From] = new Peer(hello.From, urls);
                 Connect();
             }
 
@@ -220,7 +221,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         }
     }
 
-    public void Expelled(MemberId by) => Removed();
+    public void RemovedBy(MemberId by) => Removed();
 
     public Task<PeerResponse> RespondAsync(
         PeerHello hello, PeerRequest request, CancellationToken cancellationToken) =>
@@ -258,7 +259,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     private IEnumerable<Peer> Others() => _roster.Connected
         .Select(member => new Peer(new MemberId(member.ID), PeerUrls.Read(member.PeerURLs)))
-        .Concat(_strangers.Values)
+        .Concat(_unknownPeers.Values)
         .Where(peer => peer.Id != _peers.Self)
         .DistinctBy(peer => peer.Id);
 }

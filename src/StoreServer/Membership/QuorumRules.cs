@@ -12,9 +12,9 @@ namespace Keelson.StoreServer.Membership;
 internal static class QuorumRules
 {
     /// <summary>A member counts as healthy after so long (etcd 3.5, server.go: HealthInterval).</summary>
-    private static readonly TimeSpan HealthMin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(5);
 
-    public static RpcStatus JudgeAddition(MembershipView view, bool isLearner)
+    public static RpcStatus ValidateAddition(MembershipView view, bool isLearner)
     {
         Member[] voters = [.. view.Roster.Voters];
         int started = voters.Count(IsStarted);
@@ -30,7 +30,7 @@ internal static class QuorumRules
             : EtcdErrors.Unhealthy;
     }
 
-    public static RpcStatus JudgeRemoval(MembershipView view, MemberId id)
+    public static RpcStatus ValidateRemoval(MembershipView view, MemberId id)
     {
         Member[] voters = [.. view.Roster.Voters];
         Member[] others = [.. voters.Where(voter => voter.ID != id.Value)];
@@ -56,7 +56,7 @@ internal static class QuorumRules
     }
 
     /// <summary>A learner that has the log counts as started.</summary>
-    public static RpcStatus JudgePromotion(MembershipView view)
+    public static RpcStatus ValidatePromotion(MembershipView view)
     {
         Member[] voters = [.. view.Roster.Voters];
         return !view.IsStrict || voters.Count(IsStarted) + 1 >= Majority(voters.Length + 1)
@@ -72,6 +72,6 @@ internal static class QuorumRules
     private static bool IsHealthy(MembershipView view, Member member)
     {
         var id = new MemberId(member.ID);
-        return id == view.Self || view.ConnectedFor(id) > HealthMin;
+        return id == view.Self || view.ConnectedFor(id) > HealthInterval;
     }
 }

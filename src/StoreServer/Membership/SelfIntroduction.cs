@@ -18,9 +18,9 @@ namespace Keelson.StoreServer.Membership;
 internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
 {
     /// <summary>Members count as healthy only after five seconds, and an election may come between.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
 
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
     private readonly string[] _urls = [.. options.InitialAdvertisePeerUrls.Select(static url => url.ToString())];
 
@@ -30,10 +30,10 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
     {
         RequireFreePorts();
         long started = Stopwatch.GetTimestamp();
-        string obstacle = "";
-        while (Stopwatch.GetElapsedTime(started) < Patience)
+        string problem = "";
+        while (Stopwatch.GetElapsedTime(started) < JoinTimeout)
         {
-            (MemberListResponse? existing, obstacle) = await ListAsync(options.Introducers, cancellation);
+            (MemberListResponse? existing, problem) = await ListAsync(options.Introducers, cancellation);
             Member? here = existing is null ? null : ExistingMembers.FindAt(existing, options);
             if (here is not null && !QuorumRules.IsStarted(here))
             {
@@ -42,14 +42,14 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
 
             if (existing is not null)
             {
-                obstacle = Explain(await MakeRoomAsync(existing, here, cancellation));
+                problem = Explain(await RemoveOrAddAsync(existing, here, cancellation));
             }
 
-            await Task.Delay(RetryPauses.UntilReady, cancellation);
+            await Task.Delay(RetryDelays.UntilReady, cancellation);
         }
 
         throw new IOException($"the cluster at {string.Join(", ", options.Introducers)} did not add this member: "
-            + obstacle);
+            + problem);
     }
 
     private static string Explain(RpcStatus status) =>
@@ -76,13 +76,13 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
     }
 
     /// <summary>One step: removes the member that was at this address, or adds this one.</summary>
-    private async Task<RpcStatus> MakeRoomAsync(
+    private async Task<RpcStatus> RemoveOrAddAsync(
         MemberListResponse existing, Member? here, CancellationToken cancellation)
     {
-        if (existing.Members.FirstOrDefault(member => member != here && member.Name == options.Name) is { } namesake)
+        if (existing.Members.FirstOrDefault(member => member != here && member.Name == options.Name) is { } sameName)
         {
             throw new IOException(
-                $"the cluster has a member named {options.Name} at {string.Join(", ", namesake.PeerURLs)}: "
+                $"the cluster has a member named {options.Name} at {string.Join(", ", sameName.PeerURLs)}: "
                 + "remove it first, or choose another name");
         }
 
@@ -125,7 +125,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
         Self = cluster.Value == 0 ? default : NodeIdentity.MemberOf(_urls, nameof(SelfIntroduction)),
         LocalAddress = options.LocalPeerAddress,
         Random = new SystemRandom(),
-        ConnectMax = AnswerMax,
+        ConnectTimeout = RequestTimeout,
         SecureOutgoing = tls.ConnectAsync,
     });
 
@@ -133,11 +133,11 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
     private static async Task<PeerResponse> AskAsync(
         PeerCaller caller, MemberId to, EndpointUrl url, PeerRequest request, CancellationToken cancellation)
     {
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        late.CancelAfter(2 * AnswerMax);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(2 * RequestTimeout);
         try
         {
-            return await caller.AskAsync(to, url, request, late.Token);
+            return await caller.AskAsync(to, url, request, timeout.Token);
         }
         catch (Exception exception) when (exception is PeerUnreachableException or IOException
             || (exception is OperationCanceledException && !cancellation.IsCancellationRequested))

@@ -37,7 +37,7 @@ internal sealed class CallJournal(TimeProvider time)
         {
             method.Active--;
             Keep(method.Events, text, EventsMax);
-            Keep(method.Calls[Array.FindLastIndex(Seconds, least => elapsed.TotalSeconds >= least)], text, CallsMax);
+            Keep(method.Calls[Array.FindLastIndex(Seconds, min => elapsed.TotalSeconds >= min)], text, CallsMax);
         }
     }
 

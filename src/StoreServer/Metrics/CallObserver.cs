@@ -41,10 +41,10 @@ internal sealed class CallObserver : IRpcObserver
     /// <summary>Null unless the log level is debug.</summary>
     public CallJournal? Journal { get; init; }
 
-    /// <inheritdoc cref="IRpcObserver.Explain"/>
+    /// <inheritdoc cref="IRpcObserver.StatusOf"/>
     public Func<Exception, RpcStatus?> Explanation { get; init; } = static _ => null;
 
-    public RpcStatus? Explain(Exception exception) => Explanation(exception);
+    public RpcStatus? StatusOf(Exception exception) => Explanation(exception);
 
     public void Started(RpcRoute route)
     {

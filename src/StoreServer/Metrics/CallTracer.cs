@@ -17,7 +17,7 @@ namespace Keelson.StoreServer.Metrics;
 internal sealed class CallTracer : IDisposable
 {
     private const int WaitingMax = 8192;
-    private const int SentMax = 512;
+    private const int BatchSpansMax = 512;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -103,7 +103,7 @@ internal sealed class CallTracer : IDisposable
     private List<Span> TakeBatch()
     {
         List<Span> spans = [];
-        while (spans.Count < SentMax && _ended.Reader.TryRead(out Span? span))
+        while (spans.Count < BatchSpansMax && _ended.Reader.TryRead(out Span? span))
         {
             spans.Add(span);
         }

@@ -14,7 +14,7 @@ internal sealed record AuthTokenText
     /// <summary>The one method without a hash in its name.</summary>
     public const string EdDsa = "EdDSA";
 
-    private static readonly TimeSpan JwtLife = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan JwtTtl = TimeSpan.FromMinutes(5);
 
     /// <summary>simple, jwt, or empty for no tokens at all.</summary>
     public required string Kind { get; init; }
@@ -28,7 +28,7 @@ internal sealed record AuthTokenText
     /// <summary>The file with the key that verifies; enough for a member that makes no tokens.</summary>
     public string PublicKey { get; init; } = "";
 
-    public TimeSpan Life { get; init; } = JwtLife;
+    public TimeSpan Ttl { get; init; } = JwtTtl;
 
     /// <summary>Null if the text is invalid; the fault then begins with etcd's message.</summary>
     public static AuthTokenText? Parse(string text, out string fault)
@@ -69,11 +69,11 @@ internal sealed record AuthTokenText
             return null;
         }
 
-        string life = settings.GetValueOrDefault("ttl", "");
-        TimeSpan duration = JwtLife;
-        if (life.Length > 0 && !GoDuration.TryParse(life, out duration))
+        string ttl = settings.GetValueOrDefault("ttl", "");
+        TimeSpan duration = JwtTtl;
+        if (ttl.Length > 0 && !GoDuration.TryParse(ttl, out duration))
         {
-            fault += $": ttl \"{life}\" is no duration";
+            fault += $": ttl \"{ttl}\" is no duration";
             return null;
         }
 
@@ -83,7 +83,7 @@ internal sealed record AuthTokenText
             SignMethod = method,
             PrivateKey = settings.GetValueOrDefault("priv-key", ""),
             PublicKey = settings.GetValueOrDefault("pub-key", ""),
-            Life = duration,
+            Ttl = duration,
         };
     }
 }

@@ -34,7 +34,7 @@ internal static class ClusterFlags
             static (options, value) => options with { AutoCompactionRetention = value.Text }),
         Flag.Served("strict-reconfig-check", FlagKind.Boolean, "true",
             "Refuse changes of members that would lose the quorum.",
-            static (options, value) => options with { StrictReconfigurationCheck = value.Truth }),
+            static (options, value) => options with { StrictReconfigurationCheck = value.Boolean }),
         Flag.WithoutEffect("pre-vote", FlagKind.Boolean, "true",
             "Ask before an election.", "it is always on: without it a member that returns disturbs the others"),
         .. DiscoveryFlags.All,
@@ -46,7 +46,7 @@ internal static class ClusterFlags
             "Proxy to the discovery service.", NoDiscovery),
         Flag.Served("enable-v2", FlagKind.Boolean, "false",
             "Serve etcd's v2 API below /v2/; set it on every member. Its keys are apart from those of v3.",
-            static (options, value) => options with { HasKeysV2 = value.Truth }),
+            static (options, value) => options with { HasKeysV2 = value.Boolean }),
         Flag.Refused("enable-v2v3", FlagKind.Text, "",
             "Keep the v2 API's keys among those of v3.",
             "v2 keys have a tree of their own, and --enable-v2 also shows those of v3"),
@@ -67,6 +67,6 @@ internal static class ClusterFlags
             "v2 proxy.", NoProxy),
         Flag.Served("force-new-cluster", FlagKind.Boolean, "false",
             "Go on with this member's data and without all others, which must never run again.",
-            static (options, value) => options with { ForceNewCluster = value.Truth }),
+            static (options, value) => options with { ForceNewCluster = value.Boolean }),
     ];
 }

@@ -77,7 +77,7 @@ internal sealed class CommandLineFlags
         }
         else if (name == "version")
         {
-            IsVersion = value.Truth;
+            IsVersion = value.Boolean;
         }
         else if (name is "h" or "help")
         {

@@ -200,12 +200,12 @@ internal sealed class ConfigurationFile
             return;
         }
 
-        string place = group.Length == 0 && FlagTable.Find(name.ToLowerInvariant()) is { } flag
+        string hint = group.Length == 0 && FlagTable.Find(name.ToLowerInvariant()) is { } flag
             && ConfigurationFields.GroupOf(flag) is { Length: > 0 } right
                 ? $": it is read below {right}"
                 : "";
         string path = group.Length == 0 ? name : $"{group}: {name}";
-        _warnings.Add($"unrecognized key \"{path}\" in the configuration file{place}");
+        _warnings.Add($"unrecognized key \"{path}\" in the configuration file{hint}");
     }
 
     /// <summary>Empty is a real value for these: an empty name is valid, and an empty token gives other ids.</summary>

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Options;
 internal static class DataDirectory
 {
     /// <summary>What etcd's folder "member" has in it.</summary>
-    private static readonly string[] EtcdsFolders = ["snap", "wal"];
+    private static readonly string[] EtcdFolders = ["snap", "wal"];
 
     /// <summary>Creates the directory for its owner alone, as etcd does, and returns its full path.</summary>
     /// <exception cref="IOException">It cannot be used, and the message says why.</exception>
@@ -33,7 +33,7 @@ internal static class DataDirectory
             return $"{path} is a file: expected a directory, or a path where one can be made";
         }
 
-        return EtcdsFolders.All(name => Directory.Exists(Path.Combine(path, name)))
+        return EtcdFolders.All(name => Directory.Exists(Path.Combine(path, name)))
             ? $"{path} is inside a data directory of etcd: start with --data-dir {Path.GetDirectoryName(path)}"
             : null;
     }

@@ -28,7 +28,7 @@ internal static class DiscoveryFlags
         Flag.WithoutEffect("discovery-insecure-transport", FlagKind.Boolean, "true",
             "Connect without TLS.", "the endpoints' https:// or http:// says it"),
         Service("discovery-insecure-skip-tls-verify", FlagKind.Boolean, "false", "Accept any certificate of it.",
-            static (service, value) => service with { TrustsAll = value.Truth }),
+            static (service, value) => service with { TrustsAll = value.Boolean }),
         Service("discovery-cert", FlagKind.Text, "", "Certificate to identify with there.",
             static (service, value) => service with { CertificateFile = value.Text }),
         Service("discovery-key", FlagKind.Text, "", "Key of that certificate.",

@@ -11,7 +11,7 @@ internal static class DowngradeRules
     /// <param name="target">As the client writes it: 3.5 or 3.5.0.</param>
     /// <param name="clusterVersion">What the cluster agrees on.</param>
     /// <param name="oldestFormat">The oldest version whose files this program can write.</param>
-    public static RpcStatus Judge(string target, string clusterVersion, string oldestFormat)
+    public static RpcStatus Validate(string target, string clusterVersion, string oldestFormat)
     {
         if (Read(target) is not { } wanted)
         {

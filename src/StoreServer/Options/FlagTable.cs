@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.Options;
 internal static class FlagTable
 {
     /// <summary>Up to 3.6, experimental flags had this prefix; both forms are accepted.</summary>
-    private const string TrialPrefix = "experimental-";
+    private const string ExperimentalPrefix = "experimental-";
 
     public static readonly (string Title, Flag[] Flags)[] Groups =
     [
@@ -24,13 +24,13 @@ internal static class FlagTable
 
     /// <summary>Why a flag may not be given under both of its names; etcd's words (3.6, etcdmain/config.go).</summary>
     public static string BothNames(Flag flag) =>
-        $"both --{TrialPrefix}{flag.Name} and --{flag.Name} flags are set. Use only --{flag.Name}";
+        $"both --{ExperimentalPrefix}{flag.Name} and --{flag.Name} flags are set. Use only --{flag.Name}";
 
     public static Flag? Find(string name)
     {
-        if (name.StartsWith(TrialPrefix, StringComparison.Ordinal))
+        if (name.StartsWith(ExperimentalPrefix, StringComparison.Ordinal))
         {
-            name = name[TrialPrefix.Length..];
+            name = name[ExperimentalPrefix.Length..];
         }
 
         return ByName.GetValueOrDefault(name);

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Options;
 /// <summary>A flag's text and what it means; only the member of the flag's kind is set.</summary>
 internal sealed record FlagValue(string Text)
 {
-    public bool Truth { get; private init; }
+    public bool Boolean { get; private init; }
 
     public long Number { get; private init; }
 
@@ -25,7 +25,7 @@ internal sealed record FlagValue(string Text)
         fault = $"parse error: expected {Expected(kind)}";
         return kind switch
         {
-            FlagKind.Boolean => ParseBoolean(text) is { } truth ? new FlagValue(text) { Truth = truth } : null,
+            FlagKind.Boolean => ParseBoolean(text) is { } boolean ? new FlagValue(text) { Boolean = boolean } : null,
             FlagKind.Signed => ParseNumber(text, long.MinValue, ref fault),
             FlagKind.Unsigned => ParseNumber(text, 0, ref fault),
             FlagKind.Real => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double real)

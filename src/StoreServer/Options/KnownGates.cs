@@ -45,7 +45,7 @@ internal static class KnownGates
             {
                 yield return $"unrecognized feature gate: {name}";
             }
-            else if (ReadTruth(value) is null)
+            else if (ReadBoolean(value) is null)
             {
                 yield return $"invalid value of {name}={value}, err: strconv.ParseBool: parsing \"{value}\": "
                     + "invalid syntax";
@@ -59,7 +59,7 @@ internal static class KnownGates
     /// <summary>The gate's value in the options; null if it is not set.</summary>
     private static bool? Find(StoreServerOptions options, string name) =>
         options.FeatureGates.Select(Split).Where(gate => gate.Name == name)
-            .Select(static gate => ReadTruth(gate.Value)).LastOrDefault();
+            .Select(static gate => ReadBoolean(gate.Value)).LastOrDefault();
 
     private static (string Name, string? Value) Split(string gate)
     {
@@ -67,6 +67,6 @@ internal static class KnownGates
         return (parts[0].Trim(), parts.Length > 1 ? parts[1].Trim() : null);
     }
 
-    private static bool? ReadTruth(string? text) =>
-        text is null ? null : FlagValue.Parse(FlagKind.Boolean, text, out _)?.Truth;
+    private static bool? ReadBoolean(string? text) =>
+        text is null ? null : FlagValue.Parse(FlagKind.Boolean, text, out _)?.Boolean;
 }

@@ -75,7 +75,7 @@ internal static class MemberFlags
             "a member alone leads at once, others wait for whoever leads already"),
         Flag.Served("enable-grpc-gateway", FlagKind.Boolean, "true",
             "Whether JSON is served at /v3.",
-            static (options, value) => options with { HasJsonGateway = value.Truth }),
+            static (options, value) => options with { HasJsonGateway = value.Boolean }),
         Flag.WithoutEffect("socket-reuse-port", FlagKind.Boolean, "false",
             "SO_REUSEPORT.",
             "the data directory can only be served once"),

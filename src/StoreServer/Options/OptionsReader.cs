@@ -65,13 +65,13 @@ public static class OptionsReader
             return new OptionsReading.Refuse([$"cannot read the configuration file: {exception.Message}"], false);
         }
 
-        string?[] warnings = [ignored, .. file.Warnings, ForgottenMode(file.Values)];
+        string?[] warnings = [ignored, .. file.Warnings, MissingModeWarning(file.Values)];
         // The mode has another default in a file than on the command line (etcd 3.5, embed/config.go: NewConfig).
         var defaults = new StoreServerOptions { AutoCompactionMode = "" };
         return Finish(defaults, file.Values, [.. file.Faults], [.. warnings.OfType<string>()]);
     }
 
-    private static string? ForgottenMode(Dictionary<Flag, FlagValue> values) =>
+    private static string? MissingModeWarning(Dictionary<Flag, FlagValue> values) =>
         values.ContainsKey(FlagTable.Find("auto-compaction-retention")!)
         && !values.ContainsKey(FlagTable.Find("auto-compaction-mode")!)
             ? "auto-compaction-retention has no effect in a configuration file without auto-compaction-mode"
@@ -166,8 +166,8 @@ public static class OptionsReader
         value.Text == flag.Default
         || (FlagValue.Parse(flag.Kind, flag.Default, out _) is { } defaultValue
             && flag.Kind is FlagKind.Boolean or FlagKind.Signed or FlagKind.Unsigned or FlagKind.Duration
-            && (value.Truth, value.Number, value.Duration)
-                == (defaultValue.Truth, defaultValue.Number, defaultValue.Duration));
+            && (value.Boolean, value.Number, value.Duration)
+                == (defaultValue.Boolean, defaultValue.Number, defaultValue.Duration));
 
     private static StoreServerOptions FillIn(
         StoreServerOptions options, Dictionary<Flag, FlagValue> values, List<string> faults)

@@ -67,8 +67,8 @@ internal static class TlsRules
         }
 
         // etcd ignores the other flags then, and lets everybody in.
-        bool isChoosy = tls.ChecksClients || tls.AllowedCommonNames.Count > 0 || tls.AllowedHostNames.Count > 0;
-        if (tls.MakesCertificate && isChoosy)
+        bool restrictsClients = tls.ChecksClients || tls.AllowedCommonNames.Count > 0 || tls.AllowedHostNames.Count > 0;
+        if (tls.MakesCertificate && restrictsClients)
         {
             yield return "--peer-auto-tls makes certificates that no authority signed: it cannot be used with "
                 + "--peer-client-cert-auth, --peer-trusted-ca-file and --peer-cert-allowed-…";

@@ -22,9 +22,9 @@ internal static partial class YamlNumber
 
         // A word that begins with a dot keeps its underscores, and is then not a number.
         string plain = word[0] == '.' ? word : word.Replace("_", "", StringComparison.Ordinal);
-        if (TryWhole(plain, out Int128 whole))
+        if (TryInteger(plain, out Int128 integer))
         {
-            number = whole.ToString(CultureInfo.InvariantCulture);
+            number = integer.ToString(CultureInfo.InvariantCulture);
             return true;
         }
 
@@ -44,9 +44,9 @@ internal static partial class YamlNumber
         || (word.Length is 4 or 5 && word[^4..] is ".inf" or ".Inf" or ".INF"
             && (word.Length == 4 || word[0] is '+' or '-'));
 
-    private static bool TryWhole(string plain, out Int128 whole) =>
-        GoInteger.TryParse(plain, out whole) && whole >= long.MinValue
-        && whole <= (plain[0] is '+' or '-' ? long.MaxValue : ulong.MaxValue);
+    private static bool TryInteger(string plain, out Int128 integer) =>
+        GoInteger.TryParse(plain, out integer) && integer >= long.MinValue
+        && integer <= (plain[0] is '+' or '-' ? long.MaxValue : ulong.MaxValue);
 
     /// <summary>The shortest digits that name the number, as Go and .NET both choose them.</summary>
     private static string Json(double real)

@@ -27,7 +27,7 @@ internal interface IPeerEvents
     bool Admits(PeerHello hello);
 
     /// <summary>That member says that this one was removed from the cluster.</summary>
-    void Expelled(MemberId by);
+    void RemovedBy(MemberId by);
 
     /// <summary>Responds to a request; <paramref name="hello"/> identifies the sender.</summary>
     Task<PeerResponse> RespondAsync(PeerHello hello, PeerRequest request, CancellationToken cancellationToken);

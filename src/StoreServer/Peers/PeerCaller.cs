@@ -19,13 +19,13 @@ internal sealed class PeerCaller(PeerOptions options)
     public async Task<PeerResponse> AskAsync(
         MemberId to, EndpointUrl url, PeerRequest request, CancellationToken cancellationToken)
     {
-        using var late = new CancellationTokenSource(options.ConnectMax, options.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(options.ConnectTimeout, options.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await using Stream stream = await PeerSocket.ConnectAsync(url, options, either.Token);
+            await using Stream stream = await PeerSocket.ConnectAsync(url, options, linked.Token);
             var reader = new PeerFrameReader(stream) { PayloadBytesMax = ResponseBytesMax };
-            await ShakeHandsAsync(to, stream, reader, either.Token);
+            await HandshakeAsync(to, stream, reader, linked.Token);
             return await AskAsync(stream, reader, request, cancellationToken);
         }
         catch (Exception exception) when (exception is SocketException or PeerProtocolException or PeerRefusedException)
@@ -34,11 +34,11 @@ internal sealed class PeerCaller(PeerOptions options)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new PeerUnreachableException($"{url}: no connection in {options.ConnectMax.TotalSeconds} s");
+            throw new PeerUnreachableException($"{url}: no connection in {options.ConnectTimeout.TotalSeconds} s");
         }
     }
 
-    private async Task ShakeHandsAsync(
+    private async Task HandshakeAsync(
         MemberId to, Stream stream, PeerFrameReader reader, CancellationToken cancellationToken)
     {
         var hello = new PeerHello(

@@ -80,7 +80,7 @@ internal sealed class PeerConnection
     /// <summary>Connects, and reconnects after each failure, until it is stopped.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
-        TimeSpan pause = TimeSpan.Zero;
+        TimeSpan delay = TimeSpan.Zero;
         for (int attempt = 0; !stopping.IsCancellationRequested; attempt++)
         {
             long started = Options.Time.GetTimestamp();
@@ -91,9 +91,9 @@ internal sealed class PeerConnection
             }
 
             Lost(reason);
-            bool lasted = Options.Time.GetElapsedTime(started) > Options.RetryMax + Options.ConnectMax;
-            pause = _backoff.Next(lasted ? TimeSpan.Zero : pause, reason is PeerRefusedException);
-            await Task.Delay(pause, Options.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            bool lasted = Options.Time.GetElapsedTime(started) > Options.RetryMax + Options.ConnectTimeout;
+            delay = _backoff.Next(lasted ? TimeSpan.Zero : delay, reason is PeerRefusedException);
+            await Task.Delay(delay, Options.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -162,7 +162,7 @@ internal sealed class PeerConnection
                 _logger.RefusedForVersion(_member.ToString(), answer.Version, PeerFrameLayout.ProtocolVersion);
                 break;
             case PeerRefusal.Removed when answer.Cluster == Options.Cluster && answer.Member == _member:
-                _outage.ReportExpelled();
+                _outage.ReportRemoved();
                 break;
             default:
                 _logger.RefusedForMember(
@@ -173,15 +173,15 @@ internal sealed class PeerConnection
 
     private async Task<PeerSession> ConnectAsync(EndpointUrl url, CancellationToken stopping)
     {
-        using var late = new CancellationTokenSource(Options.ConnectMax, Options.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stopping);
+        using var timeout = new CancellationTokenSource(Options.ConnectTimeout, Options.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
-            Stream stream = await PeerSocket.ConnectAsync(url, Options, either.Token);
+            Stream stream = await PeerSocket.ConnectAsync(url, Options, linked.Token);
             try
             {
                 var reader = new PeerFrameReader(stream) { PayloadBytesMax = AnswerBytesMax };
-                await ShakeHandsAsync(stream, reader, either.Token);
+                await HandshakeAsync(stream, reader, linked.Token);
                 return new PeerSession(stream, reader, _queue, this);
             }
             catch
@@ -190,13 +190,13 @@ internal sealed class PeerConnection
                 throw;
             }
         }
-        catch (OperationCanceledException) when (late.IsCancellationRequested)
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            throw new IOException($"{url}: no connection in {Options.ConnectMax.TotalSeconds} s");
+            throw new IOException($"{url}: no connection in {Options.ConnectTimeout.TotalSeconds} s");
         }
     }
 
-    private async Task ShakeHandsAsync(Stream stream, PeerFrameReader reader, CancellationToken cancellationToken)
+    private async Task HandshakeAsync(Stream stream, PeerFrameReader reader, CancellationToken cancellationToken)
     {
         var hello = new PeerHello(
             PeerFrameLayout.ProtocolVersion, _lane, Options.Cluster, Options.Self, _member)

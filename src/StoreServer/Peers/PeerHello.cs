@@ -66,7 +66,7 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
     }
 
     /// <summary>Why this member must refuse the hello, if it must.</summary>
-    public PeerRefusal Judge(ClusterId cluster, MemberId self) =>
+    public PeerRefusal Validate(ClusterId cluster, MemberId self) =>
         Version != PeerFrameLayout.ProtocolVersion ? PeerRefusal.Version
         : Lane == PeerLane.Request && Cluster.Value == 0 && To.Value == 0 ? PeerRefusal.None
         : Cluster != cluster ? PeerRefusal.Cluster

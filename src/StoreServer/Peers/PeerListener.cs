@@ -11,7 +11,7 @@ namespace Keelson.StoreServer.Peers;
 /// <summary>Accepts the other members' connections; this member only receives on them.</summary>
 internal sealed class PeerListener : IAsyncDisposable
 {
-    private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -113,7 +113,7 @@ internal sealed class PeerListener : IAsyncDisposable
             {
                 // Without file descriptors accept fails at once, again and again.
                 _context.Logger.AcceptFailed(exception.Message);
-                await Task.Delay(AcceptPause, _context.Options.Time, _stopping.Token)
+                await Task.Delay(AcceptRetryDelay, _context.Options.Time, _stopping.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
@@ -161,7 +161,7 @@ internal sealed class PeerListener : IAsyncDisposable
         try
         {
             incoming = new PolledStream(socket, ownsSocket: true, isOfMember: true);
-            receiver = await ShakeHandsAsync(incoming, url);
+            receiver = await HandshakeAsync(incoming, url);
             if (receiver is { Hello.Lane: PeerLane.Request })
             {
                 await receiver.RespondAsync(_stopping.Token);
@@ -185,15 +185,15 @@ internal sealed class PeerListener : IAsyncDisposable
         }
     }
 
-    private async Task<PeerReceiver?> ShakeHandsAsync(PolledStream incoming, EndpointUrl url)
+    private async Task<PeerReceiver?> HandshakeAsync(PolledStream incoming, EndpointUrl url)
     {
-        using var late = new CancellationTokenSource(_context.Options.ConnectMax, _context.Options.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, _stopping.Token);
-        Stream stream = await _context.Options.SecureIncoming(incoming, url, either.Token);
+        using var timeout = new CancellationTokenSource(_context.Options.ConnectTimeout, _context.Options.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
+        Stream stream = await _context.Options.SecureIncoming(incoming, url, linked.Token);
         var receiver = new PeerReceiver(stream, _events, _context);
         try
         {
-            bool isAdmitted = await AdmitAsync(receiver, either.Token);
+            bool isAdmitted = await AdmitAsync(receiver, linked.Token);
             // Consensus messages take microseconds and may run on the socket thread; a state is written to disk.
             incoming.ContinuesAtOnce = isAdmitted && receiver.Hello.Lane is PeerLane.Urgent or PeerLane.Bulk;
             return isAdmitted ? receiver : null;

@@ -30,10 +30,10 @@ internal sealed record PeerOptions
     /// A connection on which nothing arrives for this many ticks is dead. Ticks are counted instead of time, so that a
     /// process that was paused first reads what arrived meanwhile.
     /// </summary>
-    public int SilentTicksMax { get; init; } = 8;
+    public int IdleTicksMax { get; init; } = 8;
 
     /// <summary>The time limit for connecting, TLS and the hello together.</summary>
-    public TimeSpan ConnectMax { get; init; } = TimeSpan.FromSeconds(3);
+    public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The first pause after a connection was lost; it doubles up to <see cref="RetryMax"/>.</summary>
     public TimeSpan RetryMin { get; init; } = TimeSpan.FromMilliseconds(50);
@@ -41,7 +41,7 @@ internal sealed record PeerOptions
     public TimeSpan RetryMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a stop waits for what is queued.</summary>
-    public TimeSpan DrainMax { get; init; } = TimeSpan.FromMilliseconds(500);
+    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Messages that wait for one lane of one member.</summary>
     public int QueueMessagesMax { get; init; } = 4096;

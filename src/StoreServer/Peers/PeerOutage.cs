@@ -65,7 +65,7 @@ internal sealed class PeerOutage(MemberId member, IPeerEvents events, PeerContex
     private void ReportEnd() => events.Ended(member);
 
     /// <summary>The member reports that this one was removed from the cluster.</summary>
-    public void ReportExpelled() => events.Expelled(member);
+    public void ReportRemoved() => events.RemovedBy(member);
 
     private void Report() => events.Unreachable(member);
 }

@@ -22,9 +22,9 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
         new BoundedChannelOptions(4) { FullMode = BoundedChannelFullMode.DropOldest });
 
     private PeerSeries? _metrics;
-    private bool _isUnreadableSaid;
+    private bool _isUnreadableLogged;
     private long _receivedBefore;
-    private int _silentTicks;
+    private int _idleTicks;
 
     /// <summary>The sender's identity; known after the handshake.</summary>
     public PeerHello Hello { get; private set; }
@@ -37,15 +37,15 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     public bool Tick()
     {
         long received = _reader.Received;
-        bool isSilent = received == _receivedBefore && _reader.IsWaiting;
+        bool isIdle = received == _receivedBefore && _reader.IsWaiting;
         if (received != _receivedBefore && _metrics is not null)
         {
             _pongs.Writer.TryWrite(0);
         }
 
         _receivedBefore = received;
-        _silentTicks = isSilent ? _silentTicks + 1 : 0;
-        return _silentTicks <= context.Options.SilentTicksMax;
+        _idleTicks = isIdle ? _idleTicks + 1 : 0;
+        return _idleTicks <= context.Options.IdleTicksMax;
     }
 
     /// <summary>Closes the connection; pending reads and writes fail.</summary>
@@ -64,7 +64,7 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
         }
 
         Hello = hello;
-        PeerRefusal refusal = hello.Judge(context.Options.Cluster, context.Options.Self);
+        PeerRefusal refusal = hello.Validate(context.Options.Cluster, context.Options.Self);
         return refusal == PeerRefusal.None && !events.Admits(hello) ? PeerRefusal.Removed : refusal;
     }
 
@@ -93,10 +93,10 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     public async Task RespondAsync(CancellationToken cancellationToken)
     {
         PeerRequest request = default;
-        using (var late = new CancellationTokenSource(context.Options.ConnectMax, context.Options.Time))
-        using (var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken))
+        using (var timeout = new CancellationTokenSource(context.Options.ConnectTimeout, context.Options.Time))
+        using (var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken))
         {
-            if (await _reader.ReadAsync(either.Token) is not { } frame || !PeerRequest.TryRead(frame, out request))
+            if (await _reader.ReadAsync(linked.Token) is not { } frame || !PeerRequest.TryRead(frame, out request))
             {
                 throw new PeerProtocolException("a connection for a request without one");
             }
@@ -168,9 +168,9 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     private void Drop(string reason)
     {
         _metrics!.ReceiveFailed();
-        if (!_isUnreadableSaid)
+        if (!_isUnreadableLogged)
         {
-            _isUnreadableSaid = true;
+            _isUnreadableLogged = true;
             context.Logger.DroppedMessage(context.Options.Self.ToString(), Hello.From.ToString(), reason);
         }
     }

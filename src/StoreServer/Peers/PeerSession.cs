@@ -11,7 +11,7 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
     /// <summary>Small messages are combined into writes of up to this size.</summary>
     private const int BatchBytes = 64 * 1024;
 
-    private int _silentTicks;
+    private int _idleTicks;
     private int _pingDue;
     private long _pinged;
 
@@ -20,7 +20,7 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
     {
         Volatile.Write(ref _pingDue, 1);
         queue.Signal();
-        return Interlocked.Increment(ref _silentTicks) <= link.Options.SilentTicksMax;
+        return Interlocked.Increment(ref _idleTicks) <= link.Options.IdleTicksMax;
     }
 
     /// <summary>Closes the connection; pending reads and writes fail.</summary>
@@ -33,7 +33,7 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
     {
         while (await reader.ReadAsync(cancellationToken) is { } frame)
         {
-            Volatile.Write(ref _silentTicks, 0);
+            Volatile.Write(ref _idleTicks, 0);
             if (!frame.TryReadStamp(PeerFrameKind.Pong, out long stamp))
             {
                 throw new PeerProtocolException($"{frame.Kind} where only pongs are expected");

@@ -41,8 +41,9 @@ internal sealed class PeerTls(TransportTls tls, bool checksAddresses)
         return await SecureAsync(stream, async secured =>
         {
             await secured.AuthenticateAsServerAsync(tls.Accept(), cancellationToken);
-            if (checksAddresses && remote is IPEndPoint address && secured.RemoteCertificate is X509Certificate2 shown
-                && await CertificateAddress.FindFaultAsync(shown, address.Address, cancellationToken) is { } fault)
+            if (checksAddresses && remote is IPEndPoint address
+                && secured.RemoteCertificate is X509Certificate2 presented
+                && await CertificateAddress.FindFaultAsync(presented, address.Address, cancellationToken) is { } fault)
             {
                 throw new AuthenticationException(fault);
             }

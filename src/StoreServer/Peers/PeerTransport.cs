@@ -15,7 +15,7 @@ internal sealed class PeerTransport : IPeerTransport, IAsyncDisposable
     private readonly List<Task> _ending = [];
     private readonly IPeerEvents _events;
     private readonly PeerContext _context;
-    private readonly ReconnectBackoff _pauses;
+    private readonly ReconnectBackoff _backoff;
     private readonly Task _ticking;
     private FrozenDictionary<MemberId, PeerSender> _senders = FrozenDictionary<MemberId, PeerSender>.Empty;
     private bool _isStopped;
@@ -24,7 +24,7 @@ internal sealed class PeerTransport : IPeerTransport, IAsyncDisposable
     {
         _events = events;
         _context = new PeerContext(options, metrics, logger);
-        _pauses = new ReconnectBackoff(options);
+        _backoff = new ReconnectBackoff(options);
         _ticking = Task.Run(TickAsync);
     }
 
@@ -72,7 +72,7 @@ internal sealed class PeerTransport : IPeerTransport, IAsyncDisposable
                 }
                 else
                 {
-                    next.Add(peer.Id, new PeerSender(peer, _pauses, _events, _context));
+                    next.Add(peer.Id, new PeerSender(peer, _backoff, _events, _context));
                     _context.Logger.StartedPeer(peer.Id.ToString());
                     _context.Metrics.Follow(
                         peer.Id, () => Volatile.Read(ref _senders).ContainsKey(peer.Id),
@@ -91,7 +91,7 @@ internal sealed class PeerTransport : IPeerTransport, IAsyncDisposable
     public async Task StopAsync()
     {
         long started = _context.Options.Time.GetTimestamp();
-        while (QueuedBytes > 0 && _context.Options.Time.GetElapsedTime(started) < _context.Options.DrainMax)
+        while (QueuedBytes > 0 && _context.Options.Time.GetElapsedTime(started) < _context.Options.DrainTimeout)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(5), _context.Options.Time);
         }

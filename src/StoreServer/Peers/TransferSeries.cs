@@ -13,7 +13,7 @@ namespace Keelson.StoreServer.Peers;
 internal sealed class TransferSeries
 {
     /// <summary>After such a pause the transfer is over: the receiver would have asked again.</summary>
-    private const long SilentMilliseconds = StateSender.IdleMilliseconds;
+    private const long IdleMilliseconds = StateSender.IdleMilliseconds;
 
     private readonly Lock _lock = new();
     private readonly TimeProvider _time;
@@ -41,7 +41,7 @@ internal sealed class TransferSeries
             $"{name}_total_duration_seconds", $"Total latency distributions of v3 snapshot {direction}s",
             Buckets.SnapshotSave, member);
         meter.CreateObservableGauge(
-            $"{name}_inflights_total", () => IsUnderWay() ? 1L : 0, null,
+            $"{name}_inflights_total", () => IsInProgress() ? 1L : 0, null,
             $"Total number of inflight snapshot {direction}s", Labels.Of(member));
     }
 
@@ -81,11 +81,11 @@ internal sealed class TransferSeries
         }
     }
 
-    private bool IsUnderWay()
+    private bool IsInProgress()
     {
         lock (_lock)
         {
-            return _isOpen && _time.GetElapsedTime(_last).TotalMilliseconds < SilentMilliseconds;
+            return _isOpen && _time.GetElapsedTime(_last).TotalMilliseconds < IdleMilliseconds;
         }
     }
 }

@@ -82,9 +82,9 @@ internal sealed class ForwardedCalls(
 
     private RpcStatus Write(RpcCall call, byte[] answer, IBufferWriter<byte> response)
     {
-        if (answer.Length > options.AnswerBytesMax)
+        if (answer.Length > options.ResponseBytesMax)
         {
-            return RpcStatus.RequestTooLarge(answer.Length, options.AnswerBytesMax);
+            return RpcStatus.RequestTooLarge(answer.Length, options.ResponseBytesMax);
         }
 
         response.Write(keys.Leave(call.Method, answer));

@@ -17,7 +17,7 @@ namespace Keelson.StoreServer.Proxies;
 /// <summary>Serves etcd's calls by passing them on to the members. It keeps no data.</summary>
 public sealed class GrpcProxy : IAsyncDisposable
 {
-    private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Meter _meter = new("Keelson.Proxy");
     private readonly CancellationTokenSource _stopping = new();
@@ -69,7 +69,7 @@ public sealed class GrpcProxy : IAsyncDisposable
         await _stopping.CancelAsync();
         foreach (RpcServer server in _servers)
         {
-            await server.StopAsync(DrainMax);
+            await server.StopAsync(DrainTimeout);
             await server.DisposeAsync();
         }
 
@@ -93,8 +93,8 @@ public sealed class GrpcProxy : IAsyncDisposable
             ConnectionObserver = new ConnectionLog(_logger, TimeProvider.System),
             ReceiveMessageBytesMax = (int)serving.RequestBytesMax,
             StreamsPerConnectionMax = (int)Math.Min(serving.ConcurrentStreamsMax, 1 << 20),
-            KeepAliveInterval = Forever(serving.KeepAliveInterval),
-            KeepAliveTimeout = Forever(serving.KeepAliveTimeout),
+            KeepAliveInterval = ZeroAsInfinite(serving.KeepAliveInterval),
+            KeepAliveTimeout = ZeroAsInfinite(serving.KeepAliveTimeout),
         };
         await StartAsync(rpc, router);
         if (serving.ListenMetricsUrls.Count > 0)
@@ -114,7 +114,8 @@ public sealed class GrpcProxy : IAsyncDisposable
                 : ListenAddress.Tcp(url.ToIPEndPoint()!, url.IsTls ? tls!.Accept : null))];
     }
 
-    private static TimeSpan Forever(TimeSpan duration) => duration == TimeSpan.Zero ? TimeSpan.MaxValue : duration;
+    private static TimeSpan ZeroAsInfinite(TimeSpan duration) =>
+        duration == TimeSpan.Zero ? TimeSpan.MaxValue : duration;
 
     private async Task StartAsync(RpcServerOptions rpc, Router router)
     {

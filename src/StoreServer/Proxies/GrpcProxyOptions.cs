@@ -28,7 +28,7 @@ public sealed record GrpcProxyOptions
     public long ResolverSeconds { get; init; }
 
     /// <summary>The largest answer that is passed on.</summary>
-    public int AnswerBytesMax { get; init; } = int.MaxValue;
+    public int ResponseBytesMax { get; init; } = int.MaxValue;
 
     /// <summary>Whether a serializable read is never older than an answer before it.</summary>
     public bool OrdersReads { get; init; }

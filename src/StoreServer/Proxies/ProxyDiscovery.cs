@@ -14,7 +14,7 @@ namespace Keelson.StoreServer.Proxies;
 /// <param name="Name">--discovery-srv-name; may be empty.</param>
 public sealed record ProxyDiscovery(string Domain, string Name)
 {
-    private static readonly TimeSpan ProofMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan VerifyTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Whether a member is accepted without a certificate for the domain.</summary>
     public bool IsInsecure { get; init; }
@@ -63,14 +63,14 @@ public sealed record ProxyDiscovery(string Domain, string Name)
 
         SslClientAuthenticationOptions tls = ClientTls.Read(AuthorityFile, null, null);
         tls.TargetHost = Domain;
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        late.CancelAfter(ProofMax);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(VerifyTimeout);
         try
         {
             using var client = new TcpClient();
-            await client.ConnectAsync([.. target.Addresses], target.Port, late.Token);
+            await client.ConnectAsync([.. target.Addresses], target.Port, timeout.Token);
             await using var stream = new SslStream(client.GetStream());
-            await stream.AuthenticateAsClientAsync(tls, late.Token);
+            await stream.AuthenticateAsClientAsync(tls, timeout.Token);
             return null;
         }
         catch (Exception exception) when (exception

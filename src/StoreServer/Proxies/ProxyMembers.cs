@@ -46,7 +46,7 @@ internal sealed class ProxyMembers(Upstream upstream, GrpcProxyOptions options, 
             RpcStatus end = lease.IsOK ? await HoldAsync(lease.Value.Lease, stopping) : lease.Status;
             stopping.ThrowIfCancellationRequested();
             logger.CannotRegister($"{end}");
-            await Task.Delay(RetryPauses.AfterFailure, stopping);
+            await Task.Delay(RetryDelays.AfterFailure, stopping);
         }
     }
 

@@ -14,12 +14,12 @@ public sealed class TcpGateway : IAsyncDisposable
     private const int ConnectionsMax = 10_000;
     private const int PieceBytes = 16 << 10;
 
-    private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     private readonly CancellationTokenSource _stopping = new();
-    private readonly SemaphoreSlim _room = new(ConnectionsMax);
+    private readonly SemaphoreSlim _slots = new(ConnectionsMax);
     private readonly TcpListener _listener;
-    private volatile TargetChoice _choice;
+    private volatile TargetSelector _selector;
     private readonly TimeSpan _retryDelay;
     private readonly ILogger _logger;
     private Task _accepting = Task.CompletedTask;
@@ -27,7 +27,7 @@ public sealed class TcpGateway : IAsyncDisposable
     private TcpGateway(IPEndPoint listen, IReadOnlyList<ProxyTarget> targets, TimeSpan retryDelay, ILogger logger)
     {
         _listener = new TcpListener(listen);
-        _choice = new TargetChoice(targets, retryDelay, TimeProvider.System);
+        _selector = new TargetSelector(targets, retryDelay, TimeProvider.System);
         _retryDelay = retryDelay;
         _logger = logger;
     }
@@ -66,7 +66,7 @@ public sealed class TcpGateway : IAsyncDisposable
     public async Task RetargetAsync(IReadOnlyList<ProxyTarget> targets)
     {
         await OwnAddress.RefuseAsync(EndPoint, targets.Select(static target => target.Url));
-        _choice = new TargetChoice(targets, _retryDelay, TimeProvider.System);
+        _selector = new TargetSelector(targets, _retryDelay, TimeProvider.System);
     }
 
     /// <summary>Closes all connections.</summary>
@@ -75,12 +75,12 @@ public sealed class TcpGateway : IAsyncDisposable
         await _stopping.CancelAsync();
         await _accepting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _listener.Dispose();
-        for (int place = 0; place < ConnectionsMax; place++)
+        for (int slot = 0; slot < ConnectionsMax; slot++)
         {
-            await _room.WaitAsync();
+            await _slots.WaitAsync();
         }
 
-        _room.Dispose();
+        _slots.Dispose();
         _stopping.Dispose();
     }
 
@@ -88,18 +88,18 @@ public sealed class TcpGateway : IAsyncDisposable
     {
         while (true)
         {
-            await _room.WaitAsync(stopping);
+            await _slots.WaitAsync(stopping);
             try
             {
                 _ = ServeAsync(await _listener.AcceptSocketAsync(stopping), stopping);
             }
             catch (Exception exception) when (exception is SocketException or OperationCanceledException)
             {
-                _room.Release();
+                _slots.Release();
                 stopping.ThrowIfCancellationRequested();
                 // Without file descriptors accept fails at once, again and again.
                 _logger.AcceptFailed(exception.Message);
-                await Task.Delay(RetryPauses.AfterFailedAccept, stopping);
+                await Task.Delay(RetryDelays.AfterFailedAccept, stopping);
             }
         }
     }
@@ -118,28 +118,28 @@ public sealed class TcpGateway : IAsyncDisposable
         finally
         {
             client.Dispose();
-            _room.Release();
+            _slots.Release();
         }
     }
 
     private async Task<Socket?> ConnectAsync(CancellationToken stopping)
     {
-        foreach (ProxyTarget target in _choice.Order().TakeWhile(_ => !stopping.IsCancellationRequested))
+        foreach (ProxyTarget target in _selector.Order().TakeWhile(_ => !stopping.IsCancellationRequested))
         {
-            using var late = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-            late.CancelAfter(ConnectMax);
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+            timeout.CancelAfter(ConnectTimeout);
             Socket? socket = null;
             try
             {
                 socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-                await socket.ConnectAsync(target.Url.IdnHost, target.Url.Port, late.Token);
-                _choice.NoteReached(target);
+                await socket.ConnectAsync(target.Url.IdnHost, target.Url.Port, timeout.Token);
+                _selector.NoteReached(target);
                 return socket;
             }
             catch (Exception exception) when (exception is SocketException or OperationCanceledException)
             {
                 socket?.Dispose();
-                _choice.NoteFailed(target);
+                _selector.NoteFailed(target);
                 _logger.Deactivated(target.Url.Authority, _retryDelay, exception.Message);
             }
         }

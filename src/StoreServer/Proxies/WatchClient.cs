@@ -13,7 +13,7 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
     private const long UnsentBytesMax = 32 << 20;
 
     /// <summary>The approximate memory of a response in addition to its bytes.</summary>
-    private const int AnswerOverheadBytes = 256;
+    private const int ResponseOverheadBytes = 256;
 
     private static readonly RpcStatus TooSlow = new(
         StatusCode.Unavailable, "the client reads its watches too slowly: resume them from their revisions");
@@ -220,6 +220,6 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
     {
         public TaskCompletionSource Sent { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public long Bytes => Message.Length + AnswerOverheadBytes;
+        public long Bytes => Message.Length + ResponseOverheadBytes;
     }
 }

@@ -28,14 +28,14 @@ internal sealed class BatchDispatch(RaftCore core, LocalBatches own, ClusterCloc
     public required Action<MemberId> Outdated { get; init; }
 
     /// <summary>Batches wait for a leader, so no more should be gathered.</summary>
-    public bool IsHeldUp => own.Waiting > 0;
+    public bool IsBlocked => own.Waiting > 0;
 
     /// <summary>See <see cref="IBatchOrder.BatchBytesMin"/>; applies while this member does not lead.</summary>
-    public long ForwardedBytesMin => core.Leader.Value == 0 || own.Given >= ForwardedMax ? long.MaxValue
-        : own.Given == 0 ? 0 : LogWriting.OverlapBytesMin;
+    public long ForwardedBytesMin => core.Leader.Value == 0 || own.Sent >= ForwardedMax ? long.MaxValue
+        : own.Sent == 0 ? 0 : LogWriting.OverlapBytesMin;
 
     /// <summary>Sends waiting batches to the leader.</summary>
-    public void GiveWaiting()
+    public void SendWaiting()
     {
         while (own.Waiting > 0)
         {
@@ -52,14 +52,14 @@ internal sealed class BatchDispatch(RaftCore core, LocalBatches own, ClusterCloc
                 return;
             }
 
-            own.GiveFirst(core.Term, clock.LocalMilliseconds);
+            own.MarkFirstSent(core.Term, clock.LocalMilliseconds);
         }
     }
 
     /// <summary>Resends forwarded batches that may be lost. The leader appends each only once.</summary>
-    public void SendOverdueAgain()
+    public void ResendOverdue()
     {
-        if (core.Role == RaftRole.Leader || own.Given == 0)
+        if (core.Role == RaftRole.Leader || own.Sent == 0)
         {
             return;
         }

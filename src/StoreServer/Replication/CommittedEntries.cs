@@ -50,7 +50,7 @@ internal sealed class CommittedEntries(LocalBatches own, BatchPool batches, Term
     private Batch ToBatch(Entry entry)
     {
         Batch batch = TakeOwn(entry.Payload.Span) ?? batches.Rent();
-        batch.Become(entry.Index, entry.Term, entry.Payload);
+        batch.SetEntry(entry.Index, entry.Term, entry.Payload);
         return batch;
     }
 
@@ -61,7 +61,7 @@ internal sealed class CommittedEntries(LocalBatches own, BatchPool batches, Term
             entry.Payload.Span, out Configuration configuration, out ReadOnlySpan<byte> context);
         Invariant.Require(valid);
         Batch batch = TakeOwn(context) ?? batches.Rent();
-        batch.Become(entry.Index, entry.Term, Compose(entry.Index, context, configuration));
+        batch.SetEntry(entry.Index, entry.Term, Compose(entry.Index, context, configuration));
         return batch;
     }
 

@@ -14,7 +14,7 @@ namespace Keelson.StoreServer.Replication;
 internal sealed class ConfigurationChanges(Action wake)
 {
     private readonly ConcurrentQueue<ConfigurationRequest> _arrived = new();
-    private readonly ConcurrentQueue<TaskCompletionSource<LeaderView?>> _looks = new();
+    private readonly ConcurrentQueue<TaskCompletionSource<LeaderView?>> _viewRequests = new();
     private readonly List<Proposed> _proposed = [];
 
     /// <summary>Puts a change into the log, if this member leads. Any thread.</summary>
@@ -26,20 +26,21 @@ internal sealed class ConfigurationChanges(Action wake)
     }
 
     /// <summary>The other members' replication progress; null when this member does not lead. Any thread.</summary>
-    public Task<LeaderView?> LookAsync()
+    public Task<LeaderView?> GetLeaderViewAsync()
     {
-        var look = new TaskCompletionSource<LeaderView?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _looks.Enqueue(look);
+        var viewRequest = new TaskCompletionSource<LeaderView?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _viewRequests.Enqueue(viewRequest);
         wake();
-        return look.Task;
+        return viewRequest.Task;
     }
 
     /// <summary>Starts the changes that were requested since the last call. Commit loop.</summary>
-    public void TakeUp(RaftCore core)
+    public void StartPending(RaftCore core)
     {
-        while (_looks.TryDequeue(out TaskCompletionSource<LeaderView?>? look))
+        while (_viewRequests.TryDequeue(out TaskCompletionSource<LeaderView?>? viewRequest))
         {
-            look.TrySetResult(core.Role == RaftRole.Leader ? new LeaderView(core.Last.Index, core.Progress) : null);
+            viewRequest.TrySetResult(
+                core.Role == RaftRole.Leader ? new LeaderView(core.Last.Index, core.Progress) : null);
         }
 
         while (_arrived.TryDequeue(out ConfigurationRequest? request))
@@ -69,9 +70,9 @@ internal sealed class ConfigurationChanges(Action wake)
             request.Answer(ConfigurationOutcome.NotLeader);
         }
 
-        while (_looks.TryDequeue(out TaskCompletionSource<LeaderView?>? look))
+        while (_viewRequests.TryDequeue(out TaskCompletionSource<LeaderView?>? viewRequest))
         {
-            look.TrySetResult(null);
+            viewRequest.TrySetResult(null);
         }
     }
 
@@ -94,7 +95,7 @@ internal sealed class ConfigurationChanges(Action wake)
             {
                 ProposalResult.NotLeader => ConfigurationOutcome.NotLeader,
                 ProposalResult.ConfigurationInvalid => ConfigurationOutcome.Outdated,
-                _ => ConfigurationOutcome.NotNow,
+                _ => ConfigurationOutcome.Busy,
             });
         }
     }

@@ -12,7 +12,7 @@ internal enum ConfigurationOutcome
     NotLeader,
 
     /// <summary>Another change or a leadership transfer is in progress: retry later.</summary>
-    NotNow,
+    Busy,
 
     /// <summary>The cluster changed after the state on which the change was based: validate it again.</summary>
     Outdated,

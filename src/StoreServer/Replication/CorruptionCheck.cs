@@ -16,9 +16,9 @@ namespace Keelson.StoreServer.Replication;
 /// </remarks>
 internal sealed class CorruptionCheck(MemberId self, AppliedHashes applied, Action<Message> send)
 {
-    private readonly SortedDictionary<MemberId, ulong> _said = [];
-    private LogIndex _asked;
-    private Message? _question;
+    private readonly SortedDictionary<MemberId, ulong> _hashes = [];
+    private LogIndex _checkedIndex;
+    private Message? _request;
 
     /// <summary>Whether a majority has a different state from this member's.</summary>
     public bool IsOutvoted { get; private set; }
@@ -27,19 +27,19 @@ internal sealed class CorruptionCheck(MemberId self, AppliedHashes applied, Acti
     public bool IsUndecided { get; private set; }
 
     /// <summary>On the leader: starts a comparison, unless nothing has changed since the last one.</summary>
-    public void Ask(Term term, Configuration configuration)
+    public void Start(Term term, Configuration configuration)
     {
         LogIndex index = applied.Last;
         List<MemberId> others = [.. configuration.Members.Where(member => member != self)];
-        bool isKnown = index == _asked && others.TrueForAll(_said.ContainsKey);
+        bool isKnown = index == _checkedIndex && others.TrueForAll(_hashes.ContainsKey);
         if (isKnown || others.Count == 0 || applied.Find(index) is not { } hash)
         {
             return;
         }
 
-        _asked = index;
-        _said.Clear();
-        _said[self] = hash;
+        _checkedIndex = index;
+        _hashes.Clear();
+        _hashes[self] = hash;
         others.ForEach(member => Send(MessageKind.StateHash, member, term, (index, hash)));
     }
 
@@ -47,57 +47,57 @@ internal sealed class CorruptionCheck(MemberId self, AppliedHashes applied, Acti
     {
         if (message.Kind == MessageKind.StateHash)
         {
-            _question = message;
+            _request = message;
             Answer();
         }
-        else if (message.Index == _asked && _said.ContainsKey(self))
+        else if (message.Index == _checkedIndex && _hashes.ContainsKey(self))
         {
-            _said[message.From] = message.Incarnation;
-            Judge(message.Term, configuration);
+            _hashes[message.From] = message.Incarnation;
+            Evaluate(message.Term, configuration);
         }
     }
 
     /// <summary>Responds to the leader's question once this member has applied the entry.</summary>
     public void Answer()
     {
-        if (_question is not { } question || applied.Last < question.Index)
+        if (_request is not { } request || applied.Last < request.Index)
         {
             return;
         }
 
-        _question = null;
-        if (applied.Find(question.Index) is not { } hash)
+        _request = null;
+        if (applied.Find(request.Index) is not { } hash)
         {
             return;
         }
 
-        if (question.Rejected)
+        if (request.Rejected)
         {
-            IsOutvoted |= hash != question.Incarnation;
+            IsOutvoted |= hash != request.Incarnation;
         }
         else
         {
-            Send(MessageKind.StateHashResponse, question.From, question.Term, (question.Index, hash));
+            Send(MessageKind.StateHashResponse, request.From, request.Term, (request.Index, hash));
         }
     }
 
-    private void Judge(Term term, Configuration configuration)
+    private void Evaluate(Term term, Configuration configuration)
     {
-        foreach (ulong hash in _said.Values.Distinct().Where(HasMajority))
+        foreach (ulong hash in _hashes.Values.Distinct().Where(HasMajority))
         {
-            IsOutvoted |= _said[self] != hash;
-            foreach (MemberId wrong in _said.Keys.Where(member => member != self && _said[member] != hash))
+            IsOutvoted |= _hashes[self] != hash;
+            foreach (MemberId wrong in _hashes.Keys.Where(member => member != self && _hashes[member] != hash))
             {
-                Send(MessageKind.StateHash, wrong, term, (_asked, hash), isVerdict: true);
+                Send(MessageKind.StateHash, wrong, term, (_checkedIndex, hash), isVerdict: true);
             }
 
             return;
         }
 
-        IsUndecided |= configuration.Members.Where(configuration.IsVoter).All(_said.ContainsKey);
+        IsUndecided |= configuration.Members.Where(configuration.IsVoter).All(_hashes.ContainsKey);
 
         bool HasMajority(ulong hash) => configuration.Decide(
-            member => _said.TryGetValue(member, out ulong other) ? other == hash : null) == true;
+            member => _hashes.TryGetValue(member, out ulong other) ? other == hash : null) == true;
     }
 
     private void Send(

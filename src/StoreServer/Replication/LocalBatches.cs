@@ -18,7 +18,7 @@ namespace Keelson.StoreServer.Replication;
 internal sealed class LocalBatches(ulong incarnation)
 {
     private readonly SortedDictionary<long, Batch> _waiting = [];
-    private readonly SortedDictionary<long, LocalBatch> _given = [];
+    private readonly SortedDictionary<long, LocalBatch> _sent = [];
     private long _arrivals;
     private long _numbers;
 
@@ -28,7 +28,7 @@ internal sealed class LocalBatches(ulong incarnation)
     public int Waiting => _waiting.Count;
 
     /// <summary>How many were given to one.</summary>
-    public int Given => _given.Count;
+    public int Sent => _sent.Count;
 
     /// <summary>The one that has waited longest.</summary>
     public Batch First => _waiting.First().Value;
@@ -44,11 +44,11 @@ internal sealed class LocalBatches(ulong incarnation)
     /// </summary>
     /// <param name="term">The leader's.</param>
     /// <param name="now">This member's time.</param>
-    public void GiveFirst(Term term, long now)
+    public void MarkFirstSent(Term term, long now)
     {
         (long arrival, Batch batch) = _waiting.First();
         _waiting.Remove(arrival);
-        _given.Add(++_numbers, new LocalBatch(batch, arrival, term) { SentMilliseconds = now });
+        _sent.Add(++_numbers, new LocalBatch(batch, arrival, term) { SentMilliseconds = now });
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ internal sealed class LocalBatches(ulong incarnation)
     /// </summary>
     public void TakeOverdue(Term term, long before, long now, List<(BatchOrigin Origin, Batch Batch)> overdue)
     {
-        foreach ((long number, LocalBatch own) in _given)
+        foreach ((long number, LocalBatch own) in _sent)
         {
             if (own.Term == term && own.SentMilliseconds <= before)
             {
@@ -77,7 +77,7 @@ internal sealed class LocalBatches(ulong incarnation)
         }
 
         // No batch is committed twice, and none is committed after it was declared lost.
-        Invariant.Require(_given.Remove(origin.Number, out LocalBatch? own));
+        Invariant.Require(_sent.Remove(origin.Number, out LocalBatch? own));
         batch = own.Batch;
         return true;
     }
@@ -85,9 +85,9 @@ internal sealed class LocalBatches(ulong incarnation)
     /// <summary>The leader of that term did not take it and never will.</summary>
     public void Refused(long number, Term term)
     {
-        if (_given.TryGetValue(number, out LocalBatch? own) && own.Term == term)
+        if (_sent.TryGetValue(number, out LocalBatch? own) && own.Term == term)
         {
-            _given.Remove(number);
+            _sent.Remove(number);
             _waiting.Add(own.Arrival, own.Batch);
         }
     }
@@ -97,9 +97,9 @@ internal sealed class LocalBatches(ulong incarnation)
     /// </summary>
     public void TermBegan(Term term)
     {
-        foreach ((long number, LocalBatch own) in _given.Where(each => each.Value.Term < term).ToList())
+        foreach ((long number, LocalBatch own) in _sent.Where(each => each.Value.Term < term).ToList())
         {
-            _given.Remove(number);
+            _sent.Remove(number);
             _waiting.Add(own.Arrival, own.Batch);
         }
     }
@@ -107,13 +107,13 @@ internal sealed class LocalBatches(ulong incarnation)
     /// <summary>Fails all batches.</summary>
     public void Fail(Exception failure)
     {
-        foreach (Batch batch in _waiting.Values.Concat(_given.Values.Select(own => own.Batch)))
+        foreach (Batch batch in _waiting.Values.Concat(_sent.Values.Select(own => own.Batch)))
         {
             batch.Fail(failure);
         }
 
         _waiting.Clear();
-        _given.Clear();
+        _sent.Clear();
     }
 
     private sealed record LocalBatch(Batch Batch, long Arrival, Term Term)

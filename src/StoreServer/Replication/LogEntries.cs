@@ -11,10 +11,10 @@ internal static class LogEntries
     /// <summary>The entries from <paramref name="first"/> on that are at these places.</summary>
     /// <param name="disk">Where the log is.</param>
     /// <param name="first">The first one's index.</param>
-    /// <param name="places">One for each entry.</param>
+    /// <param name="locations">One for each entry.</param>
     /// <param name="bytesMax">Limits the total size; the first entry is always read.</param>
     /// <exception cref="DiskException">The log no longer contains what was written.</exception>
-    public static List<Entry> Read(IDisk disk, LogIndex first, IEnumerable<EntryLocation> places, int bytesMax)
+    public static List<Entry> Read(IDisk disk, LogIndex first, IEnumerable<EntryLocation> locations, int bytesMax)
     {
         var entries = new List<Entry>();
         LogReader? reader = null;
@@ -22,16 +22,16 @@ internal static class LogEntries
         long bytes = 0;
         try
         {
-            foreach (EntryLocation place in places)
+            foreach (EntryLocation location in locations)
             {
-                if (reader is null || segment != place.Segment)
+                if (reader is null || segment != location.Segment)
                 {
                     reader?.Dispose();
-                    segment = place.Segment;
+                    segment = location.Segment;
                     reader = new LogReader(disk, segment);
                 }
 
-                Entry entry = Read(reader, place, new LogIndex(first.Value + entries.Count));
+                Entry entry = Read(reader, location, new LogIndex(first.Value + entries.Count));
                 bytes += entry.Bytes;
                 if (entries.Count > 0 && bytes > bytesMax)
                 {
@@ -56,14 +56,14 @@ internal static class LogEntries
         isConfiguration ? EntryKind.Configuration : EntryKind.Normal,
         payload.ToArray());
 
-    private static Entry Read(LogReader reader, EntryLocation place, LogIndex index)
+    private static Entry Read(LogReader reader, EntryLocation location, LogIndex index)
     {
-        if (!reader.TryRead(place.Offset, out LogRecordHeader header, out ReadOnlySpan<byte> record)
+        if (!reader.TryRead(location.Offset, out LogRecordHeader header, out ReadOnlySpan<byte> record)
             || header.Kind != LogRecordKind.Entry || header.Index != index)
         {
-            string name = LogSegmentName.Of(place.Segment);
+            string name = LogSegmentName.Of(location.Segment);
             throw new DiskException(
-                DiskError.Failed, $"{name} at {place.Offset}: expected entry {index}, found {reader.Fault}");
+                DiskError.Failed, $"{name} at {location.Offset}: expected entry {index}, found {reader.Fault}");
         }
 
         var id = new EntryId(header.Index, header.Term);

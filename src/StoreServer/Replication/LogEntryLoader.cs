@@ -15,29 +15,29 @@ namespace Keelson.StoreServer.Replication;
 /// loop, which most members never need: a slow disk delays only the lagging member and no heartbeat.
 /// </summary>
 /// <remarks>Each requested range is answered once, unless reading fails; then the member fails.</remarks>
-internal sealed class LogEntryLoader(OrderContext context, EntryLocations places)
+internal sealed class LogEntryLoader(OrderContext context, EntryLocations locations)
 {
     /// <summary>Entries read at once, however small they are.</summary>
     private const int EntriesMax = 4096;
 
-    private readonly ConcurrentQueue<Reading> _wanted = new();
-    private readonly ConcurrentQueue<Reading> _read = new();
-    private Reading? _underWay;
+    private readonly ConcurrentQueue<PendingRead> _requested = new();
+    private readonly ConcurrentQueue<PendingRead> _read = new();
+    private PendingRead? _inProgress;
     private ILoop? _loop;
     private volatile Exception? _failure;
 
     /// <summary>Requests a range of entries. Commit loop.</summary>
-    public void Want(EntryRange range)
+    public void Request(EntryRange range)
     {
         // Locations are looked up now, since the log may be truncated before the disk is read.
         long last = Math.Min(range.Last.Value, range.First.Value + EntriesMax - 1);
         var found = new EntryLocation[last - range.First.Value + 1];
         for (int position = 0; position < found.Length; position++)
         {
-            found[position] = places[new LogIndex(range.First.Value + position)];
+            found[position] = locations[new LogIndex(range.First.Value + position)];
         }
 
-        _wanted.Enqueue(new Reading(range, found));
+        _requested.Enqueue(new PendingRead(range, found));
         if (_loop is null)
         {
             _loop = context.Threads.CreateLoop("keelson recall", Step, Fail);
@@ -51,10 +51,10 @@ internal sealed class LogEntryLoader(OrderContext context, EntryLocations places
     /// <exception cref="DiskException">The log could not be read.</exception>
     public void Answer(RaftCore core)
     {
-        while (_read.TryDequeue(out Reading? reading))
+        while (_read.TryDequeue(out PendingRead? reading))
         {
             // A segment that was released meanwhile has been reused or deleted.
-            bool isGone = reading.Range.First < places.First;
+            bool isGone = reading.Range.First < locations.First;
             if (reading.Failure is not null && !isGone)
             {
                 ExceptionDispatchInfo.Throw(reading.Failure);
@@ -75,27 +75,27 @@ internal sealed class LogEntryLoader(OrderContext context, EntryLocations places
     // One step reads and the next one reports: in simulated time, a step's disk calls complete only when it ends.
     private TimeSpan Step()
     {
-        if (_underWay is not null)
+        if (_inProgress is not null)
         {
-            _read.Enqueue(_underWay);
+            _read.Enqueue(_inProgress);
             context.Wake();
         }
 
-        if (!_wanted.TryDequeue(out _underWay))
+        if (!_requested.TryDequeue(out _inProgress))
         {
             return Timeout.InfiniteTimeSpan;
         }
 
-        Read(_underWay);
+        Read(_inProgress);
         return TimeSpan.Zero;
     }
 
-    private void Read(Reading reading)
+    private void Read(PendingRead reading)
     {
         try
         {
             EntryRange range = reading.Range;
-            reading.Entries = LogEntries.Read(context.Parts.Disk, range.First, reading.Places, range.BytesMax);
+            reading.Entries = LogEntries.Read(context.Parts.Disk, range.First, reading.Locations, range.BytesMax);
         }
         catch (DiskException exception)
         {
@@ -109,7 +109,7 @@ internal sealed class LogEntryLoader(OrderContext context, EntryLocations places
         context.Wake();
     }
 
-    private sealed record Reading(EntryRange Range, EntryLocation[] Places)
+    private sealed record PendingRead(EntryRange Range, EntryLocation[] Locations)
     {
         public IReadOnlyList<Entry> Entries { get; set; } = [];
 

@@ -91,7 +91,7 @@ internal sealed class RaftLogWriter
     /// <summary>Proves the last records durable: see the log's watermark.</summary>
     public void Settle()
     {
-        if (_unstaged.Count == 0 && _log.NeedsWatermark && _log.HasRoom(0))
+        if (_unstaged.Count == 0 && _log.NeedsWatermark && _log.HasSpace(0))
         {
             _log.StageWatermark();
             _writing.Submit(_log.TakeWrite());
@@ -100,7 +100,7 @@ internal sealed class RaftLogWriter
 
     private void Stage()
     {
-        while (_unstaged.TryPeek(out Piece piece) && _log.HasRoom(piece.Bytes))
+        while (_unstaged.TryPeek(out Piece piece) && _log.HasSpace(piece.Bytes))
         {
             _unstaged.Dequeue();
             if (piece.HardState is { } state)

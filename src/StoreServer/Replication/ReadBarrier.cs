@@ -16,10 +16,10 @@ internal sealed class ReadBarrier
     /// <summary>
     /// Read index requests in flight. Each costs every member a heartbeat, and with more of them fewer reads share one.
     /// </summary>
-    private const int AskedMax = 1;
+    private const int InFlightMax = 1;
 
     private readonly Lock _lock = new();
-    private readonly List<ReadGroup> _asked = [];
+    private readonly List<ReadGroup> _inFlight = [];
     private readonly List<ReadGroup> _permitted = [];
     private readonly IEngineThreads _threads;
     private readonly ClusterClock _clock;
@@ -64,7 +64,7 @@ internal sealed class ReadBarrier
     /// <summary>Read index requests that were repeated because no response came.</summary>
     public long Repeated => Volatile.Read(ref _repeated);
 
-    /// <summary>When <see cref="TakeQuestions"/> must run even without a wake-up.</summary>
+    /// <summary>When <see cref="TakeRequests"/> must run even without a wake-up.</summary>
     public long DueMilliseconds =>
         _isAwaited ? _clock.LocalMilliseconds + RetryMilliseconds : IBatchOrder.NeverDue;
 
@@ -74,7 +74,7 @@ internal sealed class ReadBarrier
     /// </param>
     public Task<StoreError> WaitAsync(bool isBrief = false)
     {
-        bool mayAsk;
+        bool maySend;
         Task<StoreError> done;
         lock (_lock)
         {
@@ -82,10 +82,10 @@ internal sealed class ReadBarrier
             _isAwaited = true;
             done = _arriving.Join(isBrief);
             // Otherwise the end of the request in flight wakes the loop.
-            mayAsk = _asked.Count < AskedMax;
+            maySend = _inFlight.Count < InFlightMax;
         }
 
-        if (mayAsk)
+        if (maySend)
         {
             _wake();
         }
@@ -94,7 +94,7 @@ internal sealed class ReadBarrier
     }
 
     /// <summary>Collects the tokens for which to ask the leader now. Commit loop.</summary>
-    public void TakeQuestions(List<long> tokens)
+    public void TakeRequests(List<long> tokens)
     {
         // Usually no read is waiting.
         if (!_isAwaited)
@@ -106,22 +106,22 @@ internal sealed class ReadBarrier
         lock (_lock)
         {
             ExpireLocked(now);
-            foreach (ReadGroup group in _asked.Where(group => now - group.AskedMilliseconds >= RetryMilliseconds))
+            foreach (ReadGroup group in _inFlight.Where(group => now - group.SentMilliseconds >= RetryMilliseconds))
             {
-                group.AskedMilliseconds = now;
+                group.SentMilliseconds = now;
                 Volatile.Write(ref _repeated, _repeated + 1);
                 tokens.Add(group.Token);
             }
 
-            if (_arriving is not null && _asked.Count < AskedMax)
+            if (_arriving is not null && _inFlight.Count < InFlightMax)
             {
-                _arriving.AskedMilliseconds = now;
+                _arriving.SentMilliseconds = now;
                 tokens.Add(_arriving.Token);
-                _asked.Add(_arriving);
+                _inFlight.Add(_arriving);
                 _arriving = null;
             }
 
-            _isAwaited = _asked.Count > 0 || _arriving is not null;
+            _isAwaited = _inFlight.Count > 0 || _arriving is not null;
         }
     }
 
@@ -133,14 +133,14 @@ internal sealed class ReadBarrier
     {
         lock (_lock)
         {
-            int position = _asked.FindIndex(group => group.Token == token);
+            int position = _inFlight.FindIndex(group => group.Token == token);
             if (position < 0 || index is null)
             {
                 return;
             }
 
-            ReadGroup group = _asked[position];
-            _asked.RemoveAt(position);
+            ReadGroup group = _inFlight[position];
+            _inFlight.RemoveAt(position);
             group.Index = index;
             _permitted.Add(group);
             CompleteLocked();
@@ -171,12 +171,13 @@ internal sealed class ReadBarrier
     {
         lock (_lock)
         {
-            foreach (ReadGroup group in _asked.Concat(_permitted).Append(_arriving!).Where(group => group is not null))
+            foreach (ReadGroup group in
+                _inFlight.Concat(_permitted).Append(_arriving!).Where(group => group is not null))
             {
                 Complete(group, StoreError.Stopped);
             }
 
-            _asked.Clear();
+            _inFlight.Clear();
             _permitted.Clear();
             _arriving = null;
         }
@@ -196,13 +197,13 @@ internal sealed class ReadBarrier
 
     private void ExpireLocked(long now)
     {
-        foreach (ReadGroup group in _asked.Where(group => now - group.SinceMilliseconds >= TimeoutMilliseconds))
+        foreach (ReadGroup group in _inFlight.Where(group => now - group.SinceMilliseconds >= TimeoutMilliseconds))
         {
             Volatile.Write(ref _failed, _failed + 1);
             Complete(group, StoreError.TimedOut);
         }
 
-        _asked.RemoveAll(group => now - group.SinceMilliseconds >= TimeoutMilliseconds);
+        _inFlight.RemoveAll(group => now - group.SinceMilliseconds >= TimeoutMilliseconds);
     }
 
     private void Complete(ReadGroup group, StoreError error)

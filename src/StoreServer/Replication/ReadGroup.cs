@@ -19,7 +19,7 @@ internal sealed record ReadGroup(long Token) : IThreadPoolWorkItem
     public required long SinceMilliseconds { get; init; }
 
     /// <summary>When the leader was last asked.</summary>
-    public long AskedMilliseconds { get; set; }
+    public long SentMilliseconds { get; set; }
 
     /// <summary>The read index, once it is known: the reads wait until it is applied.</summary>
     public LogIndex? Index { get; set; }

@@ -15,7 +15,7 @@ namespace Keelson.StoreServer.Replication;
 /// </summary>
 internal sealed class Replica
 {
-    private const int LookMilliseconds = 5;
+    private const int PollMilliseconds = 5;
 
     private readonly ReplicaOptions _options;
     private readonly ClusterClock _clock;
@@ -140,7 +140,7 @@ internal sealed class Replica
     /// Transfers leadership to a voter, or to the most up-to-date one when <paramref name="target"/> is 0. Returns
     /// whether another member leads afterwards. Gives up after one election timeout.
     /// </summary>
-    public async Task<bool> HandOverAsync(MemberId target, TimeProvider time)
+    public async Task<bool> TransferLeadershipAsync(MemberId target, TimeProvider time)
     {
         var request = new TransferRequest(target);
         Transfers.Enqueue(request);
@@ -151,10 +151,10 @@ internal sealed class Replica
         }
 
         // Polling is simple, and this is short and rare.
-        long looks = _options.ElectionMilliseconds / LookMilliseconds;
-        while (IsLedBySelf && looks-- > 0)
+        long polls = _options.ElectionMilliseconds / PollMilliseconds;
+        while (IsLedBySelf && polls-- > 0)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(LookMilliseconds), time);
+            await Task.Delay(TimeSpan.FromMilliseconds(PollMilliseconds), time);
         }
 
         return !IsLedBySelf;
@@ -164,7 +164,7 @@ internal sealed class Replica
     /// Transfers leadership because this member cannot read what a lagging member needs. That member would stay behind
     /// as long as this one leads.
     /// </summary>
-    public void GiveWay()
+    public void YieldLeadership()
     {
         Transfers.Enqueue(new TransferRequest(default) { MayBeBehind = false });
         _wake();
@@ -196,7 +196,7 @@ internal sealed class Replica
     /// <summary>
     /// Called when this member's state is corrupt: waiting callers are told that it has stopped. Commit loop.
     /// </summary>
-    public void StandAside()
+    public void Quarantine()
     {
         _isOutvoted = true;
         NoteStatus(_status with { Role = RaftRole.Follower, Leader = default, IsAlone = false });

@@ -18,7 +18,7 @@ internal sealed record ReplicaOptions
     /// <summary>
     /// The other members are lost for good: this one starts alone, whatever configuration its log has.
     /// </summary>
-    public bool DecidesAlone { get; init; }
+    public bool ForcesNewCluster { get; init; }
 
     /// <summary>Sends a message to another member; returns at once, and may lose it.</summary>
     public required Action<Message> Send { get; init; }

@@ -26,25 +26,25 @@ internal sealed class ReplicaOrder : IBatchOrder
     /// How long followers may not know the commit index when no further entry carries it: the maximum delay of a watch
     /// on a follower.
     /// </summary>
-    private const long UntoldMilliseconds = 2;
+    private const long CommitDelayMilliseconds = 2;
 
     private readonly ReplicaOptions _options;
     private readonly OrderContext _context;
     private readonly RaftOptions _raft;
     private readonly RaftCore _core;
-    private readonly EntryLocations _places = new();
+    private readonly EntryLocations _locations = new();
     private readonly RaftLogWriter _log;
-    private readonly LogEntryLoader _recall;
+    private readonly LogEntryLoader _loader;
     private readonly LocalBatches _own;
     private readonly BatchDispatch _dispatch;
     private readonly CommittedEntries _committed;
-    private readonly CorruptionCheck _agreement;
-    private readonly List<long> _questions = [];
+    private readonly CorruptionCheck _corruptionCheck;
+    private readonly List<long> _readTokens = [];
     private long _tickedMilliseconds;
     private long _ticks;
     private long _lastTimeMilliseconds;
     private long _writtenMilliseconds;
-    private long _tellDueMilliseconds = long.MaxValue;
+    private long _commitDueMilliseconds = long.MaxValue;
     private LogIndex _behindUntil;
     private bool _isAlone;
     private bool _hasOthers;
@@ -56,9 +56,9 @@ internal sealed class ReplicaOrder : IBatchOrder
         _context = context;
         _own = new LocalBatches(context.Random.Next());
         _log = new RaftLogWriter(context.Parts.Log, context.Writing);
-        context.Parts.Log.Locations = _places;
-        var start = new ReplicaStart(options, context.Parts, _places);
-        _recall = new LogEntryLoader(context, _places);
+        context.Parts.Log.Locations = _locations;
+        var start = new ReplicaStart(options, context.Parts, _locations);
+        _loader = new LogEntryLoader(context, _locations);
         _raft = new RaftOptions
         {
             Self = options.Self,
@@ -67,7 +67,7 @@ internal sealed class ReplicaOrder : IBatchOrder
             BacklogBytesMax = 2 * options.WindowBytesMax,
         };
         _core = new RaftCore(_raft, start.Raft, context.Random);
-        if (options.DecidesAlone && _core.Configuration.HasOthers(options.Self))
+        if (options.ForcesNewCluster && _core.Configuration.HasOthers(options.Self))
         {
             _core.DecideAlone();
         }
@@ -81,13 +81,13 @@ internal sealed class ReplicaOrder : IBatchOrder
         _lastTimeMilliseconds = Math.Max(start.LastTimeMilliseconds, context.Parts.State.ClusterTimeMilliseconds);
         _tickedMilliseconds = context.Clock.LocalMilliseconds;
         Replica = new Replica(options, context, TakeStatus());
-        _agreement = new CorruptionCheck(options.Self, Replica.Hashes, options.Send);
+        _corruptionCheck = new CorruptionCheck(options.Self, Replica.Hashes, options.Send);
     }
 
     /// <summary>The same member for all other threads.</summary>
     public Replica Replica { get; }
 
-    public long BatchBytesMin => _dispatch.IsHeldUp || Replica.IsOutvoted ? long.MaxValue
+    public long BatchBytesMin => _dispatch.IsBlocked || Replica.IsOutvoted ? long.MaxValue
         : _core.Role == RaftRole.Leader ? BatchBytesMinAsLeader
         : _dispatch.ForwardedBytesMin;
 
@@ -99,7 +99,7 @@ internal sealed class ReplicaOrder : IBatchOrder
 
     public long DueMilliseconds => Math.Min(
         Math.Min(NeedsTicks ? NextTickMilliseconds : long.MaxValue, Replica.Reads.DueMilliseconds),
-        Math.Min(IsUnsettled ? SettleDueMilliseconds : long.MaxValue, _tellDueMilliseconds));
+        Math.Min(IsUnsettled ? SettleDueMilliseconds : long.MaxValue, _commitDueMilliseconds));
 
     public bool NeedsSettling => IsUnsettled && _context.Clock.LocalMilliseconds >= SettleDueMilliseconds;
 
@@ -124,27 +124,27 @@ internal sealed class ReplicaOrder : IBatchOrder
     public void Propose(Batch batch, long clusterTimeMilliseconds)
     {
         _own.Add(batch);
-        _dispatch.GiveWaiting();
+        _dispatch.SendWaiting();
         Advance();
     }
 
     public void Poll()
     {
         TakeDurable();
-        _agreement.Answer();
-        if (_agreement.IsOutvoted)
+        _corruptionCheck.Answer();
+        if (_corruptionCheck.IsOutvoted)
         {
-            StandAside();
+            Quarantine();
             return;
         }
 
-        _recall.Answer(_core);
+        _loader.Answer(_core);
         TakeMessages();
         TakeTransfers();
-        Replica.Changes.TakeUp(_core);
+        Replica.Changes.StartPending(_core);
         Tick();
-        AskToRead();
-        _dispatch.GiveWaiting();
+        RequestReads();
+        _dispatch.SendWaiting();
         Advance();
         _context.Segments.Exchange(_context.Parts.Log, HeldLog);
         if (_log.IsFull)
@@ -153,7 +153,7 @@ internal sealed class ReplicaOrder : IBatchOrder
             Advance();
         }
 
-        _core.CompactThrough(_places.First.Previous);
+        _core.CompactThrough(_locations.First.Previous);
     }
 
     /// <summary>
@@ -185,7 +185,7 @@ internal sealed class ReplicaOrder : IBatchOrder
 
     public void Abandon(Exception failure)
     {
-        _recall.End();
+        _loader.End();
         _own.Fail(failure);
         Replica.Close();
     }
@@ -207,7 +207,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         {
             if (message.Kind is MessageKind.StateHash or MessageKind.StateHashResponse)
             {
-                _agreement.Take(message, _core.Configuration);
+                _corruptionCheck.Take(message, _core.Configuration);
             }
             else if (_core.WouldInstall(message))
             {
@@ -238,11 +238,11 @@ internal sealed class ReplicaOrder : IBatchOrder
     /// A member with a corrupt state must not vote or acknowledge anything. It behaves as if partitioned until it has
     /// received the leader's state.
     /// </summary>
-    private void StandAside()
+    private void Quarantine()
     {
         if (!Replica.IsOutvoted)
         {
-            Replica.StandAside();
+            Replica.Quarantine();
         }
 
         _tickedMilliseconds = _context.Clock.LocalMilliseconds;
@@ -292,10 +292,10 @@ internal sealed class ReplicaOrder : IBatchOrder
 
         _tickedMilliseconds = isLate ? now : NextTickMilliseconds;
         _core.Tick();
-        _dispatch.SendOverdueAgain();
+        _dispatch.ResendOverdue();
         if (++_ticks % _options.ElectionTicks == 0)
         {
-            AskThoseBehind();
+            ProbeLagging();
             CompareStates();
             if (_core.Committed >= _behindUntil)
             {
@@ -308,10 +308,10 @@ internal sealed class ReplicaOrder : IBatchOrder
     {
         if (_core.Role == RaftRole.Leader)
         {
-            _agreement.Ask(_core.Term, _core.Configuration);
+            _corruptionCheck.Start(_core.Term, _core.Configuration);
         }
 
-        if (_agreement.IsUndecided && !_isUndecided)
+        if (_corruptionCheck.IsUndecided && !_isUndecided)
         {
             _isUndecided = true;
             _options.Undecided();
@@ -322,7 +322,7 @@ internal sealed class ReplicaOrder : IBatchOrder
     /// A follower that needs a snapshot may have missed the message, or may have the state by now; the next heartbeat
     /// finds out.
     /// </summary>
-    private void AskThoseBehind()
+    private void ProbeLagging()
     {
         foreach (MemberProgress behind in _core.Progress.Where(each => each.State == ProgressState.Snapshot))
         {
@@ -339,18 +339,18 @@ internal sealed class ReplicaOrder : IBatchOrder
         }
     }
 
-    private void AskToRead()
+    private void RequestReads()
     {
-        Replica.Reads.TakeQuestions(_questions);
-        _questions.ForEach(_core.RequestRead);
-        _questions.Clear();
+        Replica.Reads.TakeRequests(_readTokens);
+        _readTokens.ForEach(_core.RequestRead);
+        _readTokens.Clear();
     }
 
     /// <summary>Processes Raft's output until there is none left.</summary>
     private void Advance()
     {
         bool again = true;
-        _core.TellsCommits = _context.Clock.LocalMilliseconds >= _tellDueMilliseconds;
+        _core.TellsCommits = _context.Clock.LocalMilliseconds >= _commitDueMilliseconds;
         while (again)
         {
             _core.HandsOut = _committed.IsEmpty;
@@ -367,14 +367,14 @@ internal sealed class ReplicaOrder : IBatchOrder
             again = TakeDurable() || ready is not null;
         }
 
-        NoteUntold();
+        NoteUnsentCommits();
         NoteStatus();
     }
 
-    private void NoteUntold() =>
-        _tellDueMilliseconds = !_core.HasUntoldCommits ? long.MaxValue
-            : _tellDueMilliseconds != long.MaxValue ? _tellDueMilliseconds
-            : _context.Clock.LocalMilliseconds + UntoldMilliseconds;
+    private void NoteUnsentCommits() =>
+        _commitDueMilliseconds = !_core.HasUntoldCommits ? long.MaxValue
+            : _commitDueMilliseconds != long.MaxValue ? _commitDueMilliseconds
+            : _context.Clock.LocalMilliseconds + CommitDelayMilliseconds;
 
     private void Take(Ready ready)
     {
@@ -392,7 +392,7 @@ internal sealed class ReplicaOrder : IBatchOrder
 
         foreach (EntryRange range in ready.Recalls)
         {
-            _recall.Want(range);
+            _loader.Request(range);
         }
 
         _committed.Add(ready.Committed);
@@ -423,7 +423,7 @@ internal sealed class ReplicaOrder : IBatchOrder
                 _lastTimeMilliseconds = new BatchReader(entry.Payload.Span).ClusterTimeMilliseconds;
                 if (_core.Role != RaftRole.Leader)
                 {
-                    _context.Clock.GoOnFrom(_lastTimeMilliseconds);
+                    _context.Clock.ResumeFrom(_lastTimeMilliseconds);
                 }
 
                 return;
@@ -444,7 +444,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         if (before.Role != RaftRole.Leader && _core.Role == RaftRole.Leader)
         {
             // Time without a leader does not count towards leases.
-            _context.Clock.GoOnFrom(_lastTimeMilliseconds);
+            _context.Clock.ResumeFrom(_lastTimeMilliseconds);
         }
 
         Replica.NoteStatus(TakeStatus());

@@ -12,16 +12,16 @@ namespace Keelson.StoreServer.Replication;
 internal sealed class ReplicaStart
 {
     private readonly StoreParts _parts;
-    private readonly EntryLocations _places;
+    private readonly EntryLocations _locations;
 
-    public ReplicaStart(ReplicaOptions options, StoreParts parts, EntryLocations places)
+    public ReplicaStart(ReplicaOptions options, StoreParts parts, EntryLocations locations)
     {
         _parts = parts;
-        _places = places;
+        _locations = locations;
         StoreState state = parts.State;
         var setting = ConfigurationSetting.Read(parts, options.Bootstrap);
         EntryId start = BaseOf(parts, setting, options.Self);
-        places.Clear(start.Index.Next);
+        locations.Clear(start.Index.Next);
         Raft = new RaftStart(
             FindHardState(parts), start, setting.Configuration, state.AppliedIndex, ReadTail(start.Index));
     }
@@ -81,7 +81,7 @@ internal sealed class ReplicaStart
         }
 
         entry = LogEntries.ToEntry(new EntryId(view.Index, view.Term), view.IsConfiguration, view.Payload);
-        _places.Add(view.Index, view.Place);
+        _locations.Add(view.Index, view.Location);
         if (!view.IsConfiguration && !view.Payload.IsEmpty)
         {
             LastTimeMilliseconds = new BatchReader(view.Payload).ClusterTimeMilliseconds;

@@ -22,7 +22,7 @@ namespace Keelson.StoreServer.Serving;
 internal sealed class AutoCompactor
 {
     /// <summary>etcd checks ten times per period, so the window is accurate to a tenth.</summary>
-    private const int LooksPerPeriod = 10;
+    private const int ChecksPerPeriod = 10;
 
     private static readonly TimeSpan CountInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PeriodMax = TimeSpan.FromHours(1);
@@ -42,7 +42,7 @@ internal sealed class AutoCompactor
     }
 
     /// <summary>How often <see cref="StepAsync"/> is due.</summary>
-    public TimeSpan Interval => _policy.Revisions > 0 ? CountInterval : Period / LooksPerPeriod;
+    public TimeSpan Interval => _policy.Revisions > 0 ? CountInterval : Period / ChecksPerPeriod;
 
     private TimeSpan Period => _policy.Window < PeriodMax ? _policy.Window : PeriodMax;
 
@@ -75,7 +75,7 @@ internal sealed class AutoCompactor
         StoreState state = _store.Engine.State;
         long target = _policy.Revisions > 0
             ? state.Revision.Value - _policy.Revisions
-            : FindOutlived();
+            : FindDueRevision();
         if (target <= Math.Max(state.CompactRevision, 0))
         {
             return;
@@ -95,7 +95,7 @@ internal sealed class AutoCompactor
     }
 
     /// <summary>The revision that is as old as the window, once per period; 0 when nothing is due.</summary>
-    private long FindOutlived()
+    private long FindDueRevision()
     {
         _store.Engine.RecordTime(Interval);
         if (_lastCompaction is { } last && _time.GetElapsedTime(last) < Period)

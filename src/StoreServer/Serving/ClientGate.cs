@@ -13,14 +13,14 @@ namespace Keelson.StoreServer.Serving;
 /// v3rpc/interceptor.go). While this member's state is corrupt, all data requests are rejected.
 /// </summary>
 internal sealed class ClientGate(
-    MemberEngine member, ClientRequests requests, TimeSpan electionTime, TimeProvider time) : ICallGate
+    MemberEngine member, ClientRequests requests, TimeSpan electionTimeout, TimeProvider time) : ICallGate
 {
     private const string LeaderKey = "hasleader";
-    private const int ElectionTimesMax = 3;
+    private const int ElectionTimeoutsMax = 3;
 
     private readonly Lock _lock = new();
     private readonly HashSet<RpcCall> _streams = [];
-    private int _electionTimes;
+    private int _electionTimeouts;
 
     public RpcStatus Enter(RpcRoute route, RpcCall call)
     {
@@ -33,7 +33,7 @@ internal sealed class ClientGate(
             return RpcStatus.OK;
         }
 
-        if (replica.IsOutvoted && IsAboutData(route))
+        if (replica.IsOutvoted && IsDataCall(route))
         {
             return EtcdErrors.Corrupt;
         }
@@ -67,13 +67,13 @@ internal sealed class ClientGate(
     /// <summary>Checks for a leader once per election timeout until the node stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(electionTime, time);
+        using var timer = new PeriodicTimer(electionTimeout, time);
         try
         {
             while (await timer.WaitForNextTickAsync(stopping))
             {
-                _electionTimes = member.Replica.Status.Leader.Value == 0 ? _electionTimes + 1 : 0;
-                if (_electionTimes == ElectionTimesMax)
+                _electionTimeouts = member.Replica.Status.Leader.Value == 0 ? _electionTimeouts + 1 : 0;
+                if (_electionTimeouts == ElectionTimeoutsMax)
                 {
                     EndStreams();
                 }
@@ -86,7 +86,7 @@ internal sealed class ClientGate(
     }
 
     /// <summary>Status requests are always allowed.</summary>
-    private static bool IsAboutData(RpcRoute route) => route.Method == "Snapshot"
+    private static bool IsDataCall(RpcRoute route) => route.Method == "Snapshot"
         || route.Service is "etcdserverpb.KV" or "etcdserverpb.Watch" or "etcdserverpb.Lease";
 
     private void EndStreams()

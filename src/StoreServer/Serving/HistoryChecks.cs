@@ -87,7 +87,7 @@ internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogge
         try
         {
             (IReadOnlyList<HistoryReport> reports, int members) = await CompareAsync(revision, stopping);
-            foreach (MemberId corrupt in HistoryVerdict.Accuse(reports, members))
+            foreach (MemberId corrupt in HistoryVerdict.FindCorrupt(reports, members))
             {
                 logger.HistoryDiffers(corrupt.ToString(), reports[0].CompactRevision.Value);
                 await RaiseAsync(corrupt);
@@ -105,9 +105,9 @@ internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogge
     private async Task<(IReadOnlyList<HistoryReport> Reports, int Members)> CompareAsync(
         Revision revision, CancellationToken stopping)
     {
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        late.CancelAfter(TimeSpan.FromMilliseconds(store.Options.RequestTimeoutMilliseconds));
-        return await store.Cluster.History.CompareAsync(revision, late.Token);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        timeout.CancelAfter(TimeSpan.FromMilliseconds(store.Options.RequestTimeoutMilliseconds));
+        return await store.Cluster.History.CompareAsync(revision, timeout.Token);
     }
 
     private async Task RaiseAsync(MemberId corrupt)

@@ -10,14 +10,14 @@ namespace Keelson.StoreServer.Serving;
 /// </summary>
 internal static class LearnerRefusal
 {
-    private static readonly Version FirstOfFailedPrecondition = new(3, 6);
+    private static readonly Version FailedPreconditionSince = new(3, 6);
 
-    private static readonly RpcStatus BeforeIt =
+    private static readonly RpcStatus LegacyStatus =
         EtcdErrors.NotSupportedForLearner with { Code = StatusCode.Unavailable };
 
     public static RpcStatus Of(RpcCall call) =>
         Version.TryParse(call.GetMetadata(ClientRequests.VersionKey), out Version? client)
-            && client < FirstOfFailedPrecondition
-                ? BeforeIt
+            && client < FailedPreconditionSince
+                ? LegacyStatus
                 : EtcdErrors.NotSupportedForLearner;
 }

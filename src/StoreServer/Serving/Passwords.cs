@@ -22,7 +22,7 @@ internal sealed class Passwords(long cost)
     private const int CostDefault = 10;
 
     private readonly int _cost = CostOf(cost);
-    private readonly Lazy<string> _nobodys = new(() => BCrypt.Net.BCrypt.HashPassword("", CostOf(cost)));
+    private readonly Lazy<string> _dummyHash = new(() => BCrypt.Net.BCrypt.HashPassword("", CostOf(cost)));
     private readonly FairGate _gate = new(Math.Max(1, Environment.ProcessorCount / 2), WaitingMax);
 
     /// <summary>Null if too many callers wait.</summary>
@@ -51,7 +51,7 @@ internal sealed class Passwords(long cost)
         return turn is null
             ? null
             : await Task.Run(
-                () => Verify(password, hash?.ToStringUtf8() ?? _nobodys.Value) && hash is not null, cancellation);
+                () => Verify(password, hash?.ToStringUtf8() ?? _dummyHash.Value) && hash is not null, cancellation);
     }
 
     public static bool IsTooLong(string password) => Encoding.UTF8.GetByteCount(password) > BytesMax;

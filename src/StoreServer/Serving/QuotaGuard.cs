@@ -54,7 +54,7 @@ internal sealed class QuotaGuard
 
         long quota = Bytes;
         bool fitsQuota = quota == 0 || engine.BytesInUse + RequestCost.Of(kind, request) <= quota;
-        return fitsQuota && engine.HasDiskRoom(kind, request);
+        return fitsQuota && engine.HasDiskSpace(kind, request);
     }
 
     /// <summary>The same for a number of bytes that are stored outside the key space.</summary>
@@ -62,7 +62,7 @@ internal sealed class QuotaGuard
     {
         long quota = Bytes;
         bool fitsQuota = quota == 0 || engine.BytesInUse + bytes <= quota;
-        return bytes == 0 || (fitsQuota && bytes < engine.DiskRoomBytes);
+        return bytes == 0 || (fitsQuota && bytes < engine.DiskAvailableBytes);
     }
 
     /// <summary>Raises the alarm after a refused request, unless it is active. Uses that request's timeout.</summary>
@@ -74,7 +74,7 @@ internal sealed class QuotaGuard
             return;
         }
 
-        _logger.AlarmRaised("NOSPACE", engine.BytesInUse, Bytes, engine.DiskRoomBytes);
+        _logger.AlarmRaised("NOSPACE", engine.BytesInUse, Bytes, engine.DiskAvailableBytes);
         var request = new ProtoBuffer();
         RequestEncoder.Alarm(
             request, new AlarmRequest(AlarmAction.Activate, _identity.Member.Value, AlarmKind.NoSpace));

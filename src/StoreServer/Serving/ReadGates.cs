@@ -23,7 +23,7 @@ internal sealed class ReadGates(AdmissionGate answers)
     private const long SmallBytesMax = 64 << 10;
 
     /// <summary>The answer, its copy while it grows, and its copy in the connection's buffers.</summary>
-    private const int CopiesOfAnswer = 3;
+    private const int CopiesOfResponse = 3;
 
     /// <summary>The maximum number of waiting requests. Further ones are refused with "too many requests".</summary>
     private const int WaitingMax = 1000;
@@ -70,7 +70,7 @@ internal sealed class ReadGates(AdmissionGate answers)
     {
         if (size.Bytes > SmallBytesMax)
         {
-            return await answers.EnterAsync(size.Bytes * CopiesOfAnswer, cancellation);
+            return await answers.EnterAsync(size.Bytes * CopiesOfResponse, cancellation);
         }
 
         // Small responses may exceed the budget while others wait, up to twice its size in total.

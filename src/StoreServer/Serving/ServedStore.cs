@@ -99,7 +99,7 @@ internal sealed class ServedStore
 
     /// <summary>What the call may read: see <see cref="AccessPermit"/>.</summary>
     public long PermitOf(RpcCall call) =>
-        Access.IsOn && call is IPermittedCall permitted ? permitted.Permit : AccessPermit.None;
+        Access.IsEnabled && call is IPermittedCall permitted ? permitted.Permit : AccessPermit.None;
 
     /// <summary>Whether a call may still see what it has read, since the users may have changed meanwhile.</summary>
     public bool MaySee(RpcCall call) => Engine.State.Admits(PermitOf(call));
@@ -226,7 +226,7 @@ internal sealed class ServedStore
         return engine.State.IsProtected && call is IPermittedCall { Permit: not AccessPermit.None } permitted
             ? engine.ProposeAsync(
                 RequestKind.Conditional,
-                permitted.Condition(kind, request.Span, Cluster.Understands(RequestFeatures.LeaseConditions)),
+                permitted.Condition(kind, request.Span, Cluster.Supports(RequestFeatures.LeaseConditions)),
                 body,
                 continuesOn,
                 timeout)

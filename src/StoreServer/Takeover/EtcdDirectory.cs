@@ -93,17 +93,18 @@ public sealed class EtcdDirectory : IDisposable
     /// <param name="walDirectory">Where it is looked for before the usual place; may be empty.</param>
     internal bool ReadLog(string walDirectory)
     {
-        string? place = ((string[])[walDirectory, Path.Combine(_directory, Folder, "wal")]).FirstOrDefault(HasLog);
-        if (place is null)
+        string? logDirectory =
+            ((string[])[walDirectory, Path.Combine(_directory, Folder, "wal")]).FirstOrDefault(HasLog);
+        if (logDirectory is null)
         {
             return false;
         }
 
         _log = new EtcdLog((ulong)Applied, _v2Snapshot is null ? 0 : EtcdLog.IndexOf(_v2Snapshot));
-        _log.ReadDirectory(place);
+        _log.ReadDirectory(logDirectory);
         return _log is { IsComplete: true, Identity: not null } ? true : throw new IOException(
-            $"expected the entries behind {Applied} in etcd's log in {place}, found {_log.Tail.Count} of those up to "
-            + $"{_log.End.Index}: start etcd once more and stop it with SIGTERM, or restore a backup");
+            $"expected the entries behind {Applied} in etcd's log in {logDirectory}, found {_log.Tail.Count} of those "
+            + $"up to {_log.End.Index}: start etcd once more and stop it with SIGTERM, or restore a backup");
     }
 
     internal static bool HasLog(string directory) =>

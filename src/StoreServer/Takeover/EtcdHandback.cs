@@ -38,7 +38,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
     /// <exception cref="IOException">The files cannot be written.</exception>
     public void Write(StoreEngine engine, NodeIdentity identity, ILogger logger)
     {
-        SetEarlierAside();
+        MoveOldFilesAside();
         new TakeoverMark(TakeoverMark.HandedBack, First).Write(engine.Disk);
         // With a file of this name etcd refuses to start. Without one it would begin an empty store.
         File.WriteAllText(Folder, "This member's data has not been written for etcd: its log says why.\n");
@@ -83,7 +83,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
     }
 
     /// <summary>Moves etcd's earlier files aside; only their owner may delete them.</summary>
-    private void SetEarlierAside()
+    private void MoveOldFilesAside()
     {
         string aside = $"{Folder}.before-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
         if (Directory.Exists(Folder))

@@ -54,7 +54,7 @@ internal sealed class EtcdReplay(IRestoredState state) : ILeaseKeys
             }
 
             ReadOnlySpan<byte> request = reader.ReadBytes();
-            if (!_users.IsEnabled || Judge(new AccessJudge(_users, caller, this), reader.Field, request).IsOK)
+            if (!_users.IsEnabled || Authorize(new AccessChecker(_users, caller, this), reader.Field, request).IsOK)
             {
                 Apply(reader.Field, request);
             }
@@ -63,13 +63,13 @@ internal sealed class EtcdReplay(IRestoredState state) : ILeaseKeys
 
     private static AccessState ReadUsers(IRestoredState state) => new(0, state.ReadSettings(AuthSettings.Prefix));
 
-    private static RpcStatus Judge(AccessJudge judge, int field, ReadOnlySpan<byte> request) => field switch
+    private static RpcStatus Authorize(AccessChecker access, int field, ReadOnlySpan<byte> request) => field switch
     {
-        Put => KeyRules.Put(judge, request),
-        DeleteRange => KeyRules.DeleteRange(judge, request),
-        Txn => KeyRules.Txn(judge, request),
-        LeaseRevoke => judge.AllowLease((long)ProtoField.Number(request, 1), writes: true),
-        >= EtcdUserChanges.FirstField => judge.AllowRoot(),
+        Put => KeyRules.Put(access, request),
+        DeleteRange => KeyRules.DeleteRange(access, request),
+        Txn => KeyRules.Txn(access, request),
+        LeaseRevoke => access.AllowLease((long)ProtoField.Number(request, 1), writes: true),
+        >= EtcdUserChanges.FirstField => access.AllowRoot(),
         _ => RpcStatus.OK,
     };
 

@@ -26,7 +26,7 @@ namespace Keelson.StoreServer.Takeover;
 /// <param name="logger">Logs what is done.</param>
 internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOptions options, ILogger logger)
 {
-    private string EtcdsFiles => Path.Combine(directory, EtcdDirectory.Folder);
+    private string EtcdFiles => Path.Combine(directory, EtcdDirectory.Folder);
 
     private bool HasStore => disk.List().Any(IsOfStore);
 
@@ -45,19 +45,19 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
             RequireUnchanged(mark);
             new EtcdHandback(directory, options.LogDirectory).TakeBack(disk);
         }
-        else if (!Directory.Exists(EtcdsFiles))
+        else if (!Directory.Exists(EtcdFiles))
         {
             RequireNoLogOfEtcd();
         }
         else if (HasStore)
         {
             RequireUnchanged(mark);
-            logger.KeptEtcdsFiles(EtcdsFiles);
+            logger.KeptEtcdFiles(EtcdFiles);
         }
         else if (!File.Exists(EtcdDirectory.DatabaseIn(directory)))
         {
             throw new IOException(
-                $"expected etcd's database in {EtcdsFiles}, found no snap/db: restore a backup, or move {EtcdsFiles} "
+                $"expected etcd's database in {EtcdFiles}, found no snap/db: restore a backup, or move {EtcdFiles} "
                 + "away to begin an empty store");
         }
         else
@@ -73,10 +73,10 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
 
     private async Task TakeAsync(EtcdDirectory etcd, PeerTls tls, CancellationToken stopping)
     {
-        RequireWhole(etcd);
+        RequireComplete(etcd);
         NodeIdentity identity = etcd.Log.Identity!;
         IReadOnlyCollection<Member> members = FindMembers(etcd, identity.Member);
-        logger.TakingOver(EtcdsFiles, identity.Member.ToString(), members.Count, etcd.Log.Tail.Count);
+        logger.TakingOver(EtcdFiles, identity.Member.ToString(), members.Count, etcd.Log.Tail.Count);
         bool isSource = members.Count == 1
             || await new TakeoverRound(identity, etcd.End, members).RunAsync(options, tls, logger, stopping);
         new TakeoverMark(TakeoverMark.Begun, etcd.Applied).Write(disk);
@@ -88,27 +88,27 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         new TakeoverMark(TakeoverMark.TakenOver, etcd.Applied).Write(disk);
         if (restored is null)
         {
-            logger.JoinsTakeover(EtcdsFiles);
+            logger.JoinsTakeover(EtcdFiles);
         }
         else
         {
-            logger.TookOver(EtcdsFiles, restored.Revision.Value);
+            logger.TookOver(EtcdFiles, restored.Revision.Value);
         }
     }
 
-    private void RequireWhole(EtcdDirectory etcd)
+    private void RequireComplete(EtcdDirectory etcd)
     {
         if (!etcd.ReadLog(options.LogDirectory))
         {
             throw new IOException(
-                $"expected etcd's log beside its database in {EtcdsFiles}, found none: name its directory with "
+                $"expected etcd's log beside its database in {EtcdFiles}, found none: name its directory with "
                 + $"--wal-dir. Without the log, `keelson import {directory} --data-dir NEW` takes the database");
         }
 
         if (options.V2Deprecation is not ("write-only-drop-data" or "gone") && etcd.HasV2Keys)
         {
             throw new IOException(
-                $"{EtcdsFiles} has keys of the v2 API, which cannot be taken over: read them from etcd to set them "
+                $"{EtcdFiles} has keys of the v2 API, which cannot be taken over: read them from etcd to set them "
                 + "again later, then start with --v2-deprecation=write-only-drop-data");
         }
     }
@@ -117,7 +117,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
     {
         IReadOnlyCollection<Member> members = new EtcdMembers(etcd.Database, etcd.Log.Tail).All;
         Member own = members.FirstOrDefault(member => member.ID == self.Value) ?? throw new IOException(
-            $"{EtcdsFiles} belongs to member {self}, which its own data does not list: it was removed, or never "
+            $"{EtcdFiles} belongs to member {self}, which its own data does not list: it was removed, or never "
             + "caught up. Add it to the cluster anew, and start it with an empty directory");
         return options.ForceNewCluster ? [new Member(own) { IsLearner = false }] : members;
     }
@@ -174,8 +174,8 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         if (mark?.Applied != etcd.Applied)
         {
             throw new IOException(
-                $"{directory} holds a store, and in {EtcdsFiles} files of an etcd that has run there since: move "
-                + $"{EtcdsFiles} away to go on with the store, or into an empty data directory to take it over");
+                $"{directory} holds a store, and in {EtcdFiles} files of an etcd that has run there since: move "
+                + $"{EtcdFiles} away to go on with the store, or into an empty data directory to take it over");
         }
     }
 

@@ -21,8 +21,8 @@ namespace Keelson.StoreServer.Takeover;
 internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IReadOnlyCollection<Member> members)
     : IPeerEvents
 {
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     /// <summary>True if this member is chosen; false once the cluster has started with another one's data.</summary>
     /// <exception cref="IOException">The peer port is in use, or this member has run in it before.</exception>
@@ -43,7 +43,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
             options.ListenPeerUrls, peers, this, new PeerMetrics(meter, identity.Member), logger);
         var caller = new PeerCaller(peers);
         Member[] others = [.. members.Where(member => member.ID != identity.Member.Value)];
-        for (string? said = null; ; await Task.Delay(Pause, stopping))
+        for (string? logged = null; ; await Task.Delay(RetryDelay, stopping))
         {
             Answer[] answers = await Task.WhenAll(others.Select(other => AskAsync(caller, other, stopping)));
             if (Decide(answers) is { } isSource)
@@ -52,12 +52,12 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
             }
 
             string missing = string.Join(", ", answers.Where(static answer => answer.IsMissing).Select(Describe));
-            if (missing != said && missing.Length > 0)
+            if (missing != logged && missing.Length > 0)
             {
                 logger.WaitsForTakeover(missing);
             }
 
-            said = missing;
+            logged = missing;
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
     {
     }
 
-    public void Expelled(MemberId by)
+    public void RemovedBy(MemberId by)
     {
     }
 
@@ -128,12 +128,12 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
     {
         foreach (EndpointUrl url in PeerUrls.Parse(member.PeerURLs) ?? [])
         {
-            using var late = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-            late.CancelAfter(AnswerMax);
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+            timeout.CancelAfter(RequestTimeout);
             try
             {
                 PeerResponse response = await caller.AskAsync(
-                    new MemberId(member.ID), url, new PeerRequest(kind, default), late.Token);
+                    new MemberId(member.ID), url, new PeerRequest(kind, default), timeout.Token);
                 return response.Status.IsOK ? response : null;
             }
             catch (Exception exception) when (exception

@@ -69,9 +69,9 @@ internal static class MatchRules
         foreach ((int index, NamedRuleWithOperations rule) in rules.Index())
         {
             HashSet<string> seen = new(StringComparer.Ordinal);
-            foreach ((int place, string name) in (rule.ResourceNames ?? []).Index())
+            foreach ((int position, string name) in (rule.ResourceNames ?? []).Index())
             {
-                FieldPath own = field.At(index).Child("resourceNames").At(place);
+                FieldPath own = field.At(index).Child("resourceNames").At(position);
                 faults.InvalidIf(own, name, Names.FaultsOfPathSegment(name));
                 if (!seen.Add(name))
                 {

@@ -5,23 +5,23 @@ namespace Keelson.Validation.Admissionregistration;
 /// <summary>Addresses of admission and conversion webhooks (apiserver, pkg/util/webhook/validation.go).</summary>
 internal static partial class WebhookClientRules
 {
-    private const string Form = "; desired format: https://host[/path]";
+    private const string FormatHint = "; desired format: https://host[/path]";
 
     public static void Check(
         Objects.AdmissionregistrationV1.WebhookClientConfig config, FieldPath field, FieldFaults faults) => Check(
         config.Url,
-        config.Service is { } to ? new Place(to.Namespace, to.Name, to.Path, to.Port) : null,
+        config.Service is { } to ? new ServiceTarget(to.Namespace, to.Name, to.Path, to.Port) : null,
         field,
         faults);
 
     public static void Check(
         Objects.ApiextensionsV1.WebhookClientConfig config, FieldPath field, FieldFaults faults) => Check(
         config.Url,
-        config.Service is { } to ? new Place(to.Namespace, to.Name, to.Path, to.Port) : null,
+        config.Service is { } to ? new ServiceTarget(to.Namespace, to.Name, to.Path, to.Port) : null,
         field,
         faults);
 
-    private static void Check(string? url, Place? service, FieldPath field, FieldFaults faults)
+    private static void Check(string? url, ServiceTarget? service, FieldPath field, FieldFaults faults)
     {
         if (url is null == service is null)
         {
@@ -45,12 +45,13 @@ internal static partial class WebhookClientRules
         if (text.StartsWith(':') || (hasHost && !Uri.TryCreate($"https://{parts["host"]}", UriKind.Absolute, out _)))
         {
             string why = hasHost ? "invalid host or port" : "missing protocol scheme";
-            faults.Required(field, $"url must be a valid URL: parse {GoStrings.Quote(text)}: {why}{Form}");
+            faults.Required(field, $"url must be a valid URL: parse {GoStrings.Quote(text)}: {why}{FormatHint}");
             return;
         }
 
-        faults.InvalidIf(field, scheme, scheme == "https" ? null : $"'https' is the only allowed URL scheme{Form}");
-        faults.InvalidIf(field, "", hasHost ? null : $"host must be specified{Form}");
+        faults.InvalidIf(
+            field, scheme, scheme == "https" ? null : $"'https' is the only allowed URL scheme{FormatHint}");
+        faults.InvalidIf(field, "", hasHost ? null : $"host must be specified{FormatHint}");
         foreach ((string part, string what) in (ReadOnlySpan<(string, string)>)
             [("user", "user information is"), ("fragment", "fragments are"), ("query", "query parameters are")])
         {
@@ -59,7 +60,7 @@ internal static partial class WebhookClientRules
         }
     }
 
-    private static void CheckService(Place service, FieldPath field, FieldFaults faults)
+    private static void CheckService(ServiceTarget service, FieldPath field, FieldFaults faults)
     {
         if (service.Name.Length == 0)
         {
@@ -86,7 +87,7 @@ internal static partial class WebhookClientRules
     private static IEnumerable<string> FaultsOfPath(string path) =>
     [
         .. path[0] == '/' ? [] : (string[])["must start with a '/'"],
-        .. (path[1..] is [.. var most, '/'] ? most : path[1..]).Split('/').SelectMany(static (step, index) =>
+        .. (path[1..] is [.. var trimmed, '/'] ? trimmed : path[1..]).Split('/').SelectMany(static (step, index) =>
             step.Length == 0
                 ? [$"segment[{index}] may not be empty"]
                 : Names.FaultsOfSubdomain(step).Select(fault => $"segment[{index}]: {fault}")),
@@ -99,5 +100,5 @@ internal static partial class WebhookClientRules
         RegexOptions.ExplicitCapture | RegexOptions.Singleline)]
     private static partial Regex UrlParts();
 
-    private sealed record Place(string Namespace, string Name, string? Path, int? Port);
+    private sealed record ServiceTarget(string Namespace, string Name, string? Path, int? Port);
 }

@@ -14,7 +14,7 @@ internal sealed record ApiApproval(string Reason, string Message)
     private const string Approved = "ApprovedAnnotation";
     private const string Missing = "MissingAnnotation";
     private const string Invalid = "InvalidAnnotation";
-    private const string Demand = $"protected groups must have approval annotation \"{Annotation}\"";
+    private const string Requirement = $"protected groups must have approval annotation \"{Annotation}\"";
     private const string Link = "see https://github.com/kubernetes/enhancements/pull/1111";
 
     public CustomResourceDefinitionCondition Condition =>
@@ -24,12 +24,12 @@ internal sealed record ApiApproval(string Reason, string Message)
     public static ApiApproval? Of(CustomResourceDefinition definition) => TextOf(definition) switch
     {
         _ when !IsProtected($".{definition.Spec.Group}") => null,
-        "" => new(Missing, $"{Demand}, {Link}"),
+        "" => new(Missing, $"{Requirement}, {Link}"),
         var text when text.StartsWith("unapproved", StringComparison.Ordinal) =>
             new("UnapprovedAnnotation", $"not approved: {GoStrings.Quote(text)}"),
         var text when Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Host.Length > 0 =>
             new(Approved, $"approved in {text}"),
-        _ => new(Invalid, $"{Demand} with either a URL or a reason starting with \"unapproved\", {Link}"),
+        _ => new(Invalid, $"{Requirement} with either a URL or a reason starting with \"unapproved\", {Link}"),
     };
 
     /// <summary>An update may keep an invalid approval that is already stored.</summary>

@@ -48,14 +48,14 @@ internal static class DefaultRules
         }
         catch (ObjectFormatException exception)
         {
-            faults.Invalid(field, Documents.Shown(value), exception.Message);
+            faults.Invalid(field, Documents.ToFieldValue(value), exception.Message);
             return;
         }
 
         // Metadata is not pruned by the schema.
         if (unknown.Count > 0 && !isInMetadata)
         {
-            faults.Invalid(field, Documents.Shown(value), "must not have unknown fields");
+            faults.Invalid(field, Documents.ToFieldValue(value), "must not have unknown fields");
         }
 
         int start = faults.Count;

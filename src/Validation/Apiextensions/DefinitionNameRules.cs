@@ -21,9 +21,9 @@ internal static class DefinitionNameRules
     }
 
     /// <summary>Checks the names in the spec, which are all required.</summary>
-    public static void CheckWanted(CustomResourceDefinitionNames names, FieldPath field, FieldFaults faults)
+    public static void CheckSpecNames(CustomResourceDefinitionNames names, FieldPath field, FieldFaults faults)
     {
-        foreach ((string name, _) in Main(names).Where(static part => part.Value.Length == 0))
+        foreach ((string name, _) in MainNames(names).Where(static part => part.Value.Length == 0))
         {
             faults.Required(field.Child(name));
         }
@@ -33,7 +33,7 @@ internal static class DefinitionNameRules
 
     public static void Check(CustomResourceDefinitionNames names, FieldPath field, FieldFaults faults)
     {
-        foreach ((string name, string value) in Main(names).Where(static part => part.Value.Length > 0))
+        foreach ((string name, string value) in MainNames(names).Where(static part => part.Value.Length > 0))
         {
             if (name is "plural" or "singular")
             {
@@ -65,7 +65,7 @@ internal static class DefinitionNameRules
         }
     }
 
-    private static (string Name, string Value)[] Main(CustomResourceDefinitionNames names) =>
+    private static (string Name, string Value)[] MainNames(CustomResourceDefinitionNames names) =>
         [("plural", names.Plural), ("singular", names.Singular), ("kind", names.Kind), ("listKind", names.ListKind)];
 
     private static void CheckLabels(List<string>? names, FieldPath field, FieldFaults faults)

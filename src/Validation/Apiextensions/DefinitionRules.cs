@@ -43,7 +43,7 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
         CheckChoice(spec.Scope, Spec.Child("scope"), faults, "Cluster", "Namespaced");
         versions.CheckEach();
         CheckVersionList(spec.Versions ?? [], versions, faults);
-        DefinitionNameRules.CheckWanted(spec.Names, Spec.Child("names"), faults);
+        DefinitionNameRules.CheckSpecNames(spec.Names, Spec.Child("names"), faults);
         versions.CheckCommon();
         ConversionRules.Check(spec, before, faults);
         if (before is not null)
@@ -82,12 +82,12 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
     {
         if (all.DistinctBy(static version => version.Name).Count() != all.Count)
         {
-            faults.Invalid(Versions, rules.Shown, "must contain unique version names");
+            faults.Invalid(Versions, rules.ErrorValue, "must contain unique version names");
         }
 
         if (all.Count(static version => version.Storage) != 1)
         {
-            faults.Invalid(Versions, rules.Shown, "must have exactly one version marked as storage version");
+            faults.Invalid(Versions, rules.ErrorValue, "must have exactly one version marked as storage version");
         }
 
         if (all is [{ Name.Length: > 0 } first, ..])

@@ -12,12 +12,12 @@ namespace Keelson.Validation.Apiextensions;
 internal static class EmbeddedRules
 {
     public static void Check(DocumentNode value, Schema schema, FieldPath? field, FieldFaults faults) =>
-        ValuePlaces.Visit(value, schema, field, (part, own, place) =>
+        ValueWalker.Visit(value, schema, field, (part, own, path) =>
         {
-            if (own.IsEmbedded && part is DocumentObject embedded && place is not null)
+            if (own.IsEmbedded && part is DocumentObject embedded && path is not null)
             {
-                CheckType(embedded, place, faults);
-                CheckMetadata(embedded.Find("metadata"), place, faults);
+                CheckType(embedded, path, faults);
+                CheckMetadata(embedded.Find("metadata"), path, faults);
             }
         });
 
@@ -25,23 +25,23 @@ internal static class EmbeddedRules
     {
         foreach (string name in (ReadOnlySpan<string>)["apiVersion", "kind"])
         {
-            FieldPath place = field.Child(name);
+            FieldPath path = field.Child(name);
             switch (value.Find(name))
             {
                 case null:
-                    faults.Required(place);
+                    faults.Required(path);
                     break;
                 case not DocumentScalar { Kind: ScalarKind.Text } and var other:
-                    faults.Invalid(place, Documents.Shown(other), "must be a string");
+                    faults.Invalid(path, Documents.ToFieldValue(other), "must be a string");
                     break;
                 case DocumentScalar { Text: "" }:
-                    faults.Invalid(place, "", "must not be empty");
+                    faults.Invalid(path, "", "must not be empty");
                     break;
                 case DocumentScalar { Text: var kind } when name == "kind":
-                    DefinitionNameRules.CheckKind(kind, place, faults);
+                    DefinitionNameRules.CheckKind(kind, path, faults);
                     break;
                 case DocumentScalar { Text: var version } when version.AsSpan().Count('/') > 1:
-                    faults.Invalid(place, version, $"unexpected GroupVersion string: {version}");
+                    faults.Invalid(path, version, $"unexpected GroupVersion string: {version}");
                     break;
             }
         }
@@ -65,7 +65,7 @@ internal static class EmbeddedRules
         }
         catch (ObjectFormatException exception)
         {
-            own.Invalid(FieldPath.Of("metadata"), Documents.Shown(value), exception.Message);
+            own.Invalid(FieldPath.Of("metadata"), Documents.ToFieldValue(value), exception.Message);
         }
 
         foreach (FieldFault fault in own.All)

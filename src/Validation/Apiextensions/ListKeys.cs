@@ -30,7 +30,7 @@ internal static class ListKeys
 
     /// <summary>Reports each item's second occurrence, anywhere in an object.</summary>
     public static void CheckUnique(DocumentObject value, Schema schema, FieldFaults faults) =>
-        ValuePlaces.Visit(value, schema, field: null, (part, own, field) =>
+        ValueWalker.Visit(value, schema, field: null, (part, own, field) =>
         {
             if (own.ListType != ListType.Atomic && part is DocumentList list)
             {
@@ -44,7 +44,8 @@ internal static class ListKeys
             && items.FindIndex(static item => item is not DocumentObject && !item.IsNull) is >= 0 and var wrong)
         {
             faults.Invalid(
-                field.At(wrong), Documents.Shown(items[wrong]), "must be an object for an array of list-type map");
+                field.At(wrong), Documents.ToFieldValue(items[wrong]),
+                "must be an object for an array of list-type map");
             return;
         }
 
@@ -55,7 +56,7 @@ internal static class ListKeys
             string text = Documents.TextOf(key);
             if ((seen[text] = seen.GetValueOrDefault(text) + 1) == 2)
             {
-                faults.Duplicate(field.At(index), Documents.Shown(key));
+                faults.Duplicate(field.At(index), Documents.ToFieldValue(key));
             }
         }
     }

@@ -49,7 +49,7 @@ internal static class ScalarRules
         // Upstream allows no null, even if the list has one.
         if (allowed.Count > 0 && (value.IsNull || !allowed.Any(value.DeepEquals)))
         {
-            NotAmong(value, allowed, path, found);
+            NotInEnum(value, allowed, path, found);
         }
     }
 
@@ -78,11 +78,11 @@ internal static class ScalarRules
     private static void TooLong(int max, FieldPath? path, ValueFaults found) =>
         found.Add(path, (faults, field, _) => faults.TooLong(field, max));
 
-    private static void NotAmong(
+    private static void NotInEnum(
         DocumentNode value, IReadOnlyList<DocumentNode> allowed, FieldPath? path, ValueFaults found) =>
         found.Add(path, (faults, field, _) => faults.NotSupported(
             field,
-            Documents.Shown(value),
+            Documents.ToFieldValue(value),
             [.. allowed.Select(static one => one is DocumentScalar scalar ? scalar.Text : Documents.TextOf(one))]));
 
     private static SchemaType TypeOf(DocumentNode value) => value switch
@@ -92,7 +92,7 @@ internal static class ScalarRules
         DocumentScalar { Kind: ScalarKind.Text } => SchemaType.String,
         DocumentScalar { Kind: ScalarKind.Bool } => SchemaType.Boolean,
         DocumentScalar { Kind: ScalarKind.Number } number =>
-            Documents.WholeOf(number) is null ? SchemaType.Number : SchemaType.Integer,
+            Documents.IntegerOf(number) is null ? SchemaType.Number : SchemaType.Integer,
         _ => SchemaType.Any,
     };
 
@@ -124,33 +124,35 @@ internal static class ScalarRules
     /// <summary>For an integer, upstream cuts the fractions off the limits.</summary>
     private static void CheckNumber(DocumentScalar value, SchemaLimits limits, FieldPath? path, ValueFaults found)
     {
-        long? whole = Documents.WholeOf(value);
+        long? whole = Documents.IntegerOf(value);
         double number = double.Parse(value.Text, CultureInfo.InvariantCulture);
-        string Show(double limit) =>
+        string Format(double limit) =>
             whole is null ? GoNumbers.InText(limit) : ((long)limit).ToString(CultureInfo.InvariantCulture);
         int Compare(double limit) => whole?.CompareTo((long)limit) ?? number.CompareTo(limit);
         if (limits.MultipleOf is { } factor && (whole is null ? factor : (long)factor) <= 0)
         {
-            string shown = Show(factor);
+            string shown = Format(factor);
             found.Add(path, (faults, field, name) => faults.Invalid(
                 field,
-                Documents.Shown(new DocumentScalar(ScalarKind.Number, shown)),
+                Documents.ToFieldValue(new DocumentScalar(ScalarKind.Number, shown)),
                 $"factor MultipleOf declared for {name} must be positive: {shown}"));
         }
         else if (limits.MultipleOf is { } step && !(whole is null ? IsMultiple(number, step) : whole % (long)step == 0))
         {
-            found.Should(path, Documents.Shown(value), $"be a multiple of {Show(step)}");
+            found.Should(path, Documents.ToFieldValue(value), $"be a multiple of {Format(step)}");
         }
 
         if (limits.Minimum is { } min && Compare(min) < (limits.ExclusiveMinimum ? 1 : 0))
         {
             found.Should(
-                path, Documents.Shown(value), $"be greater than {OrEqual(limits.ExclusiveMinimum)}{Show(min)}");
+                path, Documents.ToFieldValue(value),
+                $"be greater than {OrEqual(limits.ExclusiveMinimum)}{Format(min)}");
         }
 
         if (limits.Maximum is { } max && Compare(max) > (limits.ExclusiveMaximum ? -1 : 0))
         {
-            found.Should(path, Documents.Shown(value), $"be less than {OrEqual(limits.ExclusiveMaximum)}{Show(max)}");
+            found.Should(
+                path, Documents.ToFieldValue(value), $"be less than {OrEqual(limits.ExclusiveMaximum)}{Format(max)}");
         }
     }
 

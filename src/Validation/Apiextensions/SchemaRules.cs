@@ -51,7 +51,7 @@ internal static class SchemaRules
             DefaultRules.Check(compiled, field, faults);
         }
 
-        Check(root, new Place(field) { IsRoot = true }, faults);
+        Check(root, new Location(field) { IsRoot = true }, faults);
         if (!isSupported && faults.Count == start)
         {
             faults.Invalid(field, "", "OpenAPIV3Schema 'schema' is not supported");
@@ -81,40 +81,40 @@ internal static class SchemaRules
             : $"{part.Name} is not supported"));
     }
 
-    private static void Check(JSONSchemaProps schema, Place place, FieldFaults faults)
+    private static void Check(JSONSchemaProps schema, Location location, FieldFaults faults)
     {
-        FieldPath field = place.Field;
-        CheckOwn(schema, place, faults);
+        FieldPath field = location.Field;
+        CheckOwn(schema, location, faults);
         if (schema.AdditionalProperties?.Schema is { } values)
         {
-            string? why = place.IsInMetadata ? "inside additionalProperties applying to object metadata" : null;
-            Check(values, place.At(field.Child("additionalProperties"), why), faults);
+            string? why = location.IsInMetadata ? "inside additionalProperties applying to object metadata" : null;
+            Check(values, location.At(field.Child("additionalProperties"), why), faults);
         }
 
         foreach ((string name, JSONSchemaProps property) in schema.Properties ?? [])
         {
-            bool isMeta = (place.IsRoot || schema.XKubernetesEmbeddedResource) && Schema.IsImplicit(name);
-            Place below = place.At(
-                field.Child("properties").Key(name), isMeta && place.IsRoot ? $"in top-level {name}" : null);
-            Check(property, below with { IsInMetadata = place.IsInMetadata || isMeta }, faults);
+            bool isMeta = (location.IsRoot || schema.XKubernetesEmbeddedResource) && Schema.IsImplicit(name);
+            Location below = location.At(
+                field.Child("properties").Key(name), isMeta && location.IsRoot ? $"in top-level {name}" : null);
+            Check(property, below with { IsInMetadata = location.IsInMetadata || isMeta }, faults);
         }
 
         foreach ((JSONSchemaProps alternative, FieldPath own) in SchemaParts.Alternatives(schema, field))
         {
-            Check(alternative, place.At(own), faults);
+            Check(alternative, location.At(own), faults);
         }
 
         if (schema.Items?.Schema is { } items)
         {
-            Check(items, place.At(field.Child("items")), faults);
+            Check(items, location.At(field.Child("items")), faults);
         }
 
-        MergeMarkRules.Check(schema, field, faults);
+        MergeMarkerRules.Check(schema, field, faults);
     }
 
-    private static void CheckOwn(JSONSchemaProps schema, Place place, FieldFaults faults)
+    private static void CheckOwn(JSONSchemaProps schema, Location location, FieldFaults faults)
     {
-        FieldPath field = place.Field;
+        FieldPath field = location.Field;
         if (schema.Type.Length > 0 && !Types.Contains(schema.Type))
         {
             faults.NotSupported(field.Child("type"), schema.Type, Types);
@@ -122,10 +122,10 @@ internal static class SchemaRules
 
         IEnumerable<(string Name, string? Why)> forbidden =
         [
-            ("default", schema.Default is not null && place.NoDefaults is { } why ? $"must not be set {why}" : null),
+            ("default", schema.Default is not null && location.NoDefaults is { } why ? $"must not be set {why}" : null),
             .. FindUnsupported(schema),
             ("type", schema.Type == "null" ? "type cannot be set to null, use nullable as an alternative" : null),
-            ("x-kubernetes-embedded-resource", place.IsInMetadata && schema.XKubernetesEmbeddedResource
+            ("x-kubernetes-embedded-resource", location.IsInMetadata && schema.XKubernetesEmbeddedResource
                 ? "must not be used inside of resource meta"
                 : null),
             ("uniqueItems", schema.UniqueItems
@@ -147,7 +147,7 @@ internal static class SchemaRules
         }
     }
 
-    private sealed record Place(FieldPath Field)
+    private sealed record Location(FieldPath Field)
     {
         public bool IsRoot { get; init; }
 
@@ -157,7 +157,7 @@ internal static class SchemaRules
         /// <summary>Why there may be no defaults here; null if there may be.</summary>
         public string? NoDefaults { get; init; }
 
-        public Place At(FieldPath field, string? noDefaults = null) =>
+        public Location At(FieldPath field, string? noDefaults = null) =>
             this with { Field = field, IsRoot = false, NoDefaults = noDefaults ?? NoDefaults };
     }
 }

@@ -51,7 +51,7 @@ internal static partial class StringFormats
     private static bool IsHostname(string text) => text.Length <= 255 && text.Split('.') is var labels
         && labels.All(static label => label.Length <= 63)
         && (labels is [var only]
-            ? LoneLabel().IsMatch(only)
+            ? SingleLabel().IsMatch(only)
             : labels[..^1].All(static label => Label().IsMatch(label))
                 && labels[^1].Length > 1 && labels[^1].All(char.IsLetter));
 
@@ -76,7 +76,7 @@ internal static partial class StringFormats
     private static bool IsCardNumber(string text)
     {
         string digits = string.Concat(text.Where(char.IsAsciiDigit));
-        return Issuers().IsMatch(digits) && digits.Reverse()
+        return CardIssuers().IsMatch(digits) && digits.Reverse()
             .Select(static (digit, index) => (digit - '0') << (index % 2)).Sum(static part => (part / 10) + (part % 10))
             % 10 == 0;
     }
@@ -95,7 +95,7 @@ internal static partial class StringFormats
     private static partial Regex Email();
 
     [GeneratedRegex(@"^[0-9\p{S}\p{L}]-?[0-9\p{S}\p{L}]*\z", Plain)]
-    private static partial Regex LoneLabel();
+    private static partial Regex SingleLabel();
 
     [GeneratedRegex(@"^(?!-)[-0-9\p{S}\p{L}]+(?<!-)\z", Plain)]
     private static partial Regex Label();
@@ -113,7 +113,7 @@ internal static partial class StringFormats
     [GeneratedRegex(
         "^((?=.{13}$|.{16}$)4|(?=.{16}$)(5[1-5]|6011|65|35)|(?=.{15}$)(3[47]|2131|1800)|(?=.{14}$)3(0[0-5]|[68]))",
         Plain)]
-    private static partial Regex Issuers();
+    private static partial Regex CardIssuers();
 
     [GeneratedRegex(@"^[0-9]{3}[- ][0-9]{2}[- ][0-9]{4}\z", Plain)]
     private static partial Regex Ssn();

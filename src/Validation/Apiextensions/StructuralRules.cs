@@ -52,7 +52,7 @@ internal sealed class StructuralRules
         return parts.Where(static part => part.IsSet).Select(static part => (part.Name, part.Wanted));
     }
 
-    private static bool SaysOnlyNames(JSONSchemaProps metadata)
+    private static bool RestrictsOnlyNames(JSONSchemaProps metadata)
     {
         JSONSchemaProps rest = metadata.Clone();
         rest.Properties?.Remove("name");
@@ -63,8 +63,8 @@ internal sealed class StructuralRules
 
     /// <param name="schema">Outside of all alternatives.</param>
     /// <param name="field">Its path.</param>
-    /// <param name="place">For the error of a missing type.</param>
-    private void Check(JSONSchemaProps schema, FieldPath field, string place)
+    /// <param name="level">For the error of a missing type.</param>
+    private void Check(JSONSchemaProps schema, FieldPath field, string level)
     {
         foreach ((JSONSchemaProps member, FieldPath own) in SchemaParts.Members(schema, field))
         {
@@ -74,15 +74,15 @@ internal sealed class StructuralRules
                 member == schema.Items?.Schema ? "for specified array items" : "for specified object fields");
         }
 
-        CheckType(schema, field, place);
+        CheckType(schema, field, level);
         CheckLimits(schema, field, allowsIntOrString: true);
-        if (place == Root || schema.XKubernetesEmbeddedResource)
+        if (level == Root || schema.XKubernetesEmbeddedResource)
         {
-            CheckResource(schema, field, place == Root);
+            CheckResource(schema, field, level == Root);
         }
     }
 
-    private void CheckType(JSONSchemaProps schema, FieldPath field, string place)
+    private void CheckType(JSONSchemaProps schema, FieldPath field, string level)
     {
         if (schema is { Type: "array", Items.Schema: null } or { Type: "array", Items: null })
         {
@@ -92,11 +92,11 @@ internal sealed class StructuralRules
         bool preserves = schema.XKubernetesPreserveUnknownFields == true;
         if (schema.XKubernetesEmbeddedResource)
         {
-            MergeMarkRules.Demand(schema.Type, "object", field.Child("type"), $"{Embedded} is true", _faults);
+            MergeMarkerRules.RequireValue(schema.Type, "object", field.Child("type"), $"{Embedded} is true", _faults);
         }
         else if (schema.Type.Length == 0 && !schema.XKubernetesIntOrString && !preserves)
         {
-            _faults.Required(field.Child("type"), $"must not be empty {place}");
+            _faults.Required(field.Child("type"), $"must not be empty {level}");
         }
 
         if (schema.XKubernetesIntOrString && (preserves || schema.XKubernetesEmbeddedResource))
@@ -130,7 +130,7 @@ internal sealed class StructuralRules
             }
         }
 
-        if (isRoot && schema.Properties?.GetValueOrDefault("metadata") is { } metadata && !SaysOnlyNames(metadata))
+        if (isRoot && schema.Properties?.GetValueOrDefault("metadata") is { } metadata && !RestrictsOnlyNames(metadata))
         {
             _faults.Forbidden(
                 properties.Key("metadata"),

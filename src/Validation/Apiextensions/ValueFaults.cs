@@ -33,15 +33,15 @@ internal sealed class ValueFaults(FieldPath? root)
     }
 
     /// <summary>The usual error: <c>spec.size in body should be less than 10</c>.</summary>
-    public void Should(FieldPath? path, FieldValue value, string demand) =>
-        Add(path, (faults, field, name) => faults.Invalid(field, value, $"{name} in body should {demand}"));
+    public void Should(FieldPath? path, FieldValue value, string requirement) =>
+        Add(path, (faults, field, name) => faults.Invalid(field, value, $"{name} in body should {requirement}"));
 
     public void WrongType(FieldPath? path, string found, string wanted) => Add(path, (faults, field, name) =>
         faults.WrongType(field, found, $"{name} in body must be of type {wanted}: {GoStrings.Quote(found)}"));
 
     /// <summary>Errors of allOf, anyOf, oneOf and not have their path in the text only.</summary>
-    public void Must(FieldPath? path, string demand) =>
-        Add(null, (faults, field, _) => faults.Invalid(field, "", $"{GoStrings.Quote($"{path}")} must {demand}"));
+    public void Must(FieldPath? path, string requirement) =>
+        Add(null, (faults, field, _) => faults.Invalid(field, "", $"{GoStrings.Quote($"{path}")} must {requirement}"));
 
     public void Merge(ValueFaults other)
     {
@@ -59,7 +59,7 @@ internal sealed class ValueFaults(FieldPath? root)
             _ => !formatted.IsFull))
         {
             string name = $"{path}";
-            add(formatted, path is null ? root ?? ValuePlaces.Root : ValuePlaces.Below(root, name), name);
+            add(formatted, path is null ? root ?? ValueWalker.Root : ValueWalker.Below(root, name), name);
         }
 
         foreach (FieldFault fault in formatted.All.Distinct())

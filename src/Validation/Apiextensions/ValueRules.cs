@@ -40,7 +40,7 @@ internal sealed class ValueRules
         if (rules._steps > StepsMax || rules._patternSteps < 0)
         {
             faults.Invalid(
-                field ?? ValuePlaces.Root,
+                field ?? ValueWalker.Root,
                 FieldValue.Omitted,
                 "checking it takes too long: use a smaller object, or fewer alternatives and patterns in the schema");
             return;
@@ -116,7 +116,7 @@ internal sealed class ValueRules
             if (schema.Member(name) is { } own)
             {
                 DocumentNode? before = (subject.Before as DocumentObject)?.Find(name);
-                Check(new Subject(member, before, ValuePlaces.Below(subject.Path, name)), own, found);
+                Check(new Subject(member, before, ValueWalker.Below(subject.Path, name)), own, found);
             }
             else if (schema.AllowsOthers == false)
             {
@@ -128,7 +128,7 @@ internal sealed class ValueRules
         {
             if (!value.Members.ContainsKey(name))
             {
-                found.Add(ValuePlaces.Below(subject.Path, name), static (faults, field, _) => faults.Required(field));
+                found.Add(ValueWalker.Below(subject.Path, name), static (faults, field, _) => faults.Required(field));
             }
         }
     }

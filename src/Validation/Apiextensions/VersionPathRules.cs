@@ -27,20 +27,20 @@ internal static class VersionPathRules
     {
         foreach ((int index, CustomResourceColumnDefinition column) in columns.Index())
         {
-            FieldPath place = field.At(index);
+            FieldPath fieldPath = field.At(index);
             if (column.Name.Length == 0)
             {
-                faults.Required(place.Child("name"));
+                faults.Required(fieldPath.Child("name"));
             }
 
             if (column.Type.Length == 0)
             {
-                faults.Required(place.Child("type"), OneOf(ColumnTypes));
+                faults.Required(fieldPath.Child("type"), OneOf(ColumnTypes));
             }
 
-            CheckChoice(column.Type, ColumnTypes, place.Child("type"), faults);
-            CheckChoice(column.Format, ColumnFormats, place.Child("format"), faults);
-            CheckBelow(column.JsonPath, place.Child("JSONPath"), faults);
+            CheckChoice(column.Type, ColumnTypes, fieldPath.Child("type"), faults);
+            CheckChoice(column.Format, ColumnFormats, fieldPath.Child("format"), faults);
+            CheckBelow(column.JsonPath, fieldPath.Child("JSONPath"), faults);
         }
     }
 
@@ -49,19 +49,19 @@ internal static class VersionPathRules
         HashSet<string> seen = [];
         foreach ((int index, SelectableField selectable) in (version.SelectableFields ?? []).Index())
         {
-            FieldPath place = field.At(index).Child("jsonPath");
+            FieldPath fieldPath = field.At(index).Child("jsonPath");
             string path = selectable.JsonPath;
             if (path.Length == 0)
             {
-                faults.Required(place);
+                faults.Required(fieldPath);
             }
             else if (FaultOfSelectable(path, version.Schema?.OpenAPIV3Schema) is { } fault)
             {
-                faults.Invalid(place, path, fault);
+                faults.Invalid(fieldPath, path, fault);
             }
             else if (!seen.Add(path))
             {
-                faults.Duplicate(place, path);
+                faults.Duplicate(fieldPath, path);
             }
         }
 

@@ -36,7 +36,8 @@ internal sealed class VersionRules(
     }
 
     /// <summary>The versions as upstream's errors show them, but without their large parts.</summary>
-    public FieldValue Shown => FieldValue.Of(spec.Versions, static (json, all) => ListCodec.WriteJson(json, all, Show));
+    public FieldValue ErrorValue =>
+        FieldValue.Of(spec.Versions, static (json, all) => ListCodec.WriteJson(json, all, WriteVersion));
 
     public void CheckEach()
     {
@@ -96,7 +97,7 @@ internal sealed class VersionRules(
             ? $"must only contain printable UTF-8 characters; non-printable character found at index {index}"
         : null;
 
-    private static void Show(JsonWriter json, CustomResourceDefinitionVersion version)
+    private static void WriteVersion(JsonWriter json, CustomResourceDefinitionVersion version)
     {
         json.Raw("{\"Name\":"u8);
         json.Text(version.Name);

@@ -17,7 +17,7 @@ internal sealed class DaemonSetRules : RulesOf<DaemonSet>
 
         _ = WorkloadRules.CheckLabels(spec.Selector, spec.Template, faults);
         Pods.PodSpecRules.CheckTemplate(spec.Template, WorkloadRules.Template, faults);
-        WorkloadRules.CheckEndless(spec.Template, "DaemonSet", faults);
+        WorkloadRules.CheckAlwaysRestarts(spec.Template, "DaemonSet", faults);
         FieldPath strategy = WorkloadRules.Spec.Child("updateStrategy");
         if (spec.UpdateStrategy.Type == "RollingUpdate")
         {
@@ -69,12 +69,12 @@ internal sealed class DaemonSetRules : RulesOf<DaemonSet>
 
         FieldPath unavailable = field.Child("maxUnavailable");
         FieldPath surge = field.Child("maxSurge");
-        ShareRules.Check(update.MaxUnavailable, unavailable, faults);
-        ShareRules.Check(update.MaxSurge, surge, faults);
-        ShareRules.CheckNotMoreThanAll(update.MaxUnavailable, unavailable, faults);
-        ShareRules.CheckNotMoreThanAll(update.MaxSurge, surge, faults);
-        bool hasUnavailable = ShareRules.ValueOf(update.MaxUnavailable) != 0;
-        bool hasSurge = ShareRules.ValueOf(update.MaxSurge) != 0;
+        IntOrPercentRules.Check(update.MaxUnavailable, unavailable, faults);
+        IntOrPercentRules.Check(update.MaxSurge, surge, faults);
+        IntOrPercentRules.CheckAtMost100Percent(update.MaxUnavailable, unavailable, faults);
+        IntOrPercentRules.CheckAtMost100Percent(update.MaxSurge, surge, faults);
+        bool hasUnavailable = IntOrPercentRules.ValueOf(update.MaxUnavailable) != 0;
+        bool hasSurge = IntOrPercentRules.ValueOf(update.MaxSurge) != 0;
         if (hasUnavailable && hasSurge)
         {
             faults.Invalid(surge, update.MaxSurge!.Value, "may not be set when maxUnavailable is non-zero");

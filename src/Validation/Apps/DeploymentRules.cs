@@ -82,14 +82,14 @@ internal sealed class DeploymentRules : RulesOf<Deployment>
         }
 
         FieldPath unavailable = rolling.Child("maxUnavailable");
-        ShareRules.Check(update.MaxUnavailable, unavailable, faults);
-        ShareRules.Check(update.MaxSurge, rolling.Child("maxSurge"), faults);
-        if (update.MaxUnavailable is { } most
-            && ShareRules.ValueOf(most) == 0 && ShareRules.ValueOf(update.MaxSurge) == 0)
+        IntOrPercentRules.Check(update.MaxUnavailable, unavailable, faults);
+        IntOrPercentRules.Check(update.MaxSurge, rolling.Child("maxSurge"), faults);
+        if (update.MaxUnavailable is { } max
+            && IntOrPercentRules.ValueOf(max) == 0 && IntOrPercentRules.ValueOf(update.MaxSurge) == 0)
         {
-            faults.Invalid(unavailable, most, "may not be 0 when `maxSurge` is 0");
+            faults.Invalid(unavailable, max, "may not be 0 when `maxSurge` is 0");
         }
 
-        ShareRules.CheckNotMoreThanAll(update.MaxUnavailable, unavailable, faults);
+        IntOrPercentRules.CheckAtMost100Percent(update.MaxUnavailable, unavailable, faults);
     }
 }

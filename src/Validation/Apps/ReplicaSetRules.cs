@@ -22,7 +22,7 @@ internal sealed class ReplicaSetRules : RulesOf<ReplicaSet>
         }
 
         Pods.PodSpecRules.CheckTemplate(template, WorkloadRules.Template, faults);
-        WorkloadRules.CheckEndless(template, "ReplicaSet", faults);
+        WorkloadRules.CheckAlwaysRestarts(template, "ReplicaSet", faults);
     }
 
     protected override void Check(ReplicaSet value, FieldFaults faults)

@@ -21,7 +21,7 @@ internal sealed class ReplicationControllerRules : RulesOf<ReplicationController
 
         _ = WorkloadRules.CheckLabels(new LabelSelector { MatchLabels = value.Spec.Selector }, template, faults);
         Pods.PodSpecRules.CheckTemplate(template, WorkloadRules.Template, faults);
-        WorkloadRules.CheckEndless(template, "ReplicationController", faults);
+        WorkloadRules.CheckAlwaysRestarts(template, "ReplicationController", faults);
     }
 
     protected override void CheckChange(

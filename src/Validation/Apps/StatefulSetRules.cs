@@ -127,7 +127,7 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
         LabelRules.Check(spec.Template.Metadata.Labels, WorkloadRules.Template.Child("labels"), faults);
         ObjectMetaRules.CheckAnnotations(annotations, field, faults);
         Pods.PodAnnotationRules.Check(annotations, spec.Template.Spec, field, faults);
-        WorkloadRules.CheckEndless(spec.Template, "StatefulSet", faults);
+        WorkloadRules.CheckAlwaysRestarts(spec.Template, "StatefulSet", faults);
     }
 
     private static void CheckStrategy(StatefulSetUpdateStrategy strategy, FieldPath field, FieldFaults faults)
@@ -140,16 +140,16 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
                 FieldValue.Of(strategy.RollingUpdate, RollingUpdateStatefulSetStrategy.WriteJson),
                 "only allowed for updateStrategy 'RollingUpdate'");
         }
-        else if (strategy is { Type: "RollingUpdate", RollingUpdate.MaxUnavailable: { } most })
+        else if (strategy is { Type: "RollingUpdate", RollingUpdate.MaxUnavailable: { } max })
         {
             FieldPath unavailable = rolling.Child("maxUnavailable");
-            ShareRules.Check(most, unavailable, faults);
-            if (ShareRules.ValueOf(most) == 0)
+            IntOrPercentRules.Check(max, unavailable, faults);
+            if (IntOrPercentRules.ValueOf(max) == 0)
             {
-                faults.Invalid(unavailable, most, "cannot be 0");
+                faults.Invalid(unavailable, max, "cannot be 0");
             }
 
-            ShareRules.CheckNotMoreThanAll(most, unavailable, faults);
+            IntOrPercentRules.CheckAtMost100Percent(max, unavailable, faults);
         }
         else if (strategy.Type is not ("OnDelete" or "RollingUpdate"))
         {

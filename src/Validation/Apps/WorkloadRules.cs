@@ -53,7 +53,7 @@ internal static class WorkloadRules
     }
 
     /// <summary>The pods must be restarted for ever.</summary>
-    public static void CheckEndless(PodTemplateSpec template, string kind, FieldFaults faults)
+    public static void CheckAlwaysRestarts(PodTemplateSpec template, string kind, FieldFaults faults)
     {
         FieldPath spec = Template.Child("spec");
         if (template.Spec.RestartPolicy is not ("Always" or ""))

@@ -128,15 +128,15 @@ internal static class MetricRules
             faults.Required(field.Child("name"), NoResource);
         }
 
-        FieldPath place = field.Child("target");
-        CheckTarget(target, place, faults);
+        FieldPath fieldPath = field.Child("target");
+        CheckTarget(target, fieldPath, faults);
         if (target is { AverageUtilization: null, AverageValue: null })
         {
-            faults.Required(place.Child("averageUtilization"), EitherResource);
+            faults.Required(fieldPath.Child("averageUtilization"), EitherResource);
         }
         else if (target is { AverageUtilization: not null, AverageValue: not null })
         {
-            faults.Forbidden(place.Child("averageValue"), BothResource);
+            faults.Forbidden(fieldPath.Child("averageValue"), BothResource);
         }
     }
 

@@ -16,17 +16,17 @@ internal static class JobConditionRules
         bool isComplete = Is(value.Status, "Complete");
         bool isFailed = Is(value.Status, "Failed");
         bool willFail = Is(value.Status, "FailureTarget");
-        bool isEnough = Is(value.Status, "SuccessCriteriaMet");
+        bool isCriteriaMet = Is(value.Status, "SuccessCriteriaMet");
         InvalidIf(
             [
                 (isComplete && isFailed, "cannot set Complete=True and Failed=true conditions"),
                 (isComplete && willFail, "cannot set Complete=True and FailureTarget=true conditions"),
                 (isFailed && !willFail, "cannot set Failed=True condition without the FailureTarget=true condition"),
-                (isComplete && !isEnough,
+                (isComplete && !isCriteriaMet,
                     "cannot set Complete=True condition without the SuccessCriteriaMet=true condition"),
-                (isEnough && isFailed, "cannot set SuccessCriteriaMet=True and Failed=true conditions"),
-                (isEnough && willFail, "cannot set SuccessCriteriaMet=True and FailureTarget=true conditions"),
-                (isComplete && !isEnough && value.Spec.SuccessPolicy is not null,
+                (isCriteriaMet && isFailed, "cannot set SuccessCriteriaMet=True and Failed=true conditions"),
+                (isCriteriaMet && willFail, "cannot set SuccessCriteriaMet=True and FailureTarget=true conditions"),
+                (isComplete && !isCriteriaMet && value.Spec.SuccessPolicy is not null,
                     "cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True"),
             ],
             field,
@@ -38,15 +38,15 @@ internal static class JobConditionRules
     {
         InvalidIf(
             [
-                (IsTakenBack("Failed"), "cannot disable the terminal Failed=True condition"),
-                (IsTakenBack("Complete"), "cannot disable the terminal Complete=True condition"),
-                (IsTakenBack("FailureTarget"), "cannot disable the terminal FailureTarget=True condition"),
-                (IsTakenBack("SuccessCriteriaMet"), "cannot disable the SuccessCriteriaMet=True condition"),
+                (IsDisabled("Failed"), "cannot disable the terminal Failed=True condition"),
+                (IsDisabled("Complete"), "cannot disable the terminal Complete=True condition"),
+                (IsDisabled("FailureTarget"), "cannot disable the terminal FailureTarget=True condition"),
+                (IsDisabled("SuccessCriteriaMet"), "cannot disable the SuccessCriteriaMet=True condition"),
             ],
             field,
             faults);
 
-        bool IsTakenBack(string type) => Is(before, type) && !Is(status, type);
+        bool IsDisabled(string type) => Is(before, type) && !Is(status, type);
     }
 
     private static void InvalidIf(

@@ -129,15 +129,15 @@ internal static class JobPolicyRules
                 "must be one of the container or initContainer names in the pod template");
         }
 
-        FieldPath place = field.Child("values");
+        FieldPath path = field.Child("values");
         List<int> values = codes.Values ?? [];
         if (values.Count == 0)
         {
-            faults.Invalid(place, Write(codes.Values), "at least one value is required");
+            faults.Invalid(path, Write(codes.Values), "at least one value is required");
         }
         else if (values.Count > ExitCodesMax)
         {
-            faults.TooMany(place, values.Count, ExitCodesMax);
+            faults.TooMany(path, values.Count, ExitCodesMax);
         }
 
         HashSet<int> seen = [];
@@ -145,18 +145,18 @@ internal static class JobPolicyRules
         {
             if (codes.Operator == "In" && values[index] == 0)
             {
-                faults.Invalid(place.At(index), 0, "must not be 0 for the In operator");
+                faults.Invalid(path.At(index), 0, "must not be 0 for the In operator");
             }
 
             if (!seen.Add(values[index]))
             {
-                faults.Duplicate(place.At(index), values[index]);
+                faults.Duplicate(path.At(index), values[index]);
             }
         }
 
         if (!values.SequenceEqual(values.Order()))
         {
-            faults.Invalid(place, Write(values), "must be ordered");
+            faults.Invalid(path, Write(values), "must be ordered");
         }
     }
 
@@ -174,15 +174,15 @@ internal static class JobPolicyRules
         int indexes = 0;
         if (rule.SucceededIndexes is { } text)
         {
-            FieldPath place = field.Child("succeededIndexes");
+            FieldPath path = field.Child("succeededIndexes");
             if (text.Length > IndexesLengthMax)
             {
-                faults.TooLong(place, IndexesLengthMax);
+                faults.TooLong(path, IndexesLengthMax);
             }
 
             if (IndexRules.FaultOf(text, completions, out indexes) is { } fault)
             {
-                faults.Invalid(place, text, $"error parsing succeededIndexes: {fault}");
+                faults.Invalid(path, text, $"error parsing succeededIndexes: {fault}");
             }
         }
 

@@ -149,7 +149,7 @@ internal sealed class JobRules : RulesOf<Job>
         PodTemplateSpec old = before.Spec.Template;
         if (before.Spec.Suspend == true && before.Status.StartTime is null)
         {
-            old = WithPlaceOf(template, old);
+            old = WithSchedulingOf(template, old);
         }
 
         if (!template.DeepEquals(old))
@@ -161,7 +161,7 @@ internal sealed class JobRules : RulesOf<Job>
     /// <summary>
     /// The scheduling constraints of a suspended job can change before its first start; queue controllers rely on that.
     /// </summary>
-    private static PodTemplateSpec WithPlaceOf(PodTemplateSpec template, PodTemplateSpec before)
+    private static PodTemplateSpec WithSchedulingOf(PodTemplateSpec template, PodTemplateSpec before)
     {
         PodTemplateSpec old = before.Clone();
         Affinity affinity = old.Spec.Affinity ?? new Affinity();

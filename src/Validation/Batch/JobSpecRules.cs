@@ -39,7 +39,7 @@ internal static class JobSpecRules
         }
         else if (spec.CompletionMode is null or "NonIndexed")
         {
-            CheckPlain(spec, field, faults);
+            CheckNonIndexed(spec, field, faults);
         }
         else
         {
@@ -84,12 +84,12 @@ internal static class JobSpecRules
 
         if (spec is { Completions: > IndexesMax, BackoffLimitPerIndex: not null })
         {
-            CheckMany(spec, field, faults);
+            CheckIndexLimits(spec, field, faults);
         }
     }
 
     /// <summary>The status lists failed indexes, so their number is limited.</summary>
-    private static void CheckMany(JobSpec spec, FieldPath field, FieldFaults faults)
+    private static void CheckIndexLimits(JobSpec spec, FieldPath field, FieldFaults faults)
     {
         string detail = $"must be less than or equal to {ManyIndexesMax} when completions are above {IndexesMax} and "
             + "used with backoff limit per index";
@@ -110,16 +110,16 @@ internal static class JobSpecRules
         }
     }
 
-    private static void CheckPlain(JobSpec spec, FieldPath field, FieldFaults faults)
+    private static void CheckNonIndexed(JobSpec spec, FieldPath field, FieldFaults faults)
     {
         if (spec.BackoffLimitPerIndex is { } limit)
         {
             faults.Invalid(field.Child("backoffLimitPerIndex"), limit, NeedsIndexes);
         }
 
-        if (spec.MaxFailedIndexes is { } most)
+        if (spec.MaxFailedIndexes is { } max)
         {
-            faults.Invalid(field.Child("maxFailedIndexes"), most, NeedsIndexes);
+            faults.Invalid(field.Child("maxFailedIndexes"), max, NeedsIndexes);
         }
     }
 

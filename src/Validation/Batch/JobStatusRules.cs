@@ -54,14 +54,14 @@ internal static class JobStatusRules
         {
             for (int index = 0; index < (ids?.Count ?? 0); index++)
             {
-                FieldPath place = field.Child(name).At(index);
+                FieldPath path = field.Child(name).At(index);
                 if (ids![index].Length == 0)
                 {
-                    faults.Invalid(place, "", "must not be empty");
+                    faults.Invalid(path, "", "must not be empty");
                 }
                 else if (!seen.Add(ids[index]))
                 {
-                    faults.Duplicate(place, ids[index]);
+                    faults.Duplicate(path, ids[index]);
                 }
             }
         }

@@ -74,15 +74,15 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
         for (int index = 0; index < (rule.NonResourceRules?.Count ?? 0); index++)
         {
             NonResourcePolicyRule paths = rule.NonResourceRules![index];
-            FieldPath place = field.Child("nonResourceRules").At(index);
-            CheckVerbs(paths.Verbs ?? [], place.Child("verbs"), faults);
-            CheckPaths(paths.NonResourceURLs ?? [], place.Child("nonResourceURLs"), faults);
+            FieldPath fieldPath = field.Child("nonResourceRules").At(index);
+            CheckVerbs(paths.Verbs ?? [], fieldPath.Child("verbs"), faults);
+            CheckPaths(paths.NonResourceURLs ?? [], fieldPath.Child("nonResourceURLs"), faults);
         }
     }
 
     private static void CheckResources(ResourcePolicyRule rule, FieldPath field, FieldFaults faults)
     {
-        List<string> places = rule.Namespaces ?? [];
+        List<string> namespaceNames = rule.Namespaces ?? [];
         CheckVerbs(rule.Verbs ?? [], field.Child("verbs"), faults);
         _ = CheckAll(
             rule.ApiGroups ?? [],
@@ -97,8 +97,8 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
             field.Child("resources"),
             faults);
         FieldPath namespaces = field.Child("namespaces");
-        if ((rule.ClusterScope && places.Count == 0) || CheckAll(
-            places,
+        if ((rule.ClusterScope && namespaceNames.Count == 0) || CheckAll(
+            namespaceNames,
             "namespaces",
             "resource rules that are not cluster scoped must supply at least one namespace",
             namespaces,
@@ -107,13 +107,13 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
             return;
         }
 
-        for (int index = 0; index < places.Count; index++)
+        for (int index = 0; index < namespaceNames.Count; index++)
         {
-            foreach (string fault in Names.FaultsOfDnsLabel(places[index]))
+            foreach (string fault in Names.FaultsOfDnsLabel(namespaceNames[index]))
             {
                 faults.Invalid(
                     namespaces.At(index),
-                    places[index],
+                    namespaceNames[index],
                     $"each member of this list must be '*' or a DNS-1123 label; {fault}");
             }
         }

@@ -20,8 +20,8 @@ internal sealed class PodDisruptionBudgetRules : RulesOf<PodDisruptionBudget>
                 "minAvailable and maxUnavailable cannot be both set");
         }
 
-        CheckShare(spec.MinAvailable, Spec.Child("minAvailable"), faults);
-        CheckShare(spec.MaxUnavailable, Spec.Child("maxUnavailable"), faults);
+        CheckIntOrPercent(spec.MinAvailable, Spec.Child("minAvailable"), faults);
+        CheckIntOrPercent(spec.MaxUnavailable, Spec.Child("maxUnavailable"), faults);
         LabelRules.CheckSelector(spec.Selector, Spec.Child("selector"), faults);
     }
 
@@ -45,9 +45,9 @@ internal sealed class PodDisruptionBudgetRules : RulesOf<PodDisruptionBudget>
         }
     }
 
-    private static void CheckShare(IntOrString? share, FieldPath field, FieldFaults faults)
+    private static void CheckIntOrPercent(IntOrString? share, FieldPath field, FieldFaults faults)
     {
-        ShareRules.Check(share, field, faults);
-        ShareRules.CheckNotMoreThanAll(share, field, faults);
+        IntOrPercentRules.Check(share, field, faults);
+        IntOrPercentRules.CheckAtMost100Percent(share, field, faults);
     }
 }

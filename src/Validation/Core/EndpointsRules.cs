@@ -40,25 +40,25 @@ internal sealed class EndpointsRules : RulesOf<Endpoints>
         for (int index = 0; index < addresses.Count; index++)
         {
             EndpointAddress address = addresses[index];
-            FieldPath place = field.At(index);
-            faults.InvalidIf(place.Child("ip"), address.Ip, NetworkRules.FaultOfAddress(address.Ip));
+            FieldPath path = field.At(index);
+            faults.InvalidIf(path.Child("ip"), address.Ip, NetworkRules.FaultOfAddress(address.Ip));
             if (address.Hostname.Length > 0)
             {
-                faults.InvalidIf(place.Child("hostname"), address.Hostname, Names.FaultsOfDnsLabel(address.Hostname));
+                faults.InvalidIf(path.Child("hostname"), address.Hostname, Names.FaultsOfDnsLabel(address.Hostname));
             }
 
             if (address.NodeName is { } node)
             {
-                faults.InvalidIf(place.Child("nodeName"), node, Names.FaultsOfSubdomain(node));
+                faults.InvalidIf(path.Child("nodeName"), node, Names.FaultsOfSubdomain(node));
             }
 
             if (NetworkAddress.TryParse(address.Ip, out _))
             {
-                NetworkRules.CheckReachable(address.Ip, place.Child("ip"), faults);
+                NetworkRules.CheckReachable(address.Ip, path.Child("ip"), faults);
             }
             else
             {
-                faults.Invalid(place.Child("ip"), address.Ip, "must be a valid IP address");
+                faults.Invalid(path.Child("ip"), address.Ip, "must be a valid IP address");
             }
         }
     }
@@ -68,20 +68,20 @@ internal sealed class EndpointsRules : RulesOf<Endpoints>
         for (int index = 0; index < ports.Count; index++)
         {
             EndpointPort port = ports[index];
-            FieldPath place = field.At(index);
+            FieldPath path = field.At(index);
             if (port.Name.Length > 0)
             {
-                faults.InvalidIf(place.Child("name"), port.Name, Names.FaultsOfDnsLabel(port.Name));
+                faults.InvalidIf(path.Child("name"), port.Name, Names.FaultsOfDnsLabel(port.Name));
             }
             else if (ports.Count > 1)
             {
-                faults.Required(place.Child("name"));
+                faults.Required(path.Child("name"));
             }
 
-            faults.InvalidOutside(place.Child("port"), port.Port, 1, NetworkRules.PortMax);
+            faults.InvalidOutside(path.Child("port"), port.Port, 1, NetworkRules.PortMax);
             if (port.AppProtocol is { } protocol)
             {
-                faults.InvalidIf(place.Child("appProtocol"), protocol, Names.FaultsOfQualifiedName(protocol));
+                faults.InvalidIf(path.Child("appProtocol"), protocol, Names.FaultsOfQualifiedName(protocol));
             }
         }
     }

@@ -6,7 +6,7 @@ namespace Keelson.Validation.Core;
 /// </summary>
 internal static class EventTextRules
 {
-    private const int WordsMax = 128;
+    private const int ShortTextMax = 128;
     private const int MessageMax = 1024;
 
     public static void CheckReporter(string controller, string instance, FieldFaults faults)
@@ -18,13 +18,13 @@ internal static class EventTextRules
         }
 
         faults.InvalidIf(field, controller, Names.FaultsOfQualifiedName(controller));
-        CheckWords(instance, "reportingInstance", faults);
+        CheckShortText(instance, "reportingInstance", faults);
     }
 
     public static void CheckText(string action, string reason, string message, FieldFaults faults)
     {
-        CheckWords(action, "action", faults);
-        CheckWords(reason, "reason", faults);
+        CheckShortText(action, "action", faults);
+        CheckShortText(reason, "reason", faults);
         CheckLength(message, "message", MessageMax, faults);
     }
 
@@ -39,14 +39,14 @@ internal static class EventTextRules
         }
     }
 
-    private static void CheckWords(string text, string name, FieldFaults faults)
+    private static void CheckShortText(string text, string name, FieldFaults faults)
     {
         if (text.Length == 0)
         {
             faults.Required(FieldPath.Of(name));
         }
 
-        CheckLength(text, name, WordsMax, faults);
+        CheckLength(text, name, ShortTextMax, faults);
     }
 
     private static void CheckLength(string text, string name, int lengthMax, FieldFaults faults)

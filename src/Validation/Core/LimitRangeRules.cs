@@ -94,26 +94,26 @@ internal sealed class LimitRangeRules : RulesOf<LimitRange>
     /// <summary>Minimum, default request, default limit and maximum must be in ascending order.</summary>
     private static void CheckOrder(LimitRangeItem limit, string name, FieldPath field, FieldFaults faults)
     {
-        Quantity? least = Find(limit.Min, name);
-        Quantity? most = Find(limit.Max, name);
+        Quantity? min = Find(limit.Min, name);
+        Quantity? max = Find(limit.Max, name);
         Quantity? allowed = limit.Type == "Pod" ? null : Find(limit.Default, name);
         Quantity? request = limit.Type == "Pod" ? null : Find(limit.DefaultRequest, name);
         FieldPath requests = field.Child("defaultRequest").Key(name);
         FieldPath defaults = field.Child("default").Key(name);
         ReadOnlySpan<(Quantity? Low, Quantity? High, FieldPath Field, Quantity? Shown, string Words)> pairs =
         [
-            (least, most, field.Child("min").Key(name), least, "min value {0} is greater than max value {1}"),
-            (least, request, requests, request, "min value {0} is greater than default request value {1}"),
-            (request, most, requests, request, "default request value {0} is greater than max value {1}"),
+            (min, max, field.Child("min").Key(name), min, "min value {0} is greater than max value {1}"),
+            (min, request, requests, request, "min value {0} is greater than default request value {1}"),
+            (request, max, requests, request, "default request value {0} is greater than max value {1}"),
             (request, allowed, requests, request, "default request value {0} is greater than default limit value {1}"),
-            (least, allowed, defaults, least, "min value {0} is greater than default value {1}"),
-            (allowed, most, defaults, most, "default value {0} is greater than max value {1}"),
+            (min, allowed, defaults, min, "min value {0} is greater than default value {1}"),
+            (allowed, max, defaults, max, "default value {0} is greater than max value {1}"),
         ];
-        foreach ((Quantity? low, Quantity? high, FieldPath place, Quantity? shown, string words) in pairs)
+        foreach ((Quantity? low, Quantity? high, FieldPath path, Quantity? shown, string words) in pairs)
         {
             if (low is { } lower && high is { } upper && lower > upper)
             {
-                faults.Invalid(place, shown!.Value, string.Format(CultureInfo.InvariantCulture, words, lower, upper));
+                faults.Invalid(path, shown!.Value, string.Format(CultureInfo.InvariantCulture, words, lower, upper));
             }
         }
 
@@ -136,9 +136,9 @@ internal sealed class LimitRangeRules : RulesOf<LimitRange>
             faults.Invalid(field, ratio, $"ratio {ratio} is less than 1");
         }
 
-        if (Find(limit.Min, name) is { } least && Find(limit.Max, name) is { } most && !least.IsZero)
+        if (Find(limit.Min, name) is { } min && Find(limit.Max, name) is { } max && !min.IsZero)
         {
-            double highest = most.ToDouble() / least.ToDouble();
+            double highest = max.ToDouble() / min.ToDouble();
             if (ratio.ToDouble() > highest)
             {
                 faults.Invalid(

@@ -18,14 +18,14 @@ internal sealed class NamespaceRules : RulesOf<Namespace>
 
     protected override void CheckStatusChange(Namespace value, Namespace before, FieldFaults faults)
     {
-        bool isEnding = value.Metadata.DeletionTimestamp is not null;
-        string expected = isEnding ? "Terminating" : "Active";
+        bool isTerminating = value.Metadata.DeletionTimestamp is not null;
+        string expected = isTerminating ? "Terminating" : "Active";
         if (value.Status.Phase != expected)
         {
             faults.Invalid(
                 FieldPath.Of("status", "Phase"),
                 value.Status.Phase,
-                $"may only be '{expected}' if `deletionTimestamp` is {(isEnding ? "not " : "")}empty");
+                $"may only be '{expected}' if `deletionTimestamp` is {(isTerminating ? "not " : "")}empty");
         }
     }
 }

@@ -127,7 +127,7 @@ internal static class PersistentSourceRules
         _ = type.Takes(spec.ScaleIO, "scaleIO");
         if (type.Takes(spec.Local, "local"))
         {
-            PathRules.CheckSteps(spec.Local.Path, field.Child("local").Child("path"), faults);
+            PathRules.CheckNoBacksteps(spec.Local.Path, field.Child("local").Child("path"), faults);
             if (spec.NodeAffinity is null)
             {
                 faults.Required(field.Child("nodeAffinity"), "Local volume requires node affinity");

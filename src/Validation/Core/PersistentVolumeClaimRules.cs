@@ -95,7 +95,7 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
             ResourceRules.CheckBasic(amount, FieldPath.Of("status", "capacity").Key(name), faults);
         }
 
-        ClaimGrowthRules.Check(value.Status, faults);
+        ClaimResizeRules.Check(value.Status, faults);
     }
 
     private static string? OldClassOf(PersistentVolumeClaim claim) =>

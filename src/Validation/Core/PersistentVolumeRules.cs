@@ -38,7 +38,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         }
 
         CheckClasses(spec, faults);
-        if (value.Metadata.Annotations?.ContainsKey(MountOptions) == true && !TakesOptions(spec))
+        if (value.Metadata.Annotations?.ContainsKey(MountOptions) == true && !SupportsMountOptions(spec))
         {
             faults.Forbidden(
                 FieldPath.Of("metadata", "annotations").Child(MountOptions),
@@ -142,14 +142,14 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
     /// Whether mount options are supported, according to the old annotation; kubernetes,
     /// pkg/volume/validation/pv_validation.go: checkMountOption.
     /// </summary>
-    private static bool TakesOptions(PersistentVolumeSpec spec)
+    private static bool SupportsMountOptions(PersistentVolumeSpec spec)
     {
-        object?[] takers =
+        object?[] sources =
         [
             spec.GcePersistentDisk, spec.AwsElasticBlockStore, spec.Glusterfs, spec.Nfs, spec.Rbd, spec.Quobyte,
             spec.Iscsi, spec.Cinder, spec.Cephfs, spec.AzureFile, spec.VsphereVolume, spec.AzureDisk,
             spec.PhotonPersistentDisk,
         ];
-        return Array.Exists(takers, static taker => taker is not null);
+        return Array.Exists(sources, static one => one is not null);
     }
 }

@@ -45,31 +45,31 @@ internal static class ProviderVolumeRules
         }
     }
 
-    public static void CheckStorageOs(string name, string place, FieldPath field, FieldFaults faults)
+    public static void CheckStorageOs(string name, string ns, FieldPath field, FieldFaults faults)
     {
         if (name.Length > 0)
         {
             faults.InvalidIf(field.Child("volumeName"), name, Names.FaultsOfDnsLabel(name));
         }
 
-        if (place.Length > 0)
+        if (ns.Length > 0)
         {
-            faults.InvalidIf(field.Child("volumeNamespace"), place, Names.FaultsOfDnsLabel(place));
+            faults.InvalidIf(field.Child("volumeNamespace"), ns, Names.FaultsOfDnsLabel(ns));
         }
     }
 
     /// <param name="name">Name of the secret; null if there is none.</param>
-    /// <param name="place">Namespace of the secret; null in a pod, where it is the pod's.</param>
+    /// <param name="ns">Namespace of the secret; null in a pod, where it is the pod's.</param>
     /// <param name="volume">Path of the volume's source.</param>
     /// <param name="faults">Receives the errors.</param>
-    public static void CheckSecret(string? name, string? place, FieldPath volume, FieldFaults faults)
+    public static void CheckSecret(string? name, string? ns, FieldPath volume, FieldFaults faults)
     {
         if (name?.Length == 0)
         {
             faults.Required(volume.Child("secretRef").Child("name"));
         }
 
-        if (name is not null && place?.Length == 0)
+        if (name is not null && ns?.Length == 0)
         {
             faults.Required(volume.Child("secretRef").Child("namespace"));
         }

@@ -40,21 +40,21 @@ internal sealed class ResourceQuotaRules : RulesOf<ResourceQuota>
     {
         foreach ((string name, Quantity amount) in amounts ?? [])
         {
-            FieldPath place = field.Key(name);
-            _ = ResourceRules.CheckName(name, place, faults);
+            FieldPath path = field.Key(name);
+            _ = ResourceRules.CheckName(name, path, faults);
             if (!name.Contains('/', StringComparison.Ordinal) && !ResourceRules.IsQuotaResource(name))
             {
-                faults.Invalid(place, name, "must be a standard resource for quota");
+                faults.Invalid(path, name, "must be a standard resource for quota");
             }
 
-            ResourceRules.CheckAmount(name, amount, place, faults);
+            ResourceRules.CheckAmount(name, amount, path, faults);
         }
     }
 
     private static void CheckScopes(ResourceQuotaSpec spec, FieldFaults faults)
     {
         FieldPath field = Spec.Child("scopes");
-        HashSet<string> unfit = FindUnfit(spec.Scopes ?? [], spec);
+        HashSet<string> unsupported = FindUnsupported(spec.Scopes ?? [], spec);
         foreach (string scope in spec.Scopes ?? [])
         {
             if (!IsScope(scope))
@@ -62,7 +62,7 @@ internal sealed class ResourceQuotaRules : RulesOf<ResourceQuota>
                 faults.Invalid(field, spec.Scopes, "unsupported scope");
             }
 
-            if (unfit.Contains(scope))
+            if (unsupported.Contains(scope))
             {
                 faults.Invalid(field, spec.Scopes, "unsupported scope applied to resource");
             }
@@ -79,7 +79,7 @@ internal sealed class ResourceQuotaRules : RulesOf<ResourceQuota>
         FieldPath field = Spec.Child("scopeSelector").Child("matchExpressions");
         List<ScopedResourceSelectorRequirement> expressions = spec.ScopeSelector?.MatchExpressions ?? [];
         List<string> scopes = expressions.ConvertAll(static expression => expression.ScopeName);
-        HashSet<string> unfit = FindUnfit(scopes, spec);
+        HashSet<string> unsupported = FindUnsupported(scopes, spec);
         foreach (ScopedResourceSelectorRequirement expression in expressions)
         {
             if (!IsScope(expression.ScopeName))
@@ -87,7 +87,7 @@ internal sealed class ResourceQuotaRules : RulesOf<ResourceQuota>
                 faults.Invalid(field.Child("scopeName"), expression.ScopeName, "unsupported scope");
             }
 
-            if (unfit.Contains(expression.ScopeName))
+            if (unsupported.Contains(expression.ScopeName))
             {
                 faults.Invalid(
                     field,
@@ -143,7 +143,7 @@ internal sealed class ResourceQuotaRules : RulesOf<ResourceQuota>
             or "CrossNamespacePodAffinity" or "VolumeAttributesClass";
 
     /// <summary>Scopes that do not fit the limited resources. Each is reported once.</summary>
-    private static HashSet<string> FindUnfit(List<string> scopes, ResourceQuotaSpec spec) =>
+    private static HashSet<string> FindUnsupported(List<string> scopes, ResourceQuotaSpec spec) =>
         [.. scopes.Distinct().Where(scope => IsScope(scope) && !FitsAll(scope, spec))];
 
     /// <summary>Whether a scope applies to all limited built-in resources.</summary>

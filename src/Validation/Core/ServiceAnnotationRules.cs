@@ -38,7 +38,7 @@ internal static class ServiceAnnotationRules
     {
         if (type != "LoadBalancer")
         {
-            faults.Forbidden(field, ServiceRules.OnlyBalanced);
+            faults.Forbidden(field, ServiceRules.OnlyLoadBalancer);
         }
 
         foreach (string range in ranges.Length == 0 ? [] : ranges.Split(',', StringSplitOptions.TrimEntries))

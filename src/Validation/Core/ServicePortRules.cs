@@ -13,31 +13,31 @@ internal static class ServicePortRules
         for (int index = 0; index < (spec.Ports?.Count ?? 0); index++)
         {
             ServicePort port = spec.Ports![index];
-            FieldPath place = field.At(index);
+            FieldPath path = field.At(index);
             if (port.Name.Length > 0)
             {
-                faults.InvalidIf(place.Child("name"), port.Name, Names.FaultsOfDnsLabel(port.Name));
+                faults.InvalidIf(path.Child("name"), port.Name, Names.FaultsOfDnsLabel(port.Name));
                 if (!names.Add(port.Name))
                 {
-                    faults.Duplicate(place.Child("name"), port.Name);
+                    faults.Duplicate(path.Child("name"), port.Name);
                 }
             }
             else if (spec.Ports.Count > 1)
             {
-                faults.Required(place.Child("name"));
+                faults.Required(path.Child("name"));
             }
 
-            faults.InvalidOutside(place.Child("port"), port.Port, 1, NetworkRules.PortMax);
+            faults.InvalidOutside(path.Child("port"), port.Port, 1, NetworkRules.PortMax);
             if (port.Protocol is not ("SCTP" or "TCP" or "UDP"))
             {
-                faults.NotSupported(place.Child("protocol"), port.Protocol, "SCTP", "TCP", "UDP");
+                faults.NotSupported(path.Child("protocol"), port.Protocol, "SCTP", "TCP", "UDP");
             }
 
-            NetworkRules.CheckPort(port.TargetPort, place.Child("targetPort"), faults);
+            NetworkRules.CheckPort(port.TargetPort, path.Child("targetPort"), faults);
 
             if (port.AppProtocol is { } protocol)
             {
-                faults.InvalidIf(place.Child("appProtocol"), protocol, Names.FaultsOfQualifiedName(protocol));
+                faults.InvalidIf(path.Child("appProtocol"), protocol, Names.FaultsOfQualifiedName(protocol));
             }
         }
     }

@@ -9,7 +9,7 @@ namespace Keelson.Validation.Core;
 /// </summary>
 internal sealed class ServiceRules : RulesOf<Service>
 {
-    public const string OnlyBalanced = "may only be used when `type` is 'LoadBalancer'";
+    public const string OnlyLoadBalancer = "may only be used when `type` is 'LoadBalancer'";
 
     private const int AffinitySecondsMax = 86400;
 
@@ -181,11 +181,11 @@ internal sealed class ServiceRules : RulesOf<Service>
 
     private static void CheckBalancer(ServiceSpec spec, FieldFaults faults)
     {
-        bool isBalanced = spec.Type == "LoadBalancer";
+        bool isLoadBalancer = spec.Type == "LoadBalancer";
         FieldPath ranges = Spec.Child("LoadBalancerSourceRanges");
-        if (!isBalanced && spec.LoadBalancerSourceRanges is { Count: > 0 })
+        if (!isLoadBalancer && spec.LoadBalancerSourceRanges is { Count: > 0 })
         {
-            faults.Forbidden(ranges, OnlyBalanced);
+            faults.Forbidden(ranges, OnlyLoadBalancer);
         }
 
         for (int index = 0; index < (spec.LoadBalancerSourceRanges?.Count ?? 0); index++)
@@ -194,14 +194,14 @@ internal sealed class ServiceRules : RulesOf<Service>
             faults.InvalidIf(ranges.At(index), range, NetworkRules.FaultOfRange(range));
         }
 
-        if (!isBalanced && spec.AllocateLoadBalancerNodePorts is not null)
+        if (!isLoadBalancer && spec.AllocateLoadBalancerNodePorts is not null)
         {
-            faults.Forbidden(Spec.Child("allocateLoadBalancerNodePorts"), OnlyBalanced);
+            faults.Forbidden(Spec.Child("allocateLoadBalancerNodePorts"), OnlyLoadBalancer);
         }
 
-        if (!isBalanced && spec.LoadBalancerClass is not null)
+        if (!isLoadBalancer && spec.LoadBalancerClass is not null)
         {
-            faults.Forbidden(Spec.Child("loadBalancerClass"), OnlyBalanced);
+            faults.Forbidden(Spec.Child("loadBalancerClass"), OnlyLoadBalancer);
         }
         else if (spec.LoadBalancerClass is { } name)
         {

@@ -15,20 +15,20 @@ internal static class DeviceClaimRules
     {
         HashSet<string> names = [.. (claim.Requests ?? []).SelectMany(NamesOf)];
         FieldPath requests = field.Child("requests");
-        DeviceRules.CheckList(claim.Requests, DeviceRules.ItemsMax, requests, faults, (request, place) =>
-            CheckRequest(request, place, faults));
+        DeviceRules.CheckList(claim.Requests, DeviceRules.ItemsMax, requests, faults, (request, path) =>
+            CheckRequest(request, path, faults));
         DeviceRules.CheckUnique(claim.Requests?.Select(static request => request.Name), "name", requests, faults);
         FieldPath constraints = field.Child("constraints");
-        DeviceRules.CheckList(claim.Constraints, DeviceRules.ItemsMax, constraints, faults, (constraint, place) =>
+        DeviceRules.CheckList(claim.Constraints, DeviceRules.ItemsMax, constraints, faults, (constraint, path) =>
         {
-            CheckReferences(constraint.Requests, names, place.Child("requests"), faults);
-            CheckMatch(constraint.MatchAttribute, place.Child("matchAttribute"), faults);
+            CheckReferences(constraint.Requests, names, path.Child("requests"), faults);
+            CheckMatch(constraint.MatchAttribute, path.Child("matchAttribute"), faults);
         });
         FieldPath config = field.Child("config");
-        DeviceRules.CheckList(claim.Config, DeviceRules.ItemsMax, config, faults, (settings, place) =>
+        DeviceRules.CheckList(claim.Config, DeviceRules.ItemsMax, config, faults, (settings, path) =>
         {
-            CheckReferences(settings.Requests, names, place.Child("requests"), faults);
-            DeviceRules.CheckSettings(settings.Opaque, place.Child("opaque"), faults);
+            CheckReferences(settings.Requests, names, path.Child("requests"), faults);
+            DeviceRules.CheckSettings(settings.Opaque, path.Child("opaque"), faults);
         });
     }
 
@@ -63,18 +63,18 @@ internal static class DeviceClaimRules
         }
         else if (request.Exactly is { } wanted)
         {
-            FieldPath place = field.Child("exactly");
-            CheckDevices(wanted.DeviceClassName, wanted.Selectors, place, faults);
-            CheckCount(wanted.AllocationMode, wanted.Count, place, faults);
+            FieldPath path = field.Child("exactly");
+            CheckDevices(wanted.DeviceClassName, wanted.Selectors, path, faults);
+            CheckCount(wanted.AllocationMode, wanted.Count, path, faults);
         }
         else if (hasAlternatives)
         {
             FieldPath alternatives = field.Child("firstAvailable");
-            DeviceRules.CheckList(request.FirstAvailable, AlternativesMax, alternatives, faults, (other, place) =>
+            DeviceRules.CheckList(request.FirstAvailable, AlternativesMax, alternatives, faults, (other, path) =>
             {
-                faults.InvalidIf(place.Child("name"), other.Name, Names.FaultsOfDnsLabel(other.Name));
-                CheckDevices(other.DeviceClassName, other.Selectors, place, faults);
-                CheckCount(other.AllocationMode, other.Count, place, faults);
+                faults.InvalidIf(path.Child("name"), other.Name, Names.FaultsOfDnsLabel(other.Name));
+                CheckDevices(other.DeviceClassName, other.Selectors, path, faults);
+                CheckCount(other.AllocationMode, other.Count, path, faults);
             });
             DeviceRules.CheckUnique(
                 request.FirstAvailable!.Select(static other => other.Name), "name", alternatives, faults);
@@ -120,17 +120,17 @@ internal static class DeviceClaimRules
     private static void CheckReferences(
         List<string>? references, HashSet<string> names, FieldPath field, FieldFaults faults)
     {
-        DeviceRules.CheckList(references, DeviceRules.ItemsMax, field, faults, (reference, place) =>
+        DeviceRules.CheckList(references, DeviceRules.ItemsMax, field, faults, (reference, path) =>
         {
             string[] parts = reference.Split('/');
             foreach (string part in parts.Length > 2 ? [] : parts)
             {
-                faults.InvalidIf(place, part, Names.FaultsOfDnsLabel(part));
+                faults.InvalidIf(path, part, Names.FaultsOfDnsLabel(part));
             }
 
             if (!names.Contains(reference))
             {
-                faults.Invalid(place, reference, NoRequest);
+                faults.Invalid(path, reference, NoRequest);
             }
         });
         DeviceRules.CheckUnique(references, null, field, faults);

@@ -40,10 +40,10 @@ internal static class DeviceRules
         int index = 0;
         foreach (string name in names ?? [])
         {
-            FieldPath place = field.At(index++);
+            FieldPath path = field.At(index++);
             if (!seen.Add(name))
             {
-                faults.Duplicate(child is null ? place : place.Child(child), name);
+                faults.Duplicate(child is null ? path : path.Child(child), name);
             }
         }
     }
@@ -103,12 +103,12 @@ internal static class DeviceRules
     }
 
     public static void CheckSelectors(List<DeviceSelector>? selectors, FieldPath field, FieldFaults faults) =>
-        CheckList(selectors, ItemsMax, field, faults, (selector, place) =>
+        CheckList(selectors, ItemsMax, field, faults, (selector, path) =>
         {
-            FieldPath expression = place.Child("cel").Child("expression");
+            FieldPath expression = path.Child("cel").Child("expression");
             if (selector.Cel is null)
             {
-                faults.Required(place.Child("cel"));
+                faults.Required(path.Child("cel"));
             }
             else if (selector.Cel.Expression.Length > ExpressionLengthMax)
             {

@@ -9,7 +9,7 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
     private const int DevicesMax = 128;
     private const int PropertiesMax = 32;
     private const int TextLengthMax = 64;
-    private const string OnePlace =
+    private const string OneNodeSelection =
         "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
@@ -57,30 +57,30 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
 
     private static void CheckContent(ResourceSliceSpec spec, FieldFaults faults)
     {
-        CheckPlace(spec, faults);
+        CheckNodeSelection(spec, faults);
         FieldPath field = Spec.Child("devices");
-        DeviceRules.CheckList(spec.Devices, DevicesMax, field, faults, (device, place) =>
-            CheckDevice(device, place, faults));
+        DeviceRules.CheckList(spec.Devices, DevicesMax, field, faults, (device, path) =>
+            CheckDevice(device, path, faults));
         DeviceRules.CheckUnique(spec.Devices?.Select(static device => device.Name), "name", field, faults);
     }
 
     /// <summary>The nodes from which the devices are accessible.</summary>
-    private static void CheckPlace(ResourceSliceSpec spec, FieldFaults faults)
+    private static void CheckNodeSelection(ResourceSliceSpec spec, FieldFaults faults)
     {
-        List<string> places = [];
+        List<string> setFields = [];
         if (spec.NodeName?.Length == 0)
         {
             faults.Invalid(NodeName, "", "must be either unset or set to a non-empty string");
         }
         else if (spec.NodeName is { } name)
         {
-            places.Add("`nodeName`");
+            setFields.Add("`nodeName`");
             faults.InvalidIf(NodeName, name, Names.FaultsOfSubdomain(name));
         }
 
         if (spec.NodeSelector is { } selector)
         {
-            places.Add("`nodeSelector`");
+            setFields.Add("`nodeSelector`");
             FieldPath field = Spec.Child("nodeSelector");
             NodeSelectorRules.Check(selector, field, faults);
             if (selector.NodeSelectorTerms?.Count != 1)
@@ -92,20 +92,21 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
 
         if (spec.AllNodes == true)
         {
-            places.Add("`allNodes`");
+            setFields.Add("`allNodes`");
         }
         else if (spec.AllNodes == false)
         {
             faults.Invalid(Spec.Child("allNodes"), false, "must be either unset or set to true");
         }
 
-        if (places.Count == 0)
+        if (setFields.Count == 0)
         {
-            faults.Required(Spec, OnePlace);
+            faults.Required(Spec, OneNodeSelection);
         }
-        else if (places.Count > 1)
+        else if (setFields.Count > 1)
         {
-            faults.Invalid(Spec, $"{{{string.Join(", ", places)}}}", $"{OnePlace}, but multiple fields are set");
+            faults.Invalid(
+                Spec, $"{{{string.Join(", ", setFields)}}}", $"{OneNodeSelection}, but multiple fields are set");
         }
     }
 
@@ -114,9 +115,9 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
         faults.InvalidIf(field.Child("name"), device.Name, Names.FaultsOfDnsLabel(device.Name));
         foreach ((string name, DeviceAttribute attribute) in device.Attributes ?? [])
         {
-            FieldPath place = field.Child("attributes").Key(name);
-            DeviceRules.CheckQualifiedName(name, place, faults);
-            CheckAttribute(attribute, place, faults);
+            FieldPath path = field.Child("attributes").Key(name);
+            DeviceRules.CheckQualifiedName(name, path, faults);
+            CheckAttribute(attribute, path, faults);
         }
 
         foreach (string name in device.Capacity?.Keys.ToArray() ?? [])

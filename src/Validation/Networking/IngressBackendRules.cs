@@ -44,18 +44,18 @@ internal static class IngressBackendRules
             return;
         }
 
-        FieldPath place = field.Child("path");
+        FieldPath fieldPath = field.Child("path");
         bool isFree = path.PathType == "ImplementationSpecific";
         if (!path.Path.StartsWith('/') && !(isFree && path.Path.Length == 0))
         {
-            faults.Invalid(place, path.Path, "must be an absolute path");
+            faults.Invalid(fieldPath, path.Path, "must be an absolute path");
         }
 
         foreach (string part in isFree ? [] : ForbiddenParts)
         {
             if (path.Path.Contains(part, StringComparison.Ordinal))
             {
-                faults.Invalid(place, path.Path, $"must not contain '{part}'");
+                faults.Invalid(fieldPath, path.Path, $"must not contain '{part}'");
             }
         }
 
@@ -63,7 +63,7 @@ internal static class IngressBackendRules
         {
             if (path.Path.EndsWith(end, StringComparison.Ordinal))
             {
-                faults.Invalid(place, path.Path, $"cannot end with '{end}'");
+                faults.Invalid(fieldPath, path.Path, $"cannot end with '{end}'");
             }
         }
 
@@ -83,14 +83,14 @@ internal static class IngressBackendRules
 
     private static void CheckService(IngressServiceBackend service, FieldPath field, FieldFaults faults)
     {
-        FieldPath place = field.Child("service");
+        FieldPath fieldPath = field.Child("service");
         if (service.Name.Length == 0)
         {
-            faults.Required(place.Child("name"));
+            faults.Required(fieldPath.Child("name"));
         }
         else
         {
-            faults.InvalidIf(place.Child("name"), service.Name, Names.FaultsOfDns1035Label(service.Name));
+            faults.InvalidIf(fieldPath.Child("name"), service.Name, Names.FaultsOfDns1035Label(service.Name));
         }
 
         ServiceBackendPort port = service.Port;
@@ -100,12 +100,12 @@ internal static class IngressBackendRules
         }
         else if (port.Name.Length > 0)
         {
-            faults.InvalidIf(place.Child("port").Child("name"), port.Name, Names.FaultsOfPortName(port.Name));
+            faults.InvalidIf(fieldPath.Child("port").Child("name"), port.Name, Names.FaultsOfPortName(port.Name));
         }
         else if (port.Number != 0)
         {
             faults.InvalidIf(
-                place.Child("port").Child("number"), port.Number, NetworkRules.FaultOfPort(port.Number));
+                fieldPath.Child("port").Child("number"), port.Number, NetworkRules.FaultOfPort(port.Number));
         }
         else
         {

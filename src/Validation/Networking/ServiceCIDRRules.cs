@@ -24,7 +24,7 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
 
         for (int index = 0; index < ranges.Count; index++)
         {
-            faults.InvalidIf(Ranges.At(index), ranges[index], NetworkRules.FaultOfPlainRange(ranges[index]));
+            faults.InvalidIf(Ranges.At(index), ranges[index], NetworkRules.FaultOfCanonicalRange(ranges[index]));
         }
 
         if (ranges.TrueForAll(static range => NetworkRange.TryParse(range, out _))

@@ -24,16 +24,16 @@ internal static class PolicyRuleRules
 
         if (rule.NonResourceURLs is { Count: > 0 } paths)
         {
-            FieldPath place = field.Child("nonResourceURLs");
+            FieldPath path = field.Child("nonResourceURLs");
             if (isNamespaced)
             {
-                faults.Invalid(place, paths, "namespaced rules cannot apply to non-resource URLs");
+                faults.Invalid(path, paths, "namespaced rules cannot apply to non-resource URLs");
             }
 
             if (hasGroups || hasResources || rule.ResourceNames is { Count: > 0 })
             {
                 faults.Invalid(
-                    place, paths, "rules cannot apply to both regular resources and non-resource URLs");
+                    path, paths, "rules cannot apply to both regular resources and non-resource URLs");
             }
 
             return;

@@ -31,22 +31,22 @@ internal static class AddressWarnings
 
         string first = text[..text.IndexOf('/', StringComparison.Ordinal)];
         _ = NetworkAddress.TryParse(first, out NetworkAddress address);
-        string meant = GoStrings.Quote(range.ToString());
+        string canonical = GoStrings.Quote(range.ToString());
         bool isAmbiguous = address != range.First;
         if (isAmbiguous)
         {
-            yield return $"{field}: CIDR value {GoStrings.Quote(text)} is ambiguous in this context (should be {meant} "
-                + $"or {GoStrings.Quote($"{address}/{address.Bits}")}?)";
+            yield return $"{field}: CIDR value {GoStrings.Quote(text)} is ambiguous in this context "
+                + $"(should be {canonical} or {GoStrings.Quote($"{address}/{address.Bits}")}?)";
         }
 
         if (!address.IsVersion6 && $"{address}/{range.Length}" != text)
         {
-            yield return $"{field}: non-standard CIDR value {GoStrings.Quote(text)} is invalid: use {meant}";
+            yield return $"{field}: non-standard CIDR value {GoStrings.Quote(text)} is invalid: use {canonical}";
         }
         else if (!isAmbiguous)
         {
             yield return $"{field}: IPv6 CIDR value {GoStrings.Quote(text)} should be in RFC 5952 canonical format "
-                + $"({meant})";
+                + $"({canonical})";
         }
     }
 

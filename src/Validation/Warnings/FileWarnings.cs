@@ -53,7 +53,7 @@ internal static class FileWarnings
             string path = files[index].Path.TrimEnd('/');
             foreach ((string other, string source) in files.Take(index))
             {
-                if (AreOnOneWay(path, other.TrimEnd('/')))
+                if (AreNested(path, other.TrimEnd('/')))
                 {
                     yield return $"{Show(path, files[index].Source)} with {Show(other.TrimEnd('/'), source)}";
                 }
@@ -61,7 +61,7 @@ internal static class FileWarnings
         }
     }
 
-    private static bool AreOnOneWay(string path, string other) =>
+    private static bool AreNested(string path, string other) =>
         path.Length > 0 && other.Length > 0
         && ($"{path}/".StartsWith($"{other}/", StringComparison.Ordinal)
             || $"{other}/".StartsWith($"{path}/", StringComparison.Ordinal));

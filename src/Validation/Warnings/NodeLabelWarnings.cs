@@ -32,17 +32,17 @@ internal static class NodeLabelWarnings
         for (int index = 0; index < (term.MatchExpressions?.Count ?? 0); index++)
         {
             NodeSelectorRequirement expression = term.MatchExpressions![index];
-            FieldPath place = field.Child("matchExpressions").At(index);
+            FieldPath path = field.Child("matchExpressions").At(index);
             if (Find(expression.Key) is { } text)
             {
-                yield return $"{place.Child("key")}: {expression.Key} is {text}";
+                yield return $"{path.Child("key")}: {expression.Key} is {text}";
             }
 
             for (int value = 0; checksValues && value < (expression.Values?.Count ?? 0); value++)
             {
                 foreach (string fault in Names.FaultsOfLabelValue(expression.Values![value]))
                 {
-                    yield return $"{place.Child("values").At(value)}: {expression.Values[value]} is invalid, {fault}";
+                    yield return $"{path.Child("values").At(value)}: {expression.Values[value]} is invalid, {fault}";
                 }
             }
         }

@@ -37,11 +37,11 @@ internal static class PortWarnings
                 similar.Add((port.ContainerPortValue, port.Protocol), others);
             }
 
-            foreach ((ContainerPort other, FieldPath place) in others)
+            foreach ((ContainerPort other, FieldPath path) in others)
             {
                 if (Compare(port, other) is { } relation)
                 {
-                    yield return $"{field}: {relation} port definition with {place}";
+                    yield return $"{field}: {relation} port definition with {path}";
                 }
             }
 

@@ -15,7 +15,7 @@ internal static class ServiceWarnings
     {
         ServiceSpec spec = service.Spec;
         bool isHeadless = spec is { Type: "ClusterIP", ClusterIP: "None" };
-        bool isElsewhere = spec.Type == "ExternalName";
+        bool isExternalName = spec.Type == "ExternalName";
         bool hasAddresses = spec.ExternalIPs is { Count: > 0 };
         (bool IsSo, string Text)[] ignored =
         [
@@ -24,8 +24,8 @@ internal static class ServiceWarnings
             (isHeadless && spec.LoadBalancerIP.Length > 0, "spec.loadBalancerIP is ignored for headless services"),
             (isHeadless && hasAddresses, "spec.externalIPs is ignored for headless services"),
             (isHeadless && spec.SessionAffinity != "None", "spec.SessionAffinity is ignored for headless services"),
-            (isElsewhere && hasAddresses, "spec.externalIPs is ignored when spec.type is \"ExternalName\""),
-            (!isElsewhere && spec.ExternalName.Length > 0,
+            (isExternalName && hasAddresses, "spec.externalIPs is ignored when spec.type is \"ExternalName\""),
+            (!isExternalName && spec.ExternalName.Length > 0,
                 "spec.externalName is ignored when spec.type is not \"ExternalName\""),
         ];
         return

@@ -28,7 +28,7 @@ internal static class VolumeWarnings
         FieldPath field = Spec.Child("nodeAffinity").Child("required").Child("nodeSelectorTerms");
         return
         [
-            .. Tell(
+            .. Format(
                 [
                     (Annotations.Key(OldClass), annotations.ContainsKey(OldClass), UseClassName),
                     (Annotations.Key(OldOptions), annotations.ContainsKey(OldOptions),
@@ -38,7 +38,7 @@ internal static class VolumeWarnings
                             + "provisioning."),
                 ]),
             .. terms.SelectMany((term, index) => NodeLabelWarnings.Of(term, false, field.At(index))),
-            .. Tell(
+            .. Format(
                 [
                     (Spec.Child("cephfs"), spec.Cephfs is not null, Removed31),
                     (Spec.Child("photonPersistentDisk"), spec.PhotonPersistentDisk is not null, Photon),
@@ -52,7 +52,7 @@ internal static class VolumeWarnings
 
     public static IEnumerable<string> Of(PersistentVolumeClaim claim) =>
     [
-        .. Tell(
+        .. Format(
             [(Annotations.Key(OldClass), claim.Metadata.Annotations?.ContainsKey(OldClass) == true, UseClassName)]),
         .. Of(claim.Spec, Spec),
     ];
@@ -66,7 +66,7 @@ internal static class VolumeWarnings
     /// <summary>A volume of a pod.</summary>
     public static IEnumerable<string> Of(Volume volume, FieldPath field) =>
     [
-        .. Tell(
+        .. Format(
             [
                 (field.Child("photonPersistentDisk"), volume.PhotonPersistentDisk is not null, Photon),
                 (field.Child("gitRepo"), volume.GitRepo is not null,
@@ -80,7 +80,7 @@ internal static class VolumeWarnings
         .. volume.Ephemeral?.VolumeClaimTemplate is { } template
             ? Of(template.Spec, field.Child("ephemeral").Child("volumeClaimTemplate").Child("spec"))
             : [],
-        .. Tell(
+        .. Format(
             [
                 (field.Child("cephfs"), volume.Cephfs is not null, Removed31),
                 (field.Child("rbd"), volume.Rbd is not null, Removed31),
@@ -97,6 +97,6 @@ internal static class VolumeWarnings
         }
     }
 
-    private static IEnumerable<string> Tell(IEnumerable<(FieldPath Field, bool IsThere, string Text)> warnings) =>
+    private static IEnumerable<string> Format(IEnumerable<(FieldPath Field, bool IsThere, string Text)> warnings) =>
         warnings.Where(static one => one.IsThere).Select(static one => $"{one.Field}: {one.Text}");
 }

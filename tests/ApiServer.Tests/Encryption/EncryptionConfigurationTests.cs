@@ -96,7 +96,7 @@ internal sealed class EncryptionConfigurationTests
         keys.Write(Entry("secrets"));
         await encryption.ReloadAsync();
         await encryption.ReloadAsync();
-        Assert.That(encryption.Concerns("/registry/secrets/default/a"u8, "{}"u8), Is.True);
+        Assert.That(encryption.AppliesTo("/registry/secrets/default/a"u8, "{}"u8), Is.True);
         Assert.That(keys.Log.Split('\n'), Has.Exactly(1).Contains("providers: at least one is required"));
     }
 

@@ -174,6 +174,6 @@ internal sealed class KmsTests
     private Task<bool> IsWellAfterAsync(ResourceEncryption encryption, int seconds)
     {
         _time.Advance(TimeSpan.FromSeconds(seconds));
-        return encryption.IsWellAsync(CancellationToken.None);
+        return encryption.IsHealthyAsync(CancellationToken.None);
     }
 }

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Tests.Fairness;
 /// <summary>Goal: a level keeps its seats, a flow gets its share, and no seat idles without need.</summary>
 public sealed class SeatTableTests
 {
-    private static readonly LevelLimits Twelve = new(12, 0, 0) { WaitingMax = 100, WaitingOfFlowMax = 20 };
+    private static readonly LevelLimits Twelve = new(12, 0, 0) { WaitingMax = 100, WaitingPerFlowMax = 20 };
 
     [Test]
     public void Limits_OfTheDefaultLevels_AreThoseOfKubeApiserver()
@@ -36,7 +36,7 @@ public sealed class SeatTableTests
         SeatTable table = Create(Twelve);
         SeatClaim[] first = Claim(table, "ann", 25);
         SeatClaim[] second = Claim(table, "bob", 20);
-        Array.ForEach(first[..9], claim => table.Vacate(claim, TimeSpan.Zero));
+        Array.ForEach(first[..9], claim => table.ReleaseSeat(claim, TimeSpan.Zero));
         Assert.That((first[0].Flow.Seats, second[0].Flow.Seats), Is.EqualTo((5, 6)).Or.EqualTo((6, 5)));
     }
 
@@ -46,8 +46,8 @@ public sealed class SeatTableTests
         SeatTable table = Create(Twelve with { IsOneQueue = true });
         SeatClaim[] first = Claim(table, "ann", 13);
         SeatClaim[] second = Claim(table, "bob", 1);
-        table.Vacate(first[0], TimeSpan.Zero);
-        Assert.That((Count(first), Count(second)), Is.EqualTo(("1 Standing, 12 Seated", "1 Waiting")));
+        table.ReleaseSeat(first[0], TimeSpan.Zero);
+        Assert.That((Count(first), Count(second)), Is.EqualTo(("1 Released, 12 Seated", "1 Waiting")));
     }
 
     [TestCase(12, "12 Seated, 1 NoSeat")]
@@ -63,7 +63,7 @@ public sealed class SeatTableTests
         SeatClaim[] borrowed = Claim(table, "ann", 12);
         Assert.That(Count(borrowed), Is.EqualTo(expected));
         Assert.That(Count(Claim(table, "bob", 10, level: 1)), Is.EqualTo("10 Seated"));
-        table.Vacate(borrowed[0], TimeSpan.Zero);
+        table.ReleaseSeat(borrowed[0], TimeSpan.Zero);
         Assert.That(Count(Claim(table, "ann", 1)), Is.EqualTo("1 NoSeat"), "the lender needs its seats now");
     }
 
@@ -84,8 +84,8 @@ public sealed class SeatTableTests
         table.Configure([("0", Twelve with { Nominal = 4 })]);
         Assert.That(Count(claims), Is.EqualTo("3 Seated, 2 Waiting"));
         table.Configure([]);
-        Array.ForEach(claims, claim => table.Vacate(claim, TimeSpan.Zero));
-        Assert.That(Count(claims), Is.EqualTo("5 Standing"));
+        Array.ForEach(claims, claim => table.ReleaseSeat(claim, TimeSpan.Zero));
+        Assert.That(Count(claims), Is.EqualTo("5 Released"));
     }
 
     [Test]
@@ -93,7 +93,7 @@ public sealed class SeatTableTests
     {
         var random = new Random(seed);
         SeatTable table = Create(
-            Twelve with { BorrowedMax = 5 }, new(6, 6, 0) { WaitingMax = 9, WaitingOfFlowMax = 4 });
+            Twelve with { BorrowedMax = 5 }, new(6, 6, 0) { WaitingMax = 9, WaitingPerFlowMax = 4 });
         List<SeatClaim> open = [];
         for (int step = 0; step < 2000 || open.Count > 0; step++)
         {
@@ -105,8 +105,8 @@ public sealed class SeatTableTests
             {
                 SeatClaim ended = open[random.Next(open.Count)];
                 open.Remove(ended);
-                SeatTable.GiveUp(ended);
-                table.Vacate(ended, TimeSpan.Zero);
+                SeatTable.Abandon(ended);
+                table.ReleaseSeat(ended, TimeSpan.Zero);
                 SeatTable.End(ended);
             }
 

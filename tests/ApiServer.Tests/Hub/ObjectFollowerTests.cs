@@ -97,7 +97,7 @@ public sealed class ObjectFollowerTests
     {
         EventLog log = _hub.FeedOf(_server.Kinds.Current.Find("", "v1", "pods")!).Log;
         var watch = new WatchSignal(log.Prefix, exactKey: null);
-        log.Enter(watch);
+        log.Register(watch);
         Task woken = watch.WaitAsync(long.MaxValue).AsTask();
         _store.Interrupt(EtcdErrors.Compacted);
         Assert.That(async () => await woken.WaitAsync(TestTimeout), Throws.Nothing);
@@ -111,7 +111,7 @@ public sealed class ObjectFollowerTests
         await PutAsync("/registry/events/a/1", "{}");
         await PutAsync("/registry/events/a/2", "{}");
         HeaderIndex headers = _hub.FeedOf(_server.Kinds.Current.Find("", "v1", "events")!).Headers;
-        headers.Want(CancellationToken.None);
+        headers.StartBuilding(CancellationToken.None);
         Assert.That(SpinWait.SpinUntil(() => headers.Root?.Count == 2, TestTimeout), Is.True);
 
         RpcResult<DeleteRangeReply> deleted = await _server.Store.DeleteRangeAsync(

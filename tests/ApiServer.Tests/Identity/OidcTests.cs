@@ -123,7 +123,7 @@ internal sealed class OidcTests
         _issuer.Curve = ("next", ECDsa.Create(ECCurve.NamedCurves.nistP256));
         Assert.That(await AskAsync(oidc, _issuer.Sign("{}", "ES256")), Does.Contain("failed to verify"));
         Assert.That(_issuer.Fetches, Is.EqualTo(1));
-        _time.Advance(IssuerKeys.Pause);
+        _time.Advance(IssuerKeys.FetchIntervalMin);
         Assert.That(await AskAsync(oidc, _issuer.Sign("{}", "ES256")), Does.StartWith("ann"));
         Assert.That(await AskAsync(oidc, old), Does.Contain("failed to verify"));
         Assert.That(_issuer.Fetches, Is.EqualTo(2));
@@ -135,14 +135,14 @@ internal sealed class OidcTests
         var keys = new IssuerKeys(new(_issuer.Url, "", _issuer.Authority), _time, NullLogger.Instance);
         await keys.MaintainAsync();
         _issuer.Curve = ("next", _issuer.Curve.Key);
-        _time.Advance(IssuerKeys.Pause);
+        _time.Advance(IssuerKeys.FetchIntervalMin);
         await keys.MaintainAsync();
         _issuer.IsDown = true;
         _time.Advance(IssuerKeys.AgeMax);
         await keys.MaintainAsync();
         Assert.That(keys.Current!.Select(static key => key.KeyId), Is.EqualTo(["rsa", "ec"]));
         _issuer.IsDown = false;
-        _time.Advance(IssuerKeys.Pause);
+        _time.Advance(IssuerKeys.FetchIntervalMin);
         await keys.MaintainAsync();
         Assert.That(keys.Current!.Select(static key => key.KeyId), Is.EqualTo(["rsa", "next"]));
     }
@@ -161,7 +161,7 @@ internal sealed class OidcTests
             Is.All.EqualTo("oidc: authenticator not initialized"));
         Assert.That(await AskAsync(oidc, _issuer.Sign()), Does.StartWith("ann"));
         bad[0].IsDown = false;
-        _time.Advance(IssuerKeys.Pause);
+        _time.Advance(IssuerKeys.FetchIntervalMin);
         Assert.That(await AskAsync(oidc, bad[0].Sign()), Does.StartWith("ann"));
     }
 
@@ -186,13 +186,13 @@ internal sealed class OidcTests
         foreach (string text in unusable)
         {
             await File.WriteAllTextAsync(_file, text.Length > 0 ? Head + text : "");
-            await oidc.LookAsync();
+            await oidc.PollAsync();
             Assert.That(await AskAsync(oidc, token), Does.StartWith("ann"), text);
         }
 
         late.IsDown = false;
-        _time.Advance(IssuerKeys.Pause);
-        await oidc.LookAsync();
+        _time.Advance(IssuerKeys.FetchIntervalMin);
+        await oidc.PollAsync();
         Assert.That(await AskAsync(oidc, token), Does.StartWith("new:ann"));
         Assert.That(_issuer.Fetches, Is.EqualTo(1));
     }

@@ -55,7 +55,7 @@ internal sealed class OutsideIdentityTests
                 Issuers = ["https://new.invalid", TokenSigner.Issuer],
                 Audiences = ["api"],
                 KeysUrl = new Uri("https://keys.invalid/all"),
-                LifeMax = TimeSpan.FromHours(2),
+                LifetimeMax = TimeSpan.FromHours(2),
             },
         };
         _server = await TestApiServer.StartAsync(options => options with { Access = access });

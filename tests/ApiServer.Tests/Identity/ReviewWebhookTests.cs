@@ -131,7 +131,7 @@ internal sealed class ReviewWebhookTests
         AuthorizerChain chain = Create("", "");
         IReadOnlyList<AuthorizerStep> before = chain.Steps;
         Write(old, changed);
-        await chain.LookAsync();
+        await chain.PollAsync();
         Assert.That(ReferenceEquals(chain.Steps, before), Is.EqualTo(stays));
     }
 

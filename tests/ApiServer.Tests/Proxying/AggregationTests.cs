@@ -93,7 +93,7 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
 
     [Test]
     public void User_WithALineBreak_CannotBeNamed() =>
-        Assert.That(FrontProxy.CanName(new("mate\r\nX-Remote-Group: system:masters", [])), Is.False);
+        Assert.That(FrontProxy.CanForward(new("mate\r\nX-Remote-Group: system:masters", [])), Is.False);
 
     [Test]
     public async Task Discovery_HasTheServersResources()

@@ -67,17 +67,17 @@ public sealed class HistoryCompactorTests
     {
         HistoryCompactor compactor = Create(() => 0);
         _time.Advance(Interval);
-        await compactor.LookAsync(CancellationToken.None);
+        await compactor.CheckAsync(CancellationToken.None);
         Revision old = await PutAsync();
         await PutAsync();
         _time.Advance(Interval);
-        await compactor.LookAsync(CancellationToken.None);
+        await compactor.CheckAsync(CancellationToken.None);
         _time.Advance(Interval - TimeSpan.FromSeconds(1));
-        await compactor.LookAsync(CancellationToken.None);
+        await compactor.CheckAsync(CancellationToken.None);
         Assert.That(await IsKeptAsync(old), Is.True);
 
         _time.Advance(TimeSpan.FromSeconds(1));
-        await compactor.LookAsync(CancellationToken.None);
+        await compactor.CheckAsync(CancellationToken.None);
         Assert.That(await IsKeptAsync(old), Is.False);
     }
 
@@ -87,18 +87,18 @@ public sealed class HistoryCompactorTests
     {
         long written = 0;
         HistoryCompactor compactor = Create(() => written += BytesMax);
-        _time.Advance(HistoryCompactor.KeptMin);
-        await compactor.LookAsync(CancellationToken.None);
+        _time.Advance(HistoryCompactor.RetentionMin);
+        await compactor.CheckAsync(CancellationToken.None);
         Revision old = await PutAsync();
         await PutAsync();
-        _time.Advance(HistoryCompactor.KeptMin);
-        await compactor.LookAsync(CancellationToken.None);
-        _time.Advance(HistoryCompactor.KeptMin - TimeSpan.FromSeconds(1));
-        await compactor.LookAsync(CancellationToken.None);
+        _time.Advance(HistoryCompactor.RetentionMin);
+        await compactor.CheckAsync(CancellationToken.None);
+        _time.Advance(HistoryCompactor.RetentionMin - TimeSpan.FromSeconds(1));
+        await compactor.CheckAsync(CancellationToken.None);
         Assert.That(await IsKeptAsync(old), Is.True);
 
         _time.Advance(TimeSpan.FromSeconds(1));
-        await compactor.LookAsync(CancellationToken.None);
+        await compactor.CheckAsync(CancellationToken.None);
         Assert.That(await IsKeptAsync(old), Is.False);
     }
 
@@ -193,8 +193,8 @@ public sealed class HistoryCompactorTests
         }
 
         await hub.WaitAsync(last, TestTimeout, CancellationToken.None);
-        _time.Advance(HistoryCompactor.KeptMin);
-        await compactor.LookAsync(CancellationToken.None);
+        _time.Advance(HistoryCompactor.RetentionMin);
+        await compactor.CheckAsync(CancellationToken.None);
         return last;
     }
 

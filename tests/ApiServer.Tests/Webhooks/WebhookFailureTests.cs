@@ -114,7 +114,7 @@ public sealed class WebhookFailureTests : AdmissionFixture
         await RegisterAsync(Validating, "slow", Rule("configmaps"), """{"timeoutSeconds":1}""");
         Reply[] late =
             await Task.WhenAll(
-                Enumerable.Range(0, CircuitBreaker.LateMax).Select(_ => SendAsync("POST", Maps, Unnamed)));
+                Enumerable.Range(0, CircuitBreaker.TimeoutsMax).Select(_ => SendAsync("POST", Maps, Unnamed)));
         Assert.That(
             late.Select(static one => one.Message), Has.All.EndsWith("?timeout=1s\": context deadline exceeded"));
         await UntilEventAsync("slow", "WebhookCircuitOpened");
@@ -135,7 +135,7 @@ public sealed class WebhookFailureTests : AdmissionFixture
         Assert.That((breaker.TryBegin(time), breaker.TryBegin(time)), Is.EqualTo((true, false)));
         time.Advance(TimeSpan.FromSeconds(1));
         Assert.That((breaker.TryBegin(time), breaker.TryBegin(time)), Is.EqualTo((true, false)));
-        Assert.That((breaker.End(isLate: false), breaker.TryBegin(time)), Is.EqualTo((true, true)));
+        Assert.That((breaker.End(isTimeout: false), breaker.TryBegin(time)), Is.EqualTo((true, true)));
     }
 
     private Task UntilEventAsync(string name, string reason) => UntilAsync(async () =>

@@ -68,7 +68,7 @@ internal static class FloorLaw
         new("Keelson.Store",
             ["Bytes.cs", "BytesJsonConverter.cs", "FileFormat.cs", "KeyRange.cs", "LeaseGrant.cs",
                 "StoreDamageException.cs", "StoreError.cs", "StoreException.cs", "StoreVersionException.cs",
-                "WholeText.cs"],
+                "StrictUtf8.cs"],
             ["Log", "Tree"], ["History"],
             ["KeyValue.cs", "OperationResult.cs", "PutOptions.cs", "RangeQuery.cs", "RangeResult.cs", "StoreAlarm.cs",
                 "TransactionResult.cs"],

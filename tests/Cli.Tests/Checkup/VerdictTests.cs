@@ -47,7 +47,7 @@ internal sealed class VerdictTests
 
     [Test]
     public void ThreeMasters_ThatAreWell_FitOnAFewLines() => Assert.That(
-        $"{string.Join('\n', MachineVerdict.Of(Well))}\n{MachineVerdict.Summarize(MachineVerdict.Of(Well))}",
+        $"{string.Join('\n', MachineDiagnosis.Of(Well))}\n{MachineDiagnosis.Summarize(MachineDiagnosis.Of(Well))}",
         Is.EqualTo("""
             ok     this machine  the master m1 at 10.0.0.1 runs as process 4711
             ok     store         3 of 3 members running, m2 leads; the majority survives the loss of 1 more
@@ -86,7 +86,7 @@ internal sealed class VerdictTests
     [TestCase("+", "", "FAULT*no leader*")]
     [TestCase("-", null, "FAULT*0 of 1 endpoint answering*", "FAULT*m1 does not answer*")]
     public void StoreElsewhere_HasOnlyEndpoints(string members, string? leader, params string[] expected) =>
-        AssertLines(Well with { Store = Store(members) with { Leader = leader, IsElsewhere = true } }, expected);
+        AssertLines(Well with { Store = Store(members) with { Leader = leader, IsExternal = true } }, expected);
 
     [TestCaseSource(nameof(OfMachines))]
     [TestCaseSource(nameof(OfClusters))]
@@ -150,8 +150,8 @@ internal sealed class VerdictTests
 
     private static void AssertLines(MachineFacts facts, string[] expected)
     {
-        IReadOnlyList<Finding> all = MachineVerdict.Of(facts);
-        Finding[] bad = [.. all.Where(static one => one.Grade != FindingGrade.Well)];
+        IReadOnlyList<Finding> all = MachineDiagnosis.Of(facts);
+        Finding[] bad = [.. all.Where(static one => one.Severity != FindingSeverity.Ok)];
         Assert.That(bad, Has.Length.EqualTo(expected.Length), string.Join('\n', all));
         foreach ((Finding found, string pattern) in bad.Zip(expected))
         {
@@ -159,13 +159,13 @@ internal sealed class VerdictTests
             Assert.That(found.Advice, Is.Not.Empty);
         }
 
-        Assert.That(MachineVerdict.Summarize(all) == "All is well.", Is.EqualTo(bad.Length == 0));
+        Assert.That(MachineDiagnosis.Summarize(all) == "All is well.", Is.EqualTo(bad.Length == 0));
     }
 
     private static ServerFacts Server(int number) =>
         new($"10.0.0.{number}:6443") { IsReady = true, Version = Version };
 
-    private static ServerFacts Silent(int number) => new($"10.0.0.{number}:6443") { Silence = Refused };
+    private static ServerFacts Silent(int number) => new($"10.0.0.{number}:6443") { Error = Refused };
 
     private static NodeFacts Broken(string name, string fault) => new(name, Version) { Fault = fault };
 
@@ -179,5 +179,5 @@ internal sealed class VerdictTests
     };
 
     private static CertificateFacts Certificate(int daysLeft) =>
-        new("a.crt", "renew") { Begin = Now.AddDays(daysLeft - 365), End = Now.AddDays(daysLeft) };
+        new("a.crt", "renew") { NotBefore = Now.AddDays(daysLeft - 365), End = Now.AddDays(daysLeft) };
 }

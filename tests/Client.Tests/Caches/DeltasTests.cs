@@ -38,7 +38,7 @@ public sealed class DeltasTests
 
         foreach (Delta<ConfigMap> delta in deltas.List())
         {
-            delta.Tell(handler);
+            delta.Notify(handler);
         }
 
         Assert.That(handler.Faults, Is.Empty);

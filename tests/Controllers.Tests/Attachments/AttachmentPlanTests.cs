@@ -81,7 +81,7 @@ public sealed class AttachmentPlanTests
             string.Join(", ", plan.Writes.Select(static one =>
                 one.Target is Node written ? $"list {written.Status.VolumesAttached?.Count ?? 0}" : "detach")),
             Is.EqualTo(writes));
-        Assert.That(plan.Again?.TotalSeconds, Is.EqualTo(again));
+        Assert.That(plan.RequeueAfter?.TotalSeconds, Is.EqualTo(again));
     }
 
     [TestCase("", true)]

@@ -65,12 +65,12 @@ internal sealed class ScaledWeb
             Metrics = Autoscaler.Spec.Metrics![0].Resource is null ? others : [cpu, .. others],
         };
         var planner = new AutoscalerPlan(Autoscaler, _history, Options, Now);
-        Plan plan = planner.Of(measured, new ScaledPods(scale, [.. words.Select(PodOf)]) { Rivals = Rivals });
+        Plan plan = planner.Of(measured, new ScaledPods(scale, [.. words.Select(PodOf)]) { Overlapping = Rivals });
         _history = planner.History;
         Replicas = IsStuck ? Replicas : plan.Writes.OfType<Write.Scale>().SingleOrDefault()?.Replicas ?? Replicas;
         Autoscaler = plan.Writes.Select(static one => one.Target).OfType<HorizontalPodAutoscaler>().SingleOrDefault()
             ?? Autoscaler;
-        Now += plan.Again!.Value;
+        Now += plan.RequeueAfter!.Value;
         return plan;
     }
 

@@ -113,14 +113,14 @@ public sealed class CertificatePlanTests
         CertificateSigningRequest request = Request(signer, subject, OfClient);
         request.Spec.Username = user;
         Plan plan = ApprovalPlan.Of(request, Samples.Now);
-        bool hasAsked = plan.Question is not null;
-        while (plan.Question is ServerQuestion.Access { Review: var review } question)
+        bool hasAsked = plan.Query is not null;
+        while (plan.Query is ServerQuery.Access { Review: var review } question)
         {
             plan = question.Then(review.User == user && review.ResourceAttributes!.Subresource == right);
         }
 
         Assert.That(plan.Writes is [Write.UpdateApproval], Is.EqualTo(isApproved));
-        Assert.That(plan.Again, Is.EqualTo(hasAsked && !isApproved ? TimeSpan.FromMinutes(1) : null));
+        Assert.That(plan.RequeueAfter, Is.EqualTo(hasAsked && !isApproved ? TimeSpan.FromMinutes(1) : null));
         Assert.That(
             plan.Writes.Select(static one => ApprovalPlan.Of((CertificateSigningRequest)one.Target, Samples.Now)),
             Is.All.SameAs(Plan.Nothing));
@@ -138,7 +138,7 @@ public sealed class CertificatePlanTests
         request.Spec.ExpirationSeconds = issuedFor;
         request = issuedFor is null ? request : Sign(request);
         Plan plan = OldRequestPlan.Of(request, Samples.Now);
-        Assert.That((plan.Writes.Count, (int?)plan.Again?.TotalMinutes), Is.EqualTo((0, minutes)));
+        Assert.That((plan.Writes.Count, (int?)plan.RequeueAfter?.TotalMinutes), Is.EqualTo((0, minutes)));
         plan = OldRequestPlan.Of(request, Samples.Now.AddMinutes(minutes ?? 10_000));
         Assert.That(plan.Writes is [Write.Delete], Is.EqualTo(minutes is not null));
     }

@@ -31,7 +31,7 @@ public sealed class CloudNodePlanTests
     [TestCase("known", "gone", "deleted", "DeletingNode")]
     public void Node_EndsAsItsCloudSays(string state, string machine, string expected, string events)
     {
-        CloudAnswer<CloudMachine?> answer = machine switch
+        CloudResult<CloudMachine?> answer = machine switch
         {
             "gone" => new(null),
             "silent" => new(null, "no answer"),

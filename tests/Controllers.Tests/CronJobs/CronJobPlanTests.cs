@@ -85,7 +85,7 @@ public sealed class CronJobPlanTests
     {
         Create(spec => (spec.Schedule, spec.TimeZone, spec.Suspend) = (schedule, zone, suspend));
         Assert.That(Settle(10), Is.EqualTo(events));
-        Assert.That(PlanAt(10).Again, Is.Null);
+        Assert.That(PlanAt(10).RequeueAfter, Is.Null);
     }
 
     [TestCase(8, 120.1)]
@@ -93,7 +93,7 @@ public sealed class CronJobPlanTests
     public void Plan_IsMadeAgain_AtTheNextTimeOrAfterFiveMinutes(int minute, double seconds)
     {
         Create(static _ => { });
-        Assert.That(PlanAt(minute).Again?.TotalSeconds, Is.EqualTo(seconds).Within(0.001));
+        Assert.That(PlanAt(minute).RequeueAfter?.TotalSeconds, Is.EqualTo(seconds).Within(0.001));
     }
 
     private void Create(Action<CronJobSpec> change)

@@ -66,7 +66,7 @@ public sealed class DaemonSetPlanTests
     {
         static Node With(string effect) =>
             new() { Metadata = { Name = "a" }, Spec = { Taints = [new() { Key = "other", Effect = effect }] } };
-        Assert.That(DaemonNode.IsConcerned(Set(), With(before), With(after)), Is.EqualTo(wakes));
+        Assert.That(DaemonNode.IsAffected(Set(), With(before), With(after)), Is.EqualTo(wakes));
     }
 
     [Test]
@@ -96,7 +96,7 @@ public sealed class DaemonSetPlanTests
         set.Spec.MinReadySeconds = 31 * 60;
         Plan plan = PlanFor(set, "new new:Running -");
         Assert.That(StatusOf(plan), Is.EqualTo("3 wanted, 2 there, 0 astray, 2 updated, 1 ready, 0 available"));
-        Assert.That(plan.Again, Is.EqualTo(TimeSpan.FromMinutes(1)));
+        Assert.That(plan.RequeueAfter, Is.EqualTo(TimeSpan.FromMinutes(1)));
     }
 
     [TestCase("new", 0, true)]

@@ -22,7 +22,7 @@ public sealed class RolloutStatusTests
         Assert.That(
             Advance(fleet), Is.EqualTo("NewReplicaSetAvailable: ReplicaSet \"#\" has successfully progressed."));
         Assert.That(fleet.Plan().Writes, Is.Empty);
-        Assert.That(fleet.Plan().Again, Is.Null);
+        Assert.That(fleet.Plan().RequeueAfter, Is.Null);
     }
 
     [Test]
@@ -30,13 +30,13 @@ public sealed class RolloutStatusTests
     {
         var fleet = new Fleet(Samples.Deployment(2), "old 0/0, new 2/1");
         Advance(fleet);
-        TimeSpan pause = fleet.Plan().Again!.Value;
+        TimeSpan pause = fleet.Plan().RequeueAfter!.Value;
         Assert.That(pause, Is.EqualTo(TimeSpan.FromSeconds(601)));
         Assert.That(
             Advance(fleet, Samples.Now + pause),
             Is.EqualTo("ProgressDeadlineExceeded: ReplicaSet \"new\" has timed out progressing."));
         Plan after = fleet.Plan(Samples.Now + (pause * 2));
-        Assert.That((after.Writes.Count, after.Again), Is.EqualTo((0, (TimeSpan?)null)));
+        Assert.That((after.Writes.Count, after.RequeueAfter), Is.EqualTo((0, (TimeSpan?)null)));
     }
 
     [Test]

@@ -52,7 +52,7 @@ public sealed class BudgetPlanTests
     {
         Plan plan = PlanOf(
             Budget("'maxUnavailable':1"), Samples.Pod("a", Alone), Samples.Pod("b", Samples.ReplicaSet(4, "late")));
-        var question = (ServerQuestion.ScaleOf)plan.Question!;
+        var question = (ServerQuery.ScaleOf)plan.Query!;
         Assert.That((question.Kind.Plural, question.Key.Name), Is.EqualTo(("replicasets", "late")));
         var scale = new Scale { Metadata = new ObjectMeta { Uid = uid }, Spec = new ScaleSpec { Replicas = 4 } };
         PodDisruptionBudgetStatus status = Written(question.Then(scale)).Status;
@@ -89,7 +89,7 @@ public sealed class BudgetPlanTests
         Assert.Multiple(() =>
         {
             Assert.That((status.CurrentHealthy, status.DisruptedPods is not null), Is.EqualTo((healthy, staysListed)));
-            Assert.That(plan.Again, Is.EqualTo(staysListed ? TimeSpan.FromSeconds(90) : null));
+            Assert.That(plan.RequeueAfter, Is.EqualTo(staysListed ? TimeSpan.FromSeconds(90) : null));
             Assert.That(plan.Reports.Count(static one => one.Reason == "NotDeleted"), Is.EqualTo(healthy - 1));
         });
     }
@@ -125,9 +125,9 @@ public sealed class BudgetPlanTests
         DateTimeOffset since = Samples.Now.AddSeconds(-secondsAgo);
         pod.Status.Conditions =
             [new() { Type = "DisruptionTarget", Status = "True", Reason = reason, LastTransitionTime = since }];
-        Plan plan = SparedPodPlan.Of(pod, Samples.Now);
+        Plan plan = StaleDisruptionPlan.Of(pod, Samples.Now);
         Assert.That(((Pod?)plan.Writes.SingleOrDefault()?.Target)?.Status.Conditions![0].Status, Is.EqualTo(written));
-        Assert.That(plan.Again, Is.EqualTo(secondsAgo == 100 ? TimeSpan.FromSeconds(20) : null));
+        Assert.That(plan.RequeueAfter, Is.EqualTo(secondsAgo == 100 ? TimeSpan.FromSeconds(20) : null));
     }
 
     private static PodDisruptionBudget Budget(string spec) =>

@@ -23,6 +23,6 @@ public sealed class FinishedJobPlanTests
             [new JobCondition { Type = condition, Status = "True", LastTransitionTime = Samples.Now.AddSeconds(-100) }];
         Plan plan = FinishedJobPlan.Of(job, Samples.Now);
         Assert.That(PlanText.Of(plan), Is.EqualTo(secondsLeft == 0 ? "delete job web" : ""));
-        Assert.That(plan.Again, Is.EqualTo(secondsLeft > 0 ? TimeSpan.FromSeconds(secondsLeft.Value) : null));
+        Assert.That(plan.RequeueAfter, Is.EqualTo(secondsLeft > 0 ? TimeSpan.FromSeconds(secondsLeft.Value) : null));
     }
 }

@@ -41,7 +41,7 @@ public sealed class GarbagePlanTests
     public void OwnerThatNoCacheHas_IsAskedForAgain(string presence, bool isAsked)
     {
         var state = new OwnerState(Owners.ReferenceTo(Owner), Enum.Parse<OwnerPresence>(presence), Owner);
-        Assert.That(GarbagePlan.Of(Samples.Pod("a"), [state], []).Again is not null, Is.EqualTo(isAsked));
+        Assert.That(GarbagePlan.Of(Samples.Pod("a"), [state], []).RequeueAfter is not null, Is.EqualTo(isAsked));
     }
 
     [TestCase("orphan", "disown a; disown b", Description = "a third one may not be in the caches yet")]

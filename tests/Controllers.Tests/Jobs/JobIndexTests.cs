@@ -44,11 +44,11 @@ public sealed class JobIndexTests
         Job job = JobWithRetries(5);
         Plan plan = JobPlan.Of(job, JobSamples.IndexPods(job, "0:Failed/2 1:Failed"), Samples.Now);
         Assert.That(CreatedBy(plan), Is.EqualTo(new[] { "2/0" }));
-        Assert.That(plan.Again, Is.EqualTo(TimeSpan.FromSeconds(10)));
+        Assert.That(plan.RequeueAfter, Is.EqualTo(TimeSpan.FromSeconds(10)));
         Plan later = JobPlan.Of(
             job, JobSamples.IndexPods(job, "0:Failed/2 1:Failed 2:Running"), Samples.Now.AddSeconds(10));
         Assert.That(CreatedBy(later), Is.EqualTo(new[] { "1/1" }));
-        Assert.That(later.Again, Is.EqualTo(TimeSpan.FromSeconds(30)));
+        Assert.That(later.RequeueAfter, Is.EqualTo(TimeSpan.FromSeconds(30)));
     }
 
     [TestCase("0:Failed/1 1:Failed/1 2:Running", null, "", null)]

@@ -44,8 +44,8 @@ public sealed class JobPlanTests
         {
             Pod[] pods = JobSamples.Pods(job, string.Join(' ', Enumerable.Repeat("Failed", failures)));
             Plan plan = JobPlan.Of(job, pods, Samples.Now);
-            Assert.That((JobSamples.Changes(plan), plan.Again), Is.EqualTo(("", TimeSpan.FromSeconds(seconds))));
-            Plan later = JobPlan.Of(job, pods, Samples.Now + plan.Again!.Value);
+            Assert.That((JobSamples.Changes(plan), plan.RequeueAfter), Is.EqualTo(("", TimeSpan.FromSeconds(seconds))));
+            Plan later = JobPlan.Of(job, pods, Samples.Now + plan.RequeueAfter!.Value);
             Assert.That(JobSamples.Changes(later), Is.EqualTo("create pod web-*"));
         }
     }
@@ -79,7 +79,7 @@ public sealed class JobPlanTests
         job.Spec.ActiveDeadlineSeconds = 30;
         job.Status.StartTime = Samples.Now.AddSeconds(-10);
         Pod[] pods = JobSamples.Pods(job, "Running");
-        Assert.That(JobPlan.Of(job, pods, Samples.Now).Again, Is.EqualTo(TimeSpan.FromSeconds(20)));
+        Assert.That(JobPlan.Of(job, pods, Samples.Now).RequeueAfter, Is.EqualTo(TimeSpan.FromSeconds(20)));
         Plan late = JobPlan.Of(job, pods, Samples.Now.AddSeconds(20));
         Assert.That(JobSamples.Changes(late), Is.EqualTo("delete pod a"));
         Assert.That(JobSamples.StatusIn(late).Conditions![0].Reason, Is.EqualTo("DeadlineExceeded"));

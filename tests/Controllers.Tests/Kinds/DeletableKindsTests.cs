@@ -52,6 +52,6 @@ public sealed class DeletableKindsTests
         public void Visit<T>(SharedInformer<T> informer, IWatchedCache cache)
             where T : KubernetesObject => All.Add(KindKeys.ResourceOf(cache.Kind));
 
-        public void Leave(IWatchedCache cache) => All.Remove(KindKeys.ResourceOf(cache.Kind));
+        public void Remove(IWatchedCache cache) => All.Remove(KindKeys.ResourceOf(cache.Kind));
     }
 }

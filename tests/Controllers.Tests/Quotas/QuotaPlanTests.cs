@@ -96,16 +96,16 @@ public sealed class QuotaPlanTests
     public void Difference_IsWrittenAtOnce_OnlyIfItCannotPass(int said, bool isCurrent, string? written, bool waits)
     {
         Plan plan = Count(Quota("pods", said), Stock, isCurrent, Second);
-        Assert.That((Used(plan, "pods"), plan.Again), Is.EqualTo((written, waits ? Second : (TimeSpan?)null)));
+        Assert.That((Used(plan, "pods"), plan.RequeueAfter), Is.EqualTo((written, waits ? Second : (TimeSpan?)null)));
     }
 
     [Test]
     public void DoubtThatLasts_IsSettled()
     {
         Assert.That(Used(Count(Quota("pods", 2), Stock, isCurrent: false), "pods"), Is.EqualTo("3"));
-        var question = (ServerQuestion.ObjectsOf)Count(Quota("pods", 4), Stock, isCurrent: false).Question!;
+        var question = (ServerQuery.ObjectsOf)Count(Quota("pods", 4), Stock, isCurrent: false).Query!;
         Assert.That(question.Then([.. Stock.OfType<Pod>(), Samples.Pod("new")]).Writes, Is.Empty);
-        question = (ServerQuestion.ObjectsOf)Count(Quota("pods", 4), Stock, isCurrent: false).Question!;
+        question = (ServerQuery.ObjectsOf)Count(Quota("pods", 4), Stock, isCurrent: false).Query!;
         Assert.That(Used(question.Then([Stock[0]]), "pods"), Is.EqualTo("1"));
     }
 
@@ -118,7 +118,7 @@ public sealed class QuotaPlanTests
         (pod.Metadata.DeletionTimestamp, pod.Metadata.DeletionGracePeriodSeconds) =
             (Samples.Now.AddSeconds(-overdue), 30);
         Plan plan = Count(Quota("pods"), [pod], isCurrent: true);
-        Assert.That((Used(plan, "pods"), (int?)plan.Again?.TotalSeconds), Is.EqualTo((used, again)));
+        Assert.That((Used(plan, "pods"), (int?)plan.RequeueAfter?.TotalSeconds), Is.EqualTo((used, again)));
     }
 
     [Test]
@@ -132,7 +132,7 @@ public sealed class QuotaPlanTests
         (quota.Spec.Hard, quota.Status.Hard, quota.Status.Used) = (Some(), Some(), Some());
         KubernetesObject[] objects = [.. Stock.Where(static one => one is not Pod), .. Stock[..random.Next(1, 5)]];
         Plan plan = Count(quota, objects, random.Next(2) == 0);
-        while (plan.Question is ServerQuestion.ObjectsOf question)
+        while (plan.Query is ServerQuery.ObjectsOf question)
         {
             plan = question.Then([.. objects.Where(one => one.Kind == question.Kind)]);
         }
@@ -141,7 +141,7 @@ public sealed class QuotaPlanTests
         Assert.That(quota.Status.Hard, Is.EquivalentTo(quota.Spec.Hard!));
         Assert.That(quota.Status.Used!.Keys, Is.SubsetOf(quota.Spec.Hard!.Keys));
         plan = Count(quota, objects, isCurrent: true, Second);
-        Assert.That((plan.Writes.Count, plan.Again), Is.EqualTo((0, (TimeSpan?)null)));
+        Assert.That((plan.Writes.Count, plan.RequeueAfter), Is.EqualTo((0, (TimeSpan?)null)));
     }
 
     private static ResourceQuota Quota(string resource, int? used = null)

@@ -82,8 +82,8 @@ public sealed class ReplicaPlanTests
         set.Spec.MinReadySeconds = 60;
         Pod pod = Samples.BecomeReady(Samples.Pod("a", set, "Running"), Samples.Now.AddSeconds(-20));
         Plan early = PlanFor(set, [pod]);
-        Plan late = ReplicaPlan.Of(ReplicaOwner.Of(set), [pod], [pod], Samples.Now + early.Again!.Value);
-        Assert.That(early.Again, Is.EqualTo(TimeSpan.FromSeconds(40)));
+        Plan late = ReplicaPlan.Of(ReplicaOwner.Of(set), [pod], [pod], Samples.Now + early.RequeueAfter!.Value);
+        Assert.That(early.RequeueAfter, Is.EqualTo(TimeSpan.FromSeconds(40)));
         Assert.That(PlanText.Of(early), Is.EqualTo("status web 1 1 0"));
         Assert.That(PlanText.Of(late), Is.EqualTo("status web 1 1 1"));
     }

@@ -39,7 +39,7 @@ public sealed class ServiceRangePlanTests
     {
         ServiceCIDR range = Range(isDeleted: true, "10.0.0.0/24");
         Plan plan = ServiceRangePlan.Of(range, [range], [], Deleted.AddSeconds(3));
-        Assert.That((plan.Writes.Count, plan.Again), Is.EqualTo((0, (TimeSpan?)TimeSpan.FromSeconds(7))));
+        Assert.That((plan.Writes.Count, plan.RequeueAfter), Is.EqualTo((0, (TimeSpan?)TimeSpan.FromSeconds(7))));
     }
 
     private static ServiceCIDR Range(bool isDeleted, params string[] networks) => new()

@@ -67,7 +67,7 @@ public sealed class StatefulSetPlanTests
         StatefulSet set = Set(2);
         set.Spec.MinReadySeconds = 31 * 60;
         Plan plan = PlanFor(set, "new");
-        Assert.That((Changes(plan), plan.Again), Is.EqualTo(("", TimeSpan.FromMinutes(1))));
+        Assert.That((Changes(plan), plan.RequeueAfter), Is.EqualTo(("", TimeSpan.FromMinutes(1))));
     }
 
     [Test]

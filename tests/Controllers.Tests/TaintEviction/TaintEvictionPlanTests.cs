@@ -30,7 +30,7 @@ public sealed class TaintEvictionPlanTests
         ];
         Plan plan = PlanLater("NoExecute", [pod]);
         Assert.That(plan.Writes.OfType<Write.Delete>().Any(), Is.EqualTo(secondsLeft == 0));
-        Assert.That(plan.Again, Is.EqualTo(secondsLeft > 0 ? TimeSpan.FromSeconds(secondsLeft.Value) : null));
+        Assert.That(plan.RequeueAfter, Is.EqualTo(secondsLeft > 0 ? TimeSpan.FromSeconds(secondsLeft.Value) : null));
     }
 
     [Test]
@@ -54,7 +54,7 @@ public sealed class TaintEvictionPlanTests
         Pod pod = Samples.Pod("a");
         pod.Spec.Tolerations = [new Toleration { Operator = "Exists", TolerationSeconds = 60 }];
         var (first, running) = TaintEvictionPlan.Of(Tainted("NoExecute"), [pod], [], Samples.Now);
-        Assert.That(first.Again, Is.EqualTo(TimeSpan.FromSeconds(60)), "however old the taint is");
+        Assert.That(first.RequeueAfter, Is.EqualTo(TimeSpan.FromSeconds(60)), "however old the taint is");
         Plan next = TaintEvictionPlan.Of(Tainted("NoSchedule"), [pod], running, Samples.Now.AddSeconds(59)).Plan;
         Assert.That(
             PlanText.EventsOf(next), Is.EqualTo(["Normal TaintManagerEviction Cancelling deletion of Pod default/a"]));

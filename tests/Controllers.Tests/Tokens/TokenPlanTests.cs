@@ -62,7 +62,7 @@ public sealed class TokenPlanTests
             Assert.That(map.Data, Has.Count.EqualTo(signs ? 2 : 1));
             Assert.That(ClusterInfoSigner.Of(map, tokens, Samples.Now).Writes, Is.Empty);
             Assert.That(cleaning.Writes is [Write.Delete], Is.EqualTo(goes));
-            Assert.That(cleaning.Again, Is.EqualTo(signs && value.Length > 0 ? TimeSpan.FromSeconds(1) : null));
+            Assert.That(cleaning.RequeueAfter, Is.EqualTo(signs && value.Length > 0 ? TimeSpan.FromSeconds(1) : null));
         });
     }
 

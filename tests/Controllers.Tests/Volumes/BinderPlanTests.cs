@@ -66,7 +66,7 @@ public sealed class BinderPlanTests
         Plan plan = ClaimPlan.Of(
             VolumeSamples.Claim("data class=late"), new([], [VolumeSamples.Class("late late")], pods), Samples.Now);
         Assert.That(plan.Reports.Single().Message, Is.EqualTo("waiting for pods a,b to be scheduled"));
-        Assert.That(plan.Again, Is.LessThan(TimeSpan.FromHours(1)));
+        Assert.That(plan.RequeueAfter, Is.LessThan(TimeSpan.FromHours(1)));
     }
 
     [TestCase("a Pending", null, "a Available")]

@@ -41,7 +41,9 @@ internal sealed class RandomWork(ClusterModel cluster, Random random, Func<Plan>
     /// <summary>Until nobody has anything to do.</summary>
     public void Settle()
     {
-        for (int step = 0; plan() is { Writes.Count: > 0 } or { Again: not null } || FindStarting().Length > 0; step++)
+        for (int step = 0;
+            plan() is { Writes.Count: > 0 } or { RequeueAfter: not null } || FindStarting().Length > 0;
+            step++)
         {
             Assert.That(step, Is.LessThan(StepsMax), "there is no end");
             Step();

@@ -29,7 +29,7 @@ internal sealed class DnsTarget : FuzzTarget
         _ = DomainName.ParseDashed(name.Split('.')[0]);
         DnsMessage kept =
             new ResolverCache(1 << 20).Add(default(OutsideQuestion) with { Name = name }, message, default);
-        Span<byte> cut = _first.AsSpan(0, DnsWriter.RoomMin);
+        Span<byte> cut = _first.AsSpan(0, DnsWriter.BufferMin);
         cut = cut[..DnsWriter.Write(Responses.To(message, kept, message.Id), cut)];
         FuzzViolationException.Require(
             DnsReader.Read(cut) is { } response && response.Question == message.Question, "another question");
@@ -59,7 +59,7 @@ internal sealed class DnsTarget : FuzzTarget
         DnsMessage[] samples =
         [
             query,
-            Responses.To(query, answer, turn: 0),
+            Responses.To(query, answer, rotation: 0),
             new() { Question = new Question(DomainName.Reverse(IPAddress.Loopback), RecordType.Ptr) },
             new() { Question = new Question(DomainName.Reverse(IPAddress.IPv6Loopback), RecordType.Ptr) },
         ];

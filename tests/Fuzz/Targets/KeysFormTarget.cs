@@ -23,7 +23,7 @@ internal sealed class KeysFormTarget : FuzzTarget
     public override Func<bool> Prepare(FuzzInput input) => () =>
     {
         var form = FormFields.Read(input.Parts[2], input.Parts[1]);
-        if (!PercentText.TryDecode(input.Parts[0], out byte[] path, out string fault, plusIsSpace: false))
+        if (!PercentEncoding.TryDecode(input.Parts[0], out byte[] path, out string fault, plusIsSpace: false))
         {
             FuzzViolationException.Require(fault.Length > 0, "refused without a reason");
             return false;

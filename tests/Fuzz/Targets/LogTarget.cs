@@ -107,7 +107,7 @@ internal sealed class LogTarget : FuzzTarget
             for (int index = 1; index <= entries; index++)
             {
                 byte[] payload = Payload(index);
-                while (!appender.HasRoom(payload.Length))
+                while (!appender.HasSpace(payload.Length))
                 {
                     RunSegmentWork(disk, appender);
                 }

@@ -90,7 +90,7 @@ internal sealed class PeerStreamTarget : FuzzTarget
             new FuzzInput([.. greeting, .. Sample(0), .. Sample(1), .. Sample(2)]),
             new FuzzInput([.. welcome, .. pong, .. pong]),
             new FuzzInput(refusal),
-            new FuzzInput([.. greeting, .. Sample(StateMessageKind.Ask), .. Sample(StateMessageKind.Piece)]),
+            new FuzzInput([.. greeting, .. Sample(StateMessageKind.Request), .. Sample(StateMessageKind.Piece)]),
             new FuzzInput([.. asking, .. addition]),
             new FuzzInput([.. welcome, .. members]),
             new FuzzInput([.. welcome, .. PeerResponse.Of(EtcdErrors.NotLeader).Encode()]),
@@ -122,7 +122,7 @@ internal sealed class PeerStreamTarget : FuzzTarget
             bool isRight = hello.Cluster == Cluster && hello.To == Self && hello.From != Self;
             bool isAsking = hello is { Lane: PeerLane.Request, Cluster.Value: 0, To.Value: 0 };
             FuzzViolationException.Require(
-                hello.Judge(Cluster, Self) != PeerRefusal.None || isRight || isAsking, "a stranger is welcome");
+                hello.Validate(Cluster, Self) != PeerRefusal.None || isRight || isAsking, "a stranger is welcome");
         }
         else if (HelloResponse.TryRead(frame, out HelloResponse answer))
         {

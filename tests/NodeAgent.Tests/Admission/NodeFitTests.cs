@@ -19,7 +19,7 @@ public sealed class NodeFitTests
     [TestCase("'hugepages-2Mi':'2Mi'", "OutOfhugepages-2Mi", "hugepages-2Mi, requested: 2097152, used: 0, capacity: 0")]
     public void MissingResource_IsNamed_WithNumbers(string requests, string reason, string numbers)
     {
-        Misfit misfit = Check(Requesting("new", requests), Requesting("old", "'cpu':'1'"))[0];
+        Rejection misfit = Check(Requesting("new", requests), Requesting("old", "'cpu':'1'"))[0];
         Assert.That((misfit.Reason, misfit.Message), Is.EqualTo(
             (reason, $"Node didn't have enough resource: {numbers}")));
     }
@@ -51,7 +51,7 @@ public sealed class NodeFitTests
     [TestCase("'nodeName':'quay'", "NodeName", "node(s) didn't match the requested node name")]
     public void BrokenRule_IsNamed(string spec, string rule, string why)
     {
-        Misfit misfit = Check(TestPods.Of($"{Plain},{spec}"), node: Burning())[0];
+        Rejection misfit = Check(TestPods.Of($"{Plain},{spec}"), node: Burning())[0];
         Assert.That((misfit.Reason, misfit.Message), Is.EqualTo((rule, $"Predicate {rule} failed: {why}")));
     }
 
@@ -79,9 +79,9 @@ public sealed class NodeFitTests
     public void Unsupported_IsRefused(string spec, string reason) =>
         Assert.That(Check(TestPods.Of($"{Plain},{spec}"))[0].Reason, Is.EqualTo(reason));
 
-    private static IReadOnlyList<Misfit> Check(Pod pod, params Pod[] others) => Check(pod, null, others);
+    private static IReadOnlyList<Rejection> Check(Pod pod, params Pod[] others) => Check(pod, null, others);
 
-    private static IReadOnlyList<Misfit> Check(Pod pod, Node? node, params Pod[] others) =>
+    private static IReadOnlyList<Rejection> Check(Pod pod, Node? node, params Pod[] others) =>
         NodeFit.Check(pod, isStatic: false, node ?? Pier(), others);
 
     private static Pod Requesting(string name, string requests) => TestPods.Of(

@@ -56,7 +56,7 @@ internal sealed class RecordingNode : IAsyncDisposable
         _told.Clear();
         AgentContext agent = NewAgent();
         var node = new Node { Metadata = { Name = Name }, Status = { Allocatable = new(agent.Allocatable) } };
-        if (PodSupport.FindMisfit(pod, agent.Machine, agent.Settings) is { } unsupported)
+        if (PodSupport.FindRejection(pod, agent.Machine, agent.Settings) is { } unsupported)
         {
             return unsupported.Message;
         }

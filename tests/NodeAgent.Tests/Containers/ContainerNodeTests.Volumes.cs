@@ -57,7 +57,8 @@ public sealed partial class ContainerNodeTests
         await _cluster.Client.DeleteAsync(pod);
         await TestClaims.UntilAsync(() => !Directory.Exists(new PodFolder(Data, pod.Metadata.Uid).Root));
         Assert.That(
-            MountEntry.ReadAll().Select(static one => one.Place), Has.None.Contain($"{Data}/pods/{pod.Metadata.Uid}"));
+            MountEntry.ReadAll().Select(static one => one.MountPoint),
+            Has.None.Contain($"{Data}/pods/{pod.Metadata.Uid}"));
     }
 
     private async Task<TestDriver> StartDriverAsync(string name)

@@ -31,9 +31,9 @@ public sealed class EvictionPlanTests
     {
         Pod pod = TestPods.Of("'containers':[{'name':'main','image':'x'}]");
         pod.Status.QosClass = quality;
-        Assert.That(PressureRules.FindMisfit(pod, conditions.Split(',')) is null, Is.EqualTo(isWelcome));
+        Assert.That(PressureRules.FindRejection(pod, conditions.Split(',')) is null, Is.EqualTo(isWelcome));
         pod.Spec.Priority = 2_000_000_000;
-        Assert.That(PressureRules.FindMisfit(pod, conditions.Split(',')), Is.Null);
+        Assert.That(PressureRules.FindRejection(pod, conditions.Split(',')), Is.Null);
     }
 
     [Test]

@@ -93,7 +93,7 @@ public sealed class ChangingPodTests
     {
         PlannedNode node = Crashed();
         node.ClockError = TimeSpan.FromHours(hours);
-        Assert.That(node.Settle().LookAgainAt, Is.EqualTo(node.Now.AddSeconds(10)));
+        Assert.That(node.Settle().ResyncAt, Is.EqualTo(node.Now.AddSeconds(10)));
     }
 
     [Test]
@@ -101,7 +101,7 @@ public sealed class ChangingPodTests
     {
         PlannedNode node = Running($"{Main},'activeDeadlineSeconds':60");
         node.ClockError = TimeSpan.FromHours(hours);
-        Assert.That(node.Settle().LookAgainAt, Is.EqualTo(node.Now.AddSeconds(60)));
+        Assert.That(node.Settle().ResyncAt, Is.EqualTo(node.Now.AddSeconds(60)));
     }
 
     private static PlannedNode Running(string spec)

@@ -91,7 +91,7 @@ public sealed class PodPlannerTests
             node.Wait(1);
             node.End("main", 1);
             PodPlan plan = node.Settle();
-            double pause = plan.LookAgainAt is { } at ? (at - node.Now).TotalSeconds : 0;
+            double pause = plan.ResyncAt is { } at ? (at - node.Now).TotalSeconds : 0;
             pauses.Add(pause);
             if (pause > 0)
             {
@@ -163,7 +163,7 @@ public sealed class PodPlannerTests
     public void Volumes_ComeFirst_StayUpToDate_AndGoLast()
     {
         var node = new PlannedNode(TestPods.Of(OneContainer)) { KeepsFiles = true };
-        Assert.That(node.Settle().LookAgainAt, Is.EqualTo(TestPods.Start.AddSeconds(60)));
+        Assert.That(node.Settle().ResyncAt, Is.EqualTo(TestPods.Start.AddSeconds(60)));
         node.Wait(60);
         node.Settle();
         node.Delete(1);
@@ -200,7 +200,7 @@ public sealed class PodPlannerTests
     {
         var node = new PlannedNode(TestPods.Of(
             $"{OneContainer},'activeDeadlineSeconds':60,'restartPolicy':'{restart}'"));
-        Assert.That(node.Settle().LookAgainAt, Is.EqualTo(TestPods.Start.AddSeconds(60)));
+        Assert.That(node.Settle().ResyncAt, Is.EqualTo(TestPods.Start.AddSeconds(60)));
         node.Wait(60);
         node.Settle();
         Assert.That((node.Status.Phase, node.Status.Reason), Is.EqualTo(("Failed", "DeadlineExceeded")));

@@ -94,7 +94,7 @@ public sealed class PodStatusTests
         Assert.That(
             new[] { first, later }.Select(plan => plan.Status.ContainerStatuses![0].State.Waiting!.Reason),
             Is.EqualTo(new[] { "ErrImagePull", "ImagePullBackOff" }));
-        Assert.That(new[] { first.LookAgainAt, later.LookAgainAt }, Is.EqualTo(new[] { retry.AddSeconds(-5), retry }));
+        Assert.That(new[] { first.ResyncAt, later.ResyncAt }, Is.EqualTo(new[] { retry.AddSeconds(-5), retry }));
     }
 
     private static string[] ConditionsOf(PodStatus status) =>

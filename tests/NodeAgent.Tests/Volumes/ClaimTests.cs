@@ -27,7 +27,7 @@ public sealed class ClaimTests
             + "unattached volumes=[], failed to process volumes=[v]: error processing PVC default/hold: PVC is not");
         string disk = await BindAsync("hold");
         await _node.RunningAsync("hold");
-        await File.WriteAllTextAsync(Path.Combine(_node.FolderOf(pod).PartOf("v", "main", 0), "cargo"), "tea");
+        await File.WriteAllTextAsync(Path.Combine(_node.FolderOf(pod).SubPathOf("v", "main", 0), "cargo"), "tea");
 
         await _node.DeleteAsync(pod);
         Assert.That(VolumeNode.IsMounted(PlaceOf(pod)), Is.False, "before the API server forgets the pod");
@@ -97,7 +97,7 @@ public sealed class ClaimTests
         }
 
         MountPoints.Share(data);
-        Assert.That(MountEntry.Around(data, MountEntry.ReadAll())!.IsShared);
+        Assert.That(MountEntry.Containing(data, MountEntry.ReadAll())!.IsShared);
         MountPoints.UnmountVolumes(data);
         Assert.That(places.Append(data).Where(MountPoints.IsListed), Is.EqualTo([places[0]]));
     }

@@ -10,7 +10,7 @@ namespace Keelson.Objects.Tests.Patches;
 internal static class StrategicDiff
 {
     public static DocumentObject Between(
-        DocumentObject before, DocumentObject after, PatchPlace place, bool retain = false)
+        DocumentObject before, DocumentObject after, PatchSchema place, bool retain = false)
     {
         var patch = new DocumentObject();
         foreach (string name in before.Members.Keys.Where(name => after.Find(name) is null))
@@ -32,7 +32,7 @@ internal static class StrategicDiff
     }
 
     private static void AddMember(
-        DocumentObject patch, string name, (DocumentNode? Before, DocumentNode After) values, PatchPlace place)
+        DocumentObject patch, string name, (DocumentNode? Before, DocumentNode After) values, PatchSchema place)
     {
         FieldRow? row = place.Find(name);
         switch (values)
@@ -55,7 +55,7 @@ internal static class StrategicDiff
     }
 
     private static void AddList(
-        DocumentObject patch, FieldRow row, (DocumentList Before, DocumentList After) lists, PatchPlace place)
+        DocumentObject patch, FieldRow row, (DocumentList Before, DocumentList After) lists, PatchSchema place)
     {
         if (lists.Before.DeepEquals(lists.After))
         {
@@ -88,7 +88,7 @@ internal static class StrategicDiff
     }
 
     /// <summary>Null if nothing changed.</summary>
-    private static DocumentNode? Change(DocumentNode? before, DocumentNode after, FieldRow row, PatchPlace place)
+    private static DocumentNode? Change(DocumentNode? before, DocumentNode after, FieldRow row, PatchSchema place)
     {
         if (before is not DocumentObject old)
         {

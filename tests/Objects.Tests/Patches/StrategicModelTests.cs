@@ -18,7 +18,7 @@ public sealed class StrategicModelTests
         {
             DocumentObject before = new DocumentGenerator(seed).Object(kind.Table, Depth);
             DocumentObject after = new DocumentGenerator(seed + DocumentsPerKind).Object(kind.Table, Depth);
-            DocumentNode patch = Documents.Clone(StrategicDiff.Between(before, after, new PatchPlace(kind.Table)));
+            DocumentNode patch = Documents.Clone(StrategicDiff.Between(before, after, new PatchSchema(kind.Table)));
             string[] texts = [Documents.Write(before), Documents.Write(patch)];
             DocumentObject patched = StrategicMergePatch.Apply(before, (DocumentObject)patch, kind.Table);
             Assert.That(patched.DeepEquals(after), Is.True, () =>

@@ -62,7 +62,7 @@ public sealed class FrameSenderTests
 
         sender.Hold();
         sender.Acknowledge(new byte[8]);
-        sender.ExpectAnswer(stream);
+        sender.ExpectResponse(stream);
         Assert.That(sender.Release(), Is.True);
         Assert.That(transport.Threads, Is.Empty);
 

@@ -100,8 +100,8 @@ internal sealed class ClusterNode : StoreNode
         Send = message => _network.Send(
             Id, message.To, new MemberMessage(BrokenMessages.Of(Canary, message), null)),
         Behind = leader => _receiver?.Want(leader),
-        CaughtUp = () => _receiver?.GiveUp(),
-        LogNeededAfter = () => _sender?.Tidy(),
+        CaughtUp = () => _receiver?.Cancel(),
+        LogNeededAfter = () => _sender?.ReleaseIfIdle(),
         LogSegmentsKept = _cluster.LogSegmentsKept,
         HeartbeatMilliseconds = _cluster.HeartbeatMilliseconds,
         ElectionTicks = _cluster.ElectionTicks,
@@ -127,7 +127,7 @@ internal sealed class ClusterNode : StoreNode
 
         _gaveWayAt = long.MaxValue;
         Recorder.Recover(entry => Holds(new EntryId(new LogIndex(entry.Index), new Term(entry.Term))));
-        _sender = new StateSender(engine, dependencies.Clock, Send) { CannotRead = () => Replica?.GiveWay() };
+        _sender = new StateSender(engine, dependencies.Clock, Send) { CannotRead = () => Replica?.YieldLeadership() };
         _receiver = new StateReceiver(engine, dependencies, new StateReceiverOptions
         {
             Self = Id,
@@ -173,7 +173,7 @@ internal sealed class ClusterNode : StoreNode
     {
         try
         {
-            if (message.Kind == StateMessageKind.Ask)
+            if (message.Kind == StateMessageKind.Request)
             {
                 _sender?.Take(message);
             }

@@ -55,7 +55,7 @@ internal sealed class ClusterRecovery(ClusterStage stage)
         // A sync that began on a slow disk delays checkpoints, and everything that waits for them.
         stage.RunUntil(Deadline, () => Core.TrueForAll(node => node.Device.IsIdle));
         // Free disk space is only checked periodically.
-        if (!stage.RunUntil(Deadline, () => Serves && Core.TrueForAll(node => node.Engine!.DiskRoomBytes > 0)))
+        if (!stage.RunUntil(Deadline, () => Serves && Core.TrueForAll(node => node.Engine!.DiskAvailableBytes > 0)))
         {
             return $"a disk has room again and its member does not see it\n{Describe()}";
         }

@@ -145,7 +145,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         HistoryBytesMax = 0,
         Random = new SeededRandom(seed + 2),
         // By default that depends on the machine, and a seed must do the same on each.
-        ThreadsOfFlow = 1,
+        ThreadsPerFlow = 1,
         TaintsNewNodes = true,
     };
 

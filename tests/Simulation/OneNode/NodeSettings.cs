@@ -92,7 +92,7 @@ internal sealed record NodeSettings
         PageSplitBytes = 256 + random.Below(2048),
         TreeSegmentBytes = (4 << 10) + random.Below(256 << 10),
         TreePieceBytes = 256 + random.Below(64 << 10),
-        PoorTreeSegmentBytesMin = 256 + random.Below(16 << 10),
+        SparseTreeSegmentBytesMin = 256 + random.Below(16 << 10),
         DiskReserveBytesMin = 1 << 20,
         MaintenanceInterval = TimeSpan.FromMilliseconds(1 + random.Below(1000)),
         LargeRequestKeys = 1 + random.Below(random.Below(2) == 0 ? 4 : 100),

@@ -118,7 +118,7 @@ internal class OneNodeRun
         // A sync that began on a slow disk delays checkpoints, and everything that waits for them.
         RunUntil(deadline, () => _node.Device.IsIdle);
         // Free disk space is only checked periodically.
-        if (!RunUntil(_world.Now + LivenessMicroseconds, () => !_node.IsServing || _node.Engine!.DiskRoomBytes > 0)
+        if (!RunUntil(_world.Now + LivenessMicroseconds, () => !_node.IsServing || _node.Engine!.DiskAvailableBytes > 0)
             && !_faults.HasRot)
         {
             return "the disk has room again and the store does not see it";

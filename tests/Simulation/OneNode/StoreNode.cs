@@ -111,7 +111,7 @@ internal class StoreNode
             TailBytesMax = Settings.TailBytes,
             WatchProgressInterval = TimeSpan.FromSeconds(2),
             Failed = OnFailed,
-            Tuning = Settings.Tuning with { RestsWhenIdle = IsInsideAProgram() },
+            Tuning = Settings.Tuning with { SleepsWhenIdle = IsInsideAProgram() },
         };
         try
         {
@@ -223,7 +223,7 @@ internal class StoreNode
         }
 
         // Without a quorum there are no answers, so the engine only waits for a limited time.
-        if (Machine!.IsPaused || (!engine.IsAnswered && _world.Now < deadline))
+        if (Machine!.IsPaused || (!engine.IsDrained && _world.Now < deadline))
         {
             AwaitStop(engine, deadline);
             return;

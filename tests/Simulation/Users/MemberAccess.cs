@@ -43,15 +43,15 @@ internal sealed class MemberAccess : IMemberEngine
     /// <summary>A put by a user, as the server's handler makes it.</summary>
     public async Task<RpcStatus> PutAsync(string user, byte[] request)
     {
-        var call = new JudgedCall(new UserCall(user));
-        if (!_guard.Judges(call))
+        var call = new AuthorizedCall(new UserCall(user));
+        if (!_guard.NeedsAuthorization(call))
         {
             return await ProposeAsync(RequestKind.Put, request);
         }
 
         RpcStatus status = _fault == UsersFault.AsksNobody
             ? RpcStatus.OK
-            : await _guard.JudgeAsync(call, AccessRules.Of("/etcdserverpb.KV/Put"), request);
+            : await _guard.AuthorizeAsync(call, AccessRules.Of("/etcdserverpb.KV/Put"), request);
         return status.IsOK
             ? await ProposeAsync(RequestKind.Conditional, Condition(call, request))
             : status;

@@ -112,7 +112,7 @@ public sealed class HistoryFormatTests
 
         ReadOnlySpan<byte> cut = bytes.AsSpan(0, random.Below(2) == 0 ? bytes.Length : random.Below(bytes.Length));
         bool isState = HistoryStateCodec.TryDecode(cut, out HistoryState state);
-        Assert.That(isState, Is.EqualTo(isState && HistoryStateRules.Hold(state)));
+        Assert.That(isState, Is.EqualTo(isState && HistoryStateRules.IsValid(state)));
     }
 
     private static HistoryState StateOf(ulong seed)

@@ -156,7 +156,7 @@ internal sealed class AnswerLimitTests(int largeRequestKeys)
         var options = new StoreOptions
         {
             LogSegmentBytes = 4 << 20,
-            Tuning = new EngineTuning { AnswerBytesMax = LimitBytes, LargeRequestKeys = largeRequestKeys },
+            Tuning = new EngineTuning { ResponseBytesMax = LimitBytes, LargeRequestKeys = largeRequestKeys },
             Failed = exception => _failure = exception,
         };
         return StoreEngine.Open(disk, options, new ManualClock(), new SeededRandom(2));

@@ -19,19 +19,19 @@ public sealed class ClosedLogTests
         string value = new('x', 2 * LogWriting.OwnWriteBytesMax);
         var gate = new LogGate();
         var disk = new SimulatedDisk(new SeededRandom(1));
-        var engine = StoreEngine.OpenInside(disk, KeepsNoLog);
+        var engine = StoreEngine.OpenEmbedded(disk, KeepsNoLog);
         await engine.PutAsync("a", "1");
         disk.Faults = gate.Pass;
         gate.Close();
         Task late = engine.PutAsync("b", value);
         await TestWait.UntilAsync(() => gate.IsHolding, "the write began");
-        engine.GiveUp();
+        engine.SkipDrain();
         var stop = Task.Run(async () => await engine.DisposeAsync());
         Assert.That(stop.Wait(TimeSpan.FromMilliseconds(100)), Is.False, "it waits for the write");
         gate.Open();
         await stop;
         Assert.That(async () => await late, Throws.TypeOf<StoreException>());
-        await using var again = StoreEngine.OpenInside(disk, KeepsNoLog);
+        await using var again = StoreEngine.OpenEmbedded(disk, KeepsNoLog);
         Assert.That(again.ReadAll(), Is.EqualTo(new Dictionary<string, string> { ["a"] = "1", ["b"] = value }));
     }
 

@@ -32,7 +32,7 @@ internal sealed class CrashRun(CrashWorkload workload, IDisk disk, ulong seed)
         HistorySegmentBytes = 2 << 10,
         HistoryChunkBytes = 512,
         PageSplitBytes = 256,
-        PoorTreeSegmentBytesMin = 256,
+        SparseTreeSegmentBytesMin = 256,
         MaintenanceInterval = TimeSpan.FromMilliseconds(1),
     };
 

@@ -41,7 +41,8 @@ internal sealed class DiskReserveTests
         store.Disk.FreeBytesMax = SmallDiskStore.ReserveBytes - missing;
         // The bytes of the last put may already be part of the reserve. This is noticed only when the free space is
         // checked again.
-        await TestWait.UntilAsync(() => store.Engine.DiskRoomBytes <= -missing, "the free space was checked again");
+        await TestWait.UntilAsync(
+            () => store.Engine.DiskAvailableBytes <= -missing, "the free space was checked again");
         Assert.Multiple(async () =>
         {
             Assert.That(await ProposeAsync(store, RequestKind.LeaseGrant, Grant), Is.EqualTo(StoreError.NoSpace));
@@ -65,7 +66,7 @@ internal sealed class DiskReserveTests
             await store.CompactAsync();
             // This is much more than the reserve: nearly all stored data is gone from the disk.
             await TestWait.UntilAsync(
-                () => store.Engine.DiskRoomBytes > stored * SmallDiskStore.ValueBytes / 2, "the space was freed");
+                () => store.Engine.DiskAvailableBytes > stored * SmallDiskStore.ValueBytes / 2, "the space was freed");
         }
 
         Assert.That(store.Failure, Is.Null);
@@ -86,7 +87,7 @@ internal sealed class DiskReserveTests
 
         await store.CompactAsync();
         await TestWait.UntilAsync(
-            () => store.Engine.DiskRoomBytes > stored * SmallDiskStore.ValueBytes / 3, "the space was freed");
+            () => store.Engine.DiskAvailableBytes > stored * SmallDiskStore.ValueBytes / 3, "the space was freed");
         Assert.That(store.Failure, Is.Null);
     }
 
@@ -116,7 +117,7 @@ internal sealed class DiskReserveTests
         await store.CompactAsync();
         await store.ReopenAsync();
         Assert.That(store.Engine.State.Keys.LiveCount, Is.Zero);
-        await TestWait.UntilAsync(() => store.Engine.DiskRoomBytes > SmallDiskStore.ReserveBytes, "space");
+        await TestWait.UntilAsync(() => store.Engine.DiskAvailableBytes > SmallDiskStore.ReserveBytes, "space");
         Assert.Multiple(async () =>
         {
             Assert.That(await store.PutAsync("more"), Is.EqualTo(StoreError.None));
@@ -140,11 +141,11 @@ internal sealed class DiskReserveTests
             await TestWait.UntilAsync(() => puts[^1].IsCompleted || store.Disk.CapacityBytes == 0, "an end");
         }
 
-        await TestWait.UntilAsync(() => store.Engine.DiskRoomBytes < 0, "the free space was checked again");
+        await TestWait.UntilAsync(() => store.Engine.DiskAvailableBytes < 0, "the free space was checked again");
         Assert.That(await store.PutAsync("more"), Is.EqualTo(StoreError.NoSpace));
         store.Disk.Faults = null;
         store.Disk.CapacityBytes = capacity;
-        await TestWait.UntilAsync(() => store.Engine.DiskRoomBytes > 0, "the free space was checked again");
+        await TestWait.UntilAsync(() => store.Engine.DiskAvailableBytes > 0, "the free space was checked again");
         Assert.That(await store.PutAsync("more"), Is.EqualTo(StoreError.None));
         int stored = (await Task.WhenAll(puts)).Count(static error => error == StoreError.None);
         await store.ReopenAsync();

@@ -11,7 +11,7 @@ public sealed class FailedCloseTests
     public async Task Dispose_LastCheckpointFails_ReleasesTheDisk()
     {
         var disk = new DiskWithoutRoots();
-        var engine = StoreEngine.OpenInside(disk, new StoreOptions());
+        var engine = StoreEngine.OpenEmbedded(disk, new StoreOptions());
         await engine.PutAsync("a", "1");
         Assert.That(async () => await engine.DisposeAsync(), Throws.InstanceOf<DiskException>());
         Assert.That(disk.IsReleased, Is.True);

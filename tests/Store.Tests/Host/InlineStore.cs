@@ -81,7 +81,7 @@ internal sealed class InlineStore : IDisposable
             _segments.Exchange(_parts.Log);
             _segments.Run();
         }
-        while (!_parts.Log.HasRoom(payload.Length));
+        while (!_parts.Log.HasSpace(payload.Length));
 
         _parts.Log.Stage(index, new Term(1), payload.Span);
         LogWrite write = _parts.Log.TakeWrite();

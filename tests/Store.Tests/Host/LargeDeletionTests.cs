@@ -85,7 +85,7 @@ public sealed class LargeDeletionTests
     {
         const int Others = 500;
         var tuning = new EngineTuning { LargeRequestKeys = 1, DeletionStepVersions = 1 };
-        var engine = StoreEngine.OpenInside(new MemoryDisk(), new StoreOptions { Tuning = tuning });
+        var engine = StoreEngine.OpenEmbedded(new MemoryDisk(), new StoreOptions { Tuning = tuning });
         using var mayLeave = new ManualResetEventSlim();
         Task[] others = [.. Enumerable.Range(0, Others).Select(_ => Task.Run(mayLeave.Wait))];
         var hashing = new Thread(() =>

@@ -34,9 +34,9 @@ public sealed class LogWriterPoolTests
             long index = 0;
             while (appender.Durable.Index.Value < 200)
             {
-                _ = appender.HasRoom(900);
+                _ = appender.HasSpace(900);
                 PrepareSegments(appender);
-                while (appender.WritesInFlight < LogOptions.WritesInFlightMax && appender.HasRoom(900) && index < 200)
+                while (appender.WritesInFlight < LogOptions.WritesInFlightMax && appender.HasSpace(900) && index < 200)
                 {
                     index++;
                     appender.Stage(new LogIndex(index), new Term(1), LogPayload.Of(index, 900));
@@ -134,7 +134,7 @@ public sealed class LogWriterPoolTests
 
     private LogWrite StageOne(LogAppender appender, long index)
     {
-        while (!appender.HasRoom(LogPayload.Of(index, 10).Length))
+        while (!appender.HasSpace(LogPayload.Of(index, 10).Length))
         {
             PrepareSegments(appender);
         }

@@ -20,7 +20,7 @@ public sealed class LoopThreadTests
             int own = Interlocked.Increment(ref _asked);
             if (round % 2 == 0)
             {
-                loop.StepHere();
+                loop.StepInline();
             }
             else
             {
@@ -43,7 +43,7 @@ public sealed class LoopThreadTests
                 return Timeout.InfiniteTimeSpan;
             },
             static error => Assert.Fail(error.Message));
-        loop.StepHere();
+        loop.StepInline();
         Assert.That(thread, Is.EqualTo(Environment.CurrentManagedThreadId));
     }
 
@@ -101,7 +101,7 @@ public sealed class LoopThreadTests
         await TestWait.UntilAsync(() => Volatile.Read(ref steps) > 0, "the loop did not start");
         while (wakeUps < 0)
         {
-            loop.StepHere();
+            loop.StepInline();
         }
 
         // A collection suspends threads, which counts too. Without sleep there are thousands.
@@ -120,7 +120,7 @@ public sealed class LoopThreadTests
             static error => Assert.Fail(error.Message));
         loop.Start();
         await TestWait.UntilAsync(() => Volatile.Read(ref steps) == 1, "the loop did not start");
-        loop.StepHere();
+        loop.StepInline();
         await TestWait.UntilAsync(() => Volatile.Read(ref steps) >= 3, "the loop did not go on");
     }
 
@@ -135,8 +135,8 @@ public sealed class LoopThreadTests
             error => failure = error);
         loop.Start();
         await TestWait.UntilAsync(() => Volatile.Read(ref steps) == 1, "the loop did not start");
-        loop.StepHere();
-        loop.StepHere();
+        loop.StepInline();
+        loop.StepInline();
         Assert.That(failure, Is.TypeOf<IOException>());
         Assert.That(steps, Is.EqualTo(2));
     }
@@ -146,7 +146,7 @@ public sealed class LoopThreadTests
     {
         var loop = new LoopThread(
             "test", static () => throw new IOException(), static _ => throw new TimeoutException());
-        Assert.That(loop.StepHere, Throws.TypeOf<TimeoutException>());
+        Assert.That(loop.StepInline, Throws.TypeOf<TimeoutException>());
         Assert.That(Task.Run(loop.Dispose).Wait(TestWait.Limit), Is.True);
     }
 
@@ -171,13 +171,13 @@ public sealed class LoopThreadTests
             static error => Assert.Fail(error.Message));
         loop.Start();
         await TestWait.UntilAsync(() => Volatile.Read(ref steps) == 1, "the loop did not start");
-        var borrowed = Task.Run(loop.StepHere);
+        var borrowed = Task.Run(loop.StepInline);
         isInside.Wait();
         var disposed = Task.Run(loop.Dispose);
         Assert.That(disposed.Wait(TimeSpan.FromMilliseconds(20)), Is.False);
         mayLeave.Set();
         await Task.WhenAll(borrowed, disposed);
-        loop.StepHere();
+        loop.StepInline();
         Assert.That(steps, Is.EqualTo(2));
     }
 

@@ -68,7 +68,7 @@ public sealed class MaintenancePairTests
             HistorySegmentBytes = 8 << 10,
             HistoryChunkBytes = 1 << 10,
             PageSplitBytes = 512,
-            PoorTreeSegmentBytesMin = 512,
+            SparseTreeSegmentBytesMin = 512,
             MaintenanceInterval = TimeSpan.FromMilliseconds(1),
         },
     });

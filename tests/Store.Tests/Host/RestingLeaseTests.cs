@@ -47,10 +47,10 @@ public sealed class RestingLeaseTests : IDisposable
     {
         StoreOptions options = SimulatedEngine.Options;
         return StoreEngine.Open(
-            options with { Tuning = options.Tuning with { RestsWhenIdle = true } },
+            options with { Tuning = options.Tuning with { SleepsWhenIdle = true } },
             new EngineDependencies(RealDisk.Open(_directory), clock, new SeededRandom(1))
             {
-                Threads = EngineThreads.Resting,
+                Threads = EngineThreads.OnDemand,
             });
     }
 }

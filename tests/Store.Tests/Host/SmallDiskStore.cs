@@ -26,7 +26,7 @@ internal sealed class SmallDiskStore : IAsyncDisposable
         CheckpointBytes = 512 << 10,
         HistorySegmentBytes = 128 << 10,
         HistoryChunkBytes = 16 << 10,
-        PoorTreeSegmentBytesMin = 16 << 10,
+        SparseTreeSegmentBytesMin = 16 << 10,
         DiskReserveBytesMin = ReserveBytes,
         MaintenanceInterval = TimeSpan.FromMilliseconds(2),
     };

@@ -40,7 +40,7 @@ public sealed class StateTransferTests
                 HistorySegmentBytes = 4 << 10,
                 HistoryChunkBytes = 1 << 10,
                 PageSplitBytes = 256,
-                PoorTreeSegmentBytesMin = 256,
+                SparseTreeSegmentBytesMin = 256,
                 MaintenanceInterval = TimeSpan.FromMilliseconds(1),
             }
             : EngineTuning.Default,

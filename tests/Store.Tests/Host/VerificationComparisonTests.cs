@@ -44,7 +44,7 @@ public sealed class VerificationComparisonTests
         EngineTuning tuning = Options(null).Tuning with
         {
             CheckpointRequests = 50,
-            PoorTreeSegmentBytesMin = 1,
+            SparseTreeSegmentBytesMin = 1,
             MaintenanceInterval = TimeSpan.FromMilliseconds(2),
         };
         for (int start = 0; start < 4; start++)

@@ -50,7 +50,7 @@ internal sealed class LogDriver : IDisposable
 
     public void MakeRoom(int payloadBytes)
     {
-        while (!Appender.HasRoom(payloadBytes))
+        while (!Appender.HasSpace(payloadBytes))
         {
             if (Appender.CanTakeWrite)
             {

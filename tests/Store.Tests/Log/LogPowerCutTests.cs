@@ -56,7 +56,7 @@ public sealed class LogPowerCutTests
             writes.Add(driver.Appender.TakeWrite());
         }
 
-        Assert.That(driver.Appender.HasRoom(10), Is.True);
+        Assert.That(driver.Appender.HasSpace(10), Is.True);
         driver.Appender.Stage(new(5), new(1), LogPayload.Of(5, 10));
         driver.Complete(writes[3]);
         Assert.That(driver.Appender.CanTakeWrite, Is.False);
@@ -119,12 +119,12 @@ public sealed class LogPowerCutTests
             }
 
             driver.RunSegmentWork();
-            if (driver.Appender.CanTakeWrite || !driver.Appender.HasRoom(5000))
+            if (driver.Appender.CanTakeWrite || !driver.Appender.HasSpace(5000))
             {
                 continue;
             }
 
-            for (int records = 1 + script.Below(3); records > 0 && driver.Appender.HasRoom(5000); records--)
+            for (int records = 1 + script.Below(3); records > 0 && driver.Appender.HasSpace(5000); records--)
             {
                 last++;
                 driver.Appender.Stage(new(last), new(1), LogPayload.Of(last, script.Below(5001)));

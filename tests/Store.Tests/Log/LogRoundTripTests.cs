@@ -193,11 +193,11 @@ public sealed class LogRoundTripTests
         var disk = new SimulatedDisk(new SeededRandom(1));
         using var driver = new LogDriver(disk, segmentBytes: 4 << 20);
         driver.Stage(1, LogPayload.Of(1, 100));
-        Assert.That(driver.Appender.HasRoom(LogOptions.WriteBytesMax), Is.False);
+        Assert.That(driver.Appender.HasSpace(LogOptions.WriteBytesMax), Is.False);
         driver.Write();
-        Assert.That(driver.Appender.HasRoom(LogOptions.WriteBytesMax * 2), Is.False, "the next segment is small");
+        Assert.That(driver.Appender.HasSpace(LogOptions.WriteBytesMax * 2), Is.False, "the next segment is small");
         driver.RunSegmentWork();
-        Assert.That(driver.Appender.HasRoom(LogOptions.WriteBytesMax * 2), Is.True);
+        Assert.That(driver.Appender.HasSpace(LogOptions.WriteBytesMax * 2), Is.True);
         driver.Append(2, LogPayload.Of(2, LogOptions.WriteBytesMax * 2));
         Assert.That(driver.Acknowledged, Is.EqualTo(2));
     }

@@ -44,11 +44,11 @@ public sealed class BatchTests
     public void Writer_LargeRequest_HasItsOwnBatch()
     {
         var writer = new BatchWriter();
-        Assert.That(writer.HasRoom(BatchLayout.BatchBytesMax * 2), Is.True);
+        Assert.That(writer.HasSpace(BatchLayout.BatchBytesMax * 2), Is.True);
         writer.Add(RequestKind.Put, new byte[BatchLayout.BatchBytesMax * 2]);
-        Assert.That(writer.HasRoom(1), Is.False);
+        Assert.That(writer.HasSpace(1), Is.False);
         writer.Clear();
-        Assert.That(writer.HasRoom(1), Is.True);
+        Assert.That(writer.HasSpace(1), Is.True);
     }
 
     [Test]

@@ -67,7 +67,7 @@ public sealed class RemainingCountCacheTests
     public void Keep_BeyondItsBounds_ForgetsTheOldestAndLeavesOutLongKeys()
     {
         var counts = new RemainingCountCache();
-        for (int place = 0; place <= RemainingCountCache.PlacesMax; place++)
+        for (int place = 0; place <= RemainingCountCache.SlotsMax; place++)
         {
             counts.Keep(new Revision(7), "z"u8, Latin1($"key {place}"), left: place);
         }

@@ -44,7 +44,7 @@ public sealed class WatchHubProperties
             case < 4:
                 world.WriteRandom();
                 break;
-            case 4 when world.Hub.HasRoom(client.Id):
+            case 4 when world.Hub.HasCapacity(client.Id):
                 client.Create(RandomRequest(world, random));
                 break;
             case 5 when client.Running.Count > 0 && random.Below(3) == 0:

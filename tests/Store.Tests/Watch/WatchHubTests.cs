@@ -150,7 +150,7 @@ public sealed class WatchHubTests
             world.Hub.Advance();
         }
 
-        Assert.That(world.Hub.HasRoom(client.Id), Is.False);
+        Assert.That(world.Hub.HasCapacity(client.Id), Is.False);
         Assert.That(world.Hub.Advance(), Is.False, "a full stream gets no turn");
         long bytes = 0;
         while (world.Hub.TryTake(client.Id, out WatchItem? item))

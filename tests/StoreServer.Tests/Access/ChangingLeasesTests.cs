@@ -89,9 +89,9 @@ internal sealed class ChangingLeasesTests
     private async Task<IPermittedCall> PermitAsync(string path, IMessage request)
     {
         var guard = new AccessGuard(new OneMember(Engine), new NoTokens(), trustsCertificates: true);
-        var call = new JudgedCall(new AnnsCall());
+        var call = new AuthorizedCall(new AnnsCall());
         Assert.That(
-            await guard.JudgeAsync(call, AccessRules.Of(path) with { IsCurrent = static _ => false },
+            await guard.AuthorizeAsync(call, AccessRules.Of(path) with { IsCurrent = static _ => false },
             request.ToByteArray()), Is.EqualTo(RpcStatus.OK));
         return call;
     }

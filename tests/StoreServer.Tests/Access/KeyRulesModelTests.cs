@@ -36,11 +36,11 @@ internal sealed class KeyRulesModelTests
         for (int user = 0; user < Users; user++)
         {
             var lease = new OneLease(Enumerable.Range(0, _random.Next(3)).Select(_ => NextKey()).ToArray());
-            var judge = new AccessJudge(NextState(), new Caller("ann", 1), lease);
+            var judge = new AccessChecker(NextState(), new Caller("ann", 1), lease);
             for (int count = 0; count < RequestsOfUser; count++)
             {
                 _isPermitted = true;
-                (IMessage request, AccessRule.RequestJudge rule) = NextRequest(lease);
+                (IMessage request, AccessRule.RequestCheck rule) = NextRequest(lease);
                 RpcStatus status = rule(judge, request.ToByteArray());
                 if (status != (_isPermitted ? RpcStatus.OK : EtcdErrors.PermissionDenied))
                 {
@@ -86,7 +86,7 @@ internal sealed class KeyRulesModelTests
         return new Permission { PermType = type, Key = Bounds[first], RangeEnd = EndOf(first, end) };
     }
 
-    private (IMessage Request, AccessRule.RequestJudge Judge) NextRequest(OneLease lease) => _random.Next(4) switch
+    private (IMessage Request, AccessRule.RequestCheck Judge) NextRequest(OneLease lease) => _random.Next(4) switch
     {
         0 => (NextRange(), KeyRules.Range),
         1 => (NextPut(lease), KeyRules.Put),

@@ -14,8 +14,8 @@ internal sealed class WatchPermitsTests
         await node.GrantAsync("/seen", Permission.Types.Type.Read);
         var call = new AnnsCall();
         var permits = new WatchPermits(GuardOf(node), call);
-        permits.Add(1, await permits.JudgeAsync("/open"u8.ToArray(), default));
-        WatchPermit late = await permits.JudgeAsync("/seen"u8.ToArray(), default);
+        permits.Add(1, await permits.AuthorizeAsync("/open"u8.ToArray(), default));
+        WatchPermit late = await permits.AuthorizeAsync("/seen"u8.ToArray(), default);
         await node.RevokeAsync("/seen");
         call.Asked = () => permits.Add(2, late);
         Assert.That(await permits.RenewAsync(), Is.True);
@@ -30,9 +30,9 @@ internal sealed class WatchPermitsTests
         await node.CallAsync(node.Root, "AuthDisable", new AuthDisableRequest());
         var call = new AnnsCall();
         var permits = new WatchPermits(GuardOf(node), call);
-        WatchPermit late = await permits.JudgeAsync("/seen"u8.ToArray(), default);
+        WatchPermit late = await permits.AuthorizeAsync("/seen"u8.ToArray(), default);
         await node.CallAsync("", "AuthEnable", new AuthEnableRequest());
-        permits.Add(1, await permits.JudgeAsync("/open"u8.ToArray(), default));
+        permits.Add(1, await permits.AuthorizeAsync("/open"u8.ToArray(), default));
         call.Asked = () => permits.Add(2, late);
         Assert.That(await permits.RenewAsync(), Is.True);
         Assert.That(permits.IsCurrent, Is.False);

@@ -149,7 +149,7 @@ public sealed class CatchUpTests
                 return true;
             }
 
-            if (message is { Kind: StateMessageKind.Ask, Number: 0 } && message.To != first.Id)
+            if (message is { Kind: StateMessageKind.Request, Number: 0 } && message.To != first.Id)
             {
                 goneOn.Add(!message.Held.IsStart);
             }

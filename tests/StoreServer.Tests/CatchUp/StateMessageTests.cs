@@ -12,8 +12,8 @@ internal sealed class StateMessageTests
 
     private static IEnumerable<StateMessage> Messages =>
     [
-        Make(StateMessageKind.Ask) with { Held = Place },
-        Make(StateMessageKind.Ask),
+        Make(StateMessageKind.Request) with { Held = Place },
+        Make(StateMessageKind.Request),
         Make(StateMessageKind.Piece) with { Piece = new byte[] { 1, 2, 3 } },
         Make(StateMessageKind.Gone),
     ];

@@ -13,7 +13,7 @@ public sealed class StateSenderTests
 {
     private static readonly StateMessage Ask = new()
     {
-        Kind = StateMessageKind.Ask,
+        Kind = StateMessageKind.Request,
         From = new MemberId(2),
         To = new MemberId(1),
         Transfer = 1,
@@ -56,6 +56,6 @@ public sealed class StateSenderTests
 
         sender.Dispose();
         sender.Take(Ask with { Transfer = 2 });
-        Assert.That((sent, sender.Tidy()), Is.EqualTo((1, (LogIndex?)null)));
+        Assert.That((sent, sender.ReleaseIfIdle()), Is.EqualTo((1, (LogIndex?)null)));
     }
 }

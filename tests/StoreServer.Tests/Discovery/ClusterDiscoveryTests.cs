@@ -50,7 +50,7 @@ public sealed class ClusterDiscoveryTests
     // Such a machine has no network but loopback.
     [Test]
     public void Dns_WhereNoNameServerIsKnown_IsTheMachineItself() =>
-        Assert.That(SrvMembers.OrThisMachine([]).Single().Address, Is.EqualTo("127.0.0.1"));
+        Assert.That(SrvMembers.OrLoopback([]).Single().Address, Is.EqualTo("127.0.0.1"));
 
     [Test]
     public async Task Members_AtADiscoveryService_FormACluster()

@@ -37,7 +37,7 @@ public sealed class DiscoveryRulesTests
         string[] names = members.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var cluster = RegisteredCluster.Of(size, names.Reverse().Select(name => new RegisteredMember(
             name, $"{name}=http://{name}:1", new Revision(name[0]))).Append(new RegisteredMember("x", "no urls", 1)));
-        Assert.That((cluster.HasRoomFor(self), cluster.IsComplete), Is.EqualTo((hasRoom, isComplete)));
+        Assert.That((cluster.HasSlotFor(self), cluster.IsComplete), Is.EqualTo((hasRoom, isComplete)));
         Assert.That(
             cluster.Text,
             Is.EqualTo(string.Join(',', names.Take(size).Select(static name => $"{name}=http://{name}:1"))));

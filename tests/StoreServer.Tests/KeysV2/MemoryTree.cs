@@ -11,7 +11,7 @@ internal sealed class MemoryTree : ISettings
 {
     private readonly SortedDictionary<string, byte[]> _settings = new(StringComparer.Ordinal);
 
-    public KeysMoment Now { get; set; } = new(1_000_000, 1_800_000_000_000_000_000);
+    public KeysTime Now { get; set; } = new(1_000_000, 1_800_000_000_000_000_000);
 
     /// <summary>How many settings there are.</summary>
     public int Count => _settings.Count;
@@ -39,7 +39,7 @@ internal sealed class MemoryTree : ISettings
     public void Advance(TimeSpan time)
     {
         long milliseconds = (long)time.TotalMilliseconds;
-        Now = new KeysMoment(Now.ClusterMilliseconds + milliseconds, Now.Nanoseconds + (milliseconds * 1_000_000));
+        Now = new KeysTime(Now.ClusterMilliseconds + milliseconds, Now.Nanoseconds + (milliseconds * 1_000_000));
     }
 
     /// <summary>Makes a request, written as its method, path and parameters, and returns the answer's text.</summary>
@@ -58,7 +58,7 @@ internal sealed class MemoryTree : ISettings
     /// <summary>Removes what has expired and frees what was deleted, until nothing is left to do.</summary>
     public void Tidy()
     {
-        while (!Change(WritePlan.Tidy(this, Now)).Changes.IsEmpty)
+        while (!Change(WritePlan.Sweep(this, Now)).Changes.IsEmpty)
         {
         }
     }
@@ -83,7 +83,7 @@ internal sealed class MemoryTree : ISettings
     /// <summary>Applies the request of a plan as the state machine does.</summary>
     private WritePlan Change(WritePlan plan)
     {
-        byte[] message = plan.ToRequest(KeysPermission.ForAll.Conditions.Span);
+        byte[] message = plan.ToRequest(KeysPermission.Unrestricted.Conditions.Span);
         Assert.That(ConditionalRequest.TryParse(message, out ConditionalRequest request), Is.True);
         var settings = new ProtoReader(request.Request);
         while (settings.Next())

@@ -16,7 +16,7 @@ internal sealed class WaitRangeTests
     [TestCase("/a/_b", false, "/a/_b", true)]
     public void Includes_AChangedFile(string path, bool isRecursive, string changed, bool expected)
     {
-        var change = new KeysEvent(KeysAction.Set, new ShownNode(changed));
+        var change = new KeysEvent(KeysAction.Set, new NodeView(changed));
         Assert.That(new WaitRange(path, isRecursive).Includes(change), Is.EqualTo(expected));
         Assert.That(new WaitRange(path, isRecursive).Includes(change with { IsRefresh = true }), Is.False);
     }
@@ -26,7 +26,7 @@ internal sealed class WaitRangeTests
     [TestCase("/", "/a", false)]
     public void Includes_ARemovedDirectoryAboveIt(string path, string removed, bool expected)
     {
-        var change = new KeysEvent(KeysAction.Delete, new ShownNode(removed) { IsDirectory = true });
+        var change = new KeysEvent(KeysAction.Delete, new NodeView(removed) { IsDirectory = true });
         Assert.That(new WaitRange(path, false).Includes(change), Is.EqualTo(expected));
         Assert.That(new WaitRange(path, false).Includes(change with { Action = KeysAction.Update }), Is.False);
     }

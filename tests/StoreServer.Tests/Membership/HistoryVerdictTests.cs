@@ -26,7 +26,7 @@ public sealed class HistoryVerdictTests
             new MemberId((ulong)index + 1), text[0] == 'x' ? null : (uint)(text[0] - '0'),
             new Revision(text.Length > 1 ? text[2] - '0' : 5)))];
         Assert.That(
-            string.Join(' ', HistoryVerdict.Accuse(read, members).Select(static member => member.Value)),
+            string.Join(' ', HistoryVerdict.FindCorrupt(read, members).Select(static member => member.Value)),
             Is.EqualTo(accused));
     }
 }

@@ -16,14 +16,14 @@ internal sealed class MemberChangeTests
     [TestCase("SSSU", "OK")]
     [TestCase("SSSSU", "OK")]
     public void Add_Voter_NeedsAMajorityThatWasStarted(string members, string outcome) =>
-        Expect(Add(isLearner: false).Judge(TestMembers.View(members)), outcome);
+        Expect(Add(isLearner: false).Validate(TestMembers.View(members)), outcome);
 
     [TestCase("SSSSS", 5UL)]
     [TestCase("SSSSSSSL", 2UL)]
     public void Add_VoterIsDownAndAMajorityWithTheNewOneIsNot_IsAccepted(string members, ulong down)
     {
-        Expect(Add(isLearner: false).Judge(TestMembers.View(members, down)), "OK");
-        Expect(Add(isLearner: true).Judge(TestMembers.View(members, down) with { LearnersMax = 2 }), "OK");
+        Expect(Add(isLearner: false).Validate(TestMembers.View(members, down)), "OK");
+        Expect(Add(isLearner: true).Validate(TestMembers.View(members, down) with { LearnersMax = 2 }), "OK");
     }
 
     [TestCase("SS", 2UL)]
@@ -31,9 +31,9 @@ internal sealed class MemberChangeTests
     [TestCase("SSSL", 2UL)]
     public void Add_TheQuorumWouldBeUnsafe_IsRefused(string members, ulong down)
     {
-        Expect(Add(isLearner: false).Judge(TestMembers.View(members, down)), "unhealthy");
-        Expect(Add(isLearner: true).Judge(TestMembers.View("SSS", down)), "unhealthy");
-        Expect(Add(isLearner: false).Judge(TestMembers.View(members, down) with { IsStrict = false }), "OK");
+        Expect(Add(isLearner: false).Validate(TestMembers.View(members, down)), "unhealthy");
+        Expect(Add(isLearner: true).Validate(TestMembers.View("SSS", down)), "unhealthy");
+        Expect(Add(isLearner: false).Validate(TestMembers.View(members, down) with { IsStrict = false }), "OK");
     }
 
     /// <summary>etcd considers a member healthy after five seconds.</summary>
@@ -41,23 +41,23 @@ internal sealed class MemberChangeTests
     public void Add_RightAfterAnother_IsRefused()
     {
         MembershipView view = TestMembers.View("SS") with { ConnectedFor = _ => TimeSpan.FromSeconds(4) };
-        Expect(Add(isLearner: false).Judge(view), "unhealthy");
+        Expect(Add(isLearner: false).Validate(view), "unhealthy");
     }
 
     [Test]
     public void Add_KnownUrl_IsRefused()
     {
         var again = MemberAddition.Of(["http://10.0.0.2:2380", "http://10.0.0.9:2380"], false, DateTimeOffset.UtcNow);
-        Expect(again.Judge(TestMembers.View("SS")), "Peer URLs already exists");
+        Expect(again.Validate(TestMembers.View("SS")), "Peer URLs already exists");
     }
 
     [Test]
     public void Add_Learners_AreLimited()
     {
-        Expect(Add(isLearner: true).Judge(TestMembers.View("SS")), "OK");
-        Expect(Add(isLearner: true).Judge(TestMembers.View("SSL")), "too many learner");
-        Expect(Add(isLearner: true).Judge(TestMembers.View("SSL") with { LearnersMax = 2 }), "OK");
-        Expect(Add(isLearner: false).Judge(TestMembers.View("SSL")), "OK");
+        Expect(Add(isLearner: true).Validate(TestMembers.View("SS")), "OK");
+        Expect(Add(isLearner: true).Validate(TestMembers.View("SSL")), "too many learner");
+        Expect(Add(isLearner: true).Validate(TestMembers.View("SSL") with { LearnersMax = 2 }), "OK");
+        Expect(Add(isLearner: false).Validate(TestMembers.View("SSL")), "OK");
     }
 
     /// <summary>etcd 3.5.16 gave this id to a member that was added with this URL in this second.</summary>
@@ -78,21 +78,21 @@ internal sealed class MemberChangeTests
     [TestCase("SSL", 3UL, "OK")]
     [TestCase("SSS", 9UL, "member not found")]
     public void Remove_LeavesAMajorityThatWasStarted(string members, ulong id, string outcome) =>
-        Expect(new MemberRemoval(new MemberId(id)).Judge(TestMembers.View(members)), outcome);
+        Expect(new MemberRemoval(new MemberId(id)).Validate(TestMembers.View(members)), outcome);
 
     [Test]
     public void Remove_OneMemberIsDown_OnlyThatOneCanBeRemoved()
     {
         MembershipView view = TestMembers.View("SSS", 3);
-        Expect(new MemberRemoval(new MemberId(3)).Judge(view), "OK");
-        Expect(new MemberRemoval(new MemberId(2)).Judge(view), "unhealthy");
-        Expect(new MemberRemoval(new MemberId(2)).Judge(view with { IsStrict = false }), "OK");
+        Expect(new MemberRemoval(new MemberId(3)).Validate(view), "OK");
+        Expect(new MemberRemoval(new MemberId(2)).Validate(view), "unhealthy");
+        Expect(new MemberRemoval(new MemberId(2)).Validate(view with { IsStrict = false }), "OK");
     }
 
     [Test]
     public void Remove_LastVoter_IsRefusedWithoutTheStrictCheckToo() =>
         Expect(
-            new MemberRemoval(new MemberId(1)).Judge(TestMembers.View("SL") with { IsStrict = false }),
+            new MemberRemoval(new MemberId(1)).Validate(TestMembers.View("SL") with { IsStrict = false }),
             "not enough started");
 
     [TestCase(89, "in sync with leader")]
@@ -101,29 +101,30 @@ internal sealed class MemberChangeTests
     {
         MembershipView view = TestMembers.View("SSL");
         view = view with { Leader = TestMembers.Leader(view.Roster.Members, match) };
-        Expect(new MemberPromotion(new MemberId(3)).Judge(view), outcome);
+        Expect(new MemberPromotion(new MemberId(3)).Validate(view), outcome);
     }
 
     [Test]
     public void Promote_NoLearner_IsRefused()
     {
         MembershipView view = TestMembers.View("SSL");
-        Expect(new MemberPromotion(new MemberId(1)).Judge(view), "can only promote a learner member");
-        Expect(new MemberPromotion(new MemberId(2)).Judge(view), "can only promote a learner member");
-        Expect(new MemberPromotion(new MemberId(9)).Judge(view), "member not found");
+        Expect(new MemberPromotion(new MemberId(1)).Validate(view), "can only promote a learner member");
+        Expect(new MemberPromotion(new MemberId(2)).Validate(view), "can only promote a learner member");
+        Expect(new MemberPromotion(new MemberId(9)).Validate(view), "member not found");
     }
 
     [Test]
     public void Promote_TooFewWereStarted_IsRefused() =>
-        Expect(new MemberPromotion(new MemberId(5)).Judge(TestMembers.View("SUUUL")), "not enough started");
+        Expect(new MemberPromotion(new MemberId(5)).Validate(TestMembers.View("SUUUL")), "not enough started");
 
     [Test]
     public void Update_UrlOfAnother_IsRefused()
     {
         MembershipView view = TestMembers.View("SS");
-        Expect(new MemberUrlChange(new MemberId(2), ["http://10.0.0.1:2380"]).Judge(view), "Peer URLs already exists");
-        Expect(new MemberUrlChange(new MemberId(2), ["http://10.0.0.2:2380"]).Judge(view), "OK");
-        Expect(new MemberUrlChange(new MemberId(9), NewUrls).Judge(view), "member not found");
+        Expect(
+            new MemberUrlChange(new MemberId(2), ["http://10.0.0.1:2380"]).Validate(view), "Peer URLs already exists");
+        Expect(new MemberUrlChange(new MemberId(2), ["http://10.0.0.2:2380"]).Validate(view), "OK");
+        Expect(new MemberUrlChange(new MemberId(9), NewUrls).Validate(view), "member not found");
     }
 
     private static MemberAddition Add(bool isLearner) => MemberAddition.Of(NewUrls, isLearner, DateTimeOffset.UtcNow);

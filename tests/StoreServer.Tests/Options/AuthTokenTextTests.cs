@@ -14,7 +14,7 @@ internal sealed class AuthTokenTextTests
             SignMethod = "ES384",
             PublicKey = "a",
             PrivateKey = "b",
-            Life = TimeSpan.FromMinutes(90),
+            Ttl = TimeSpan.FromMinutes(90),
         }));
 
     [TestCase("simple", "simple")]

@@ -18,7 +18,7 @@ public sealed class DowngradeRulesTests
     [TestCase("v3.6", "3.7.0", Malformed)]
     [TestCase("", "3.7.0", Malformed)]
     public void Target_IsTheVersionBeforeWhoseFilesCanBeWritten(string target, string cluster, string? refusal) =>
-        Assert.That(DowngradeRules.Judge(target, cluster, oldestFormat: "3.6.0").Message, Is.EqualTo(refusal));
+        Assert.That(DowngradeRules.Validate(target, cluster, oldestFormat: "3.6.0").Message, Is.EqualTo(refusal));
 
     [TestCase("3.6.14 3.7.1 3.7.0", "3.6.0")]
     [TestCase("3.7.1 3.7.2", "3.7.0")]
@@ -26,7 +26,7 @@ public sealed class DowngradeRulesTests
     [TestCase("3.7.1 -", EtcdVersion.Cluster)]
     [TestCase("", EtcdVersion.Cluster)]
     public void Cluster_HasTheLowestVersionOfItsMembers(string members, string expected) => Assert.That(
-        ClusterVersions.Agree(members.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        ClusterVersions.Decide(members.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(static version => version == "-" ? null : version)),
         Is.EqualTo(expected));
 }

@@ -30,7 +30,7 @@ internal sealed class LogDirectoryTests
                 places.Distinct().Where(HasLog), Is.EqualTo((string[])[places[step]]), "the log is in one place");
             Assert.That(
                 File.ReadAllBytes(PathOf("data/identity"))[IdentityFile.VersionOffset],
-                Is.EqualTo(places[step] == "data" ? IdentityFile.Version : IdentityFile.LogApartVersion));
+                Is.EqualTo(places[step] == "data" ? IdentityFile.Version : IdentityFile.SeparateLogVersion));
         }
     }
 

@@ -33,8 +33,8 @@ internal sealed class PeerNode : IPeerEvents, IAsyncDisposable
             Random = new SeededRandom(id),
             // The timeouts suit a busy machine. Tests of dead connections shorten them.
             Tick = TimeSpan.FromMilliseconds(20),
-            SilentTicksMax = 3000,
-            ConnectMax = TimeSpan.FromSeconds(30),
+            IdleTicksMax = 3000,
+            ConnectTimeout = TimeSpan.FromSeconds(30),
             RetryMin = TimeSpan.FromMilliseconds(10),
             RetryMax = TimeSpan.FromMilliseconds(100),
         });
@@ -106,7 +106,7 @@ internal sealed class PeerNode : IPeerEvents, IAsyncDisposable
         return !Gone.ContainsKey(hello.From);
     }
 
-    public void Expelled(MemberId by) => ExpelledBy.Enqueue(by);
+    public void RemovedBy(MemberId by) => ExpelledBy.Enqueue(by);
 
     /// <summary>Responds to a request with its own bytes.</summary>
     public Task<PeerResponse> RespondAsync(

@@ -206,7 +206,7 @@ public sealed class PeerTransportTests
     [Test]
     public async Task Stop_WithMessagesWaiting_SendsThem()
     {
-        await using PeerNode one = PeerNode.Start(1, options => options with { DrainMax = TestWait.Limit });
+        await using PeerNode one = PeerNode.Start(1, options => options with { DrainTimeout = TestWait.Limit });
         await using PeerNode two = PeerNode.Start(2);
         one.SetPeersTo(two);
         for (int number = 1; number <= 500; number++)
@@ -251,7 +251,7 @@ public sealed class PeerTransportTests
     {
         const int bytesMax = 1 << 20;
         await using PeerNode one = PeerNode.Start(
-            1, options => options with { BulkBytesMax = bytesMax, SilentTicksMax = 50 });
+            1, options => options with { BulkBytesMax = bytesMax, IdleTicksMax = 50 });
         using Socket listening = PeerSocket.Listen(PeerNode.UrlOf(0));
         var two = new MemberId(2);
         one.Transport.SetPeers([new Peer(two, [PeerNode.UrlOf(((IPEndPoint)listening.LocalEndPoint!).Port)])]);

@@ -29,7 +29,7 @@ internal sealed class TcpGatewayTests
     public void Members_AreTriedByPriorityAndWeight_AndThoseThatFailedLast()
     {
         ProxyTarget[] targets = [At(1) with { Priority = 1 }, At(2) with { Weight = 2 }, At(3)];
-        var choice = new TargetChoice(targets, Minute, TimeProvider.System);
+        var choice = new TargetSelector(targets, Minute, TimeProvider.System);
         Assert.That($"{Order(choice)} {Order(choice)} {Order(choice)}", Is.EqualTo("231 231 321"));
         choice.NoteFailed(targets[1]);
         Assert.That(Order(choice), Is.EqualTo("312"));
@@ -52,6 +52,6 @@ internal sealed class TcpGatewayTests
 
     private static ProxyTarget At(int port) => new(new Uri($"http://127.0.0.1:{port}"));
 
-    private static string Order(TargetChoice choice) =>
+    private static string Order(TargetSelector choice) =>
         string.Concat(choice.Order().Select(static each => each.Url.Port));
 }

@@ -170,7 +170,7 @@ public sealed class ConfigurationChangesTests
     private static async Task ChangeUntilDoneAsync(ReplicaMember leader, MemberChange change)
     {
         ConfigurationResult outcome = await leader.ChangeAsync(change);
-        while (outcome.Outcome is ConfigurationOutcome.NotNow or ConfigurationOutcome.Outdated)
+        while (outcome.Outcome is ConfigurationOutcome.Busy or ConfigurationOutcome.Outdated)
         {
             await Task.Delay(1);
             outcome = await leader.ChangeAsync(change);

@@ -19,7 +19,7 @@ public sealed class CorruptionCheckTests
         Member[] members = Begin(Right, Right, Right);
         Compare(members);
         Assert.That(members.Select(member => member.Agreement.IsOutvoted), Is.All.False);
-        members[0].Agreement.Ask(new Term(1), ConfigurationOf(members));
+        members[0].Agreement.Start(new Term(1), ConfigurationOf(members));
         Assert.That(_network, Is.Empty, "no entry was applied since, so nothing is compared");
     }
 
@@ -65,7 +65,7 @@ public sealed class CorruptionCheckTests
 
     private void Compare(Member[] members)
     {
-        members[0].Agreement.Ask(new Term(1), ConfigurationOf(members));
+        members[0].Agreement.Start(new Term(1), ConfigurationOf(members));
         Deliver(members);
     }
 

@@ -25,16 +25,16 @@ public sealed class ReadBarrierTests
         };
         List<long> questions = [];
         Task<StoreError> first = barrier.WaitAsync();
-        barrier.TakeQuestions(questions);
+        barrier.TakeRequests(questions);
         Task<StoreError>[] others = [barrier.WaitAsync(), barrier.WaitAsync(isBrief: true)];
         Assert.That(wakes, Is.EqualTo(1), "the loop could do nothing for them yet");
-        barrier.TakeQuestions(questions);
+        barrier.TakeRequests(questions);
         Assert.That(questions, Has.Count.EqualTo(1), "later reads wait for the first request");
 
         int before = wakes;
         barrier.Permit(questions[0], new LogIndex(5));
         Assert.That(wakes, Is.EqualTo(before + 1));
-        barrier.TakeQuestions(questions);
+        barrier.TakeRequests(questions);
         Assert.That(questions, Has.Count.EqualTo(2), "both later reads share one request");
         barrier.Permit(questions[1], new LogIndex(5));
         Assert.That(await Task.WhenAll([first, .. others]), Is.All.EqualTo(StoreError.None));

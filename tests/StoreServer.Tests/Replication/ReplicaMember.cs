@@ -64,7 +64,7 @@ internal sealed class ReplicaMember(
         {
             Self = id,
             Bootstrap = bootstrap,
-            DecidesAlone = decidesAlone,
+            ForcesNewCluster = decidesAlone,
             Send = send,
             StatusChanged = status => StatusChanged(status),
             Outdated = NewerPeers.Add,
@@ -101,7 +101,7 @@ internal sealed class ReplicaMember(
     }
 
     public Task<bool> HandOverAsync(MemberId target) =>
-        _member!.Replica.HandOverAsync(target, TimeProvider.System);
+        _member!.Replica.TransferLeadershipAsync(target, TimeProvider.System);
 
     /// <summary>Changes the configuration, based on the newest state of this member.</summary>
     public Task<ConfigurationResult> ChangeAsync(params MemberChange[] changes) =>

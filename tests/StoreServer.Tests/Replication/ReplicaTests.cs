@@ -42,8 +42,8 @@ public sealed class ReplicaTests
         Replica replica = leader.Served.Replica;
         await leader.StopAsync();
         Task<StoreError> read = replica.ReadAsync().AsTask();
-        Task<LeaderView?> look = replica.Changes.LookAsync();
-        Task<bool> handOver = replica.HandOverAsync(default, TimeProvider.System);
+        Task<LeaderView?> look = replica.Changes.GetLeaderViewAsync();
+        Task<bool> handOver = replica.TransferLeadershipAsync(default, TimeProvider.System);
         await cluster.Until(() => read.IsCompleted && look.IsCompleted && handOver.IsCompleted);
         Assert.That(await read, Is.EqualTo(StoreError.Stopped));
         Assert.That(await look, Is.Null);
@@ -230,7 +230,7 @@ public sealed class ReplicaTests
         await cluster.ConvergeAsync();
         cluster.Isolate(others[0]);
         Assert.That((await leader.PutAsync("a", "1")).Error, Is.EqualTo(StoreError.None));
-        leader.Served.Replica.GiveWay();
+        leader.Served.Replica.YieldLeadership();
         await cluster.Until(() => others[1].Leads);
         cluster.Heal();
         await cluster.ConvergeAsync();

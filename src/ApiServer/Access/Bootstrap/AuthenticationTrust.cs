@@ -19,7 +19,7 @@ namespace Keelson.ApiServer.Access.Bootstrap;
 /// <param name="certificates">Has the authorities.</param>
 internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds, CertificateFiles certificates)
 {
-    private const string Space = "kube-system";
+    private const string SystemNamespace = "kube-system";
     private const string Name = "extension-apiserver-authentication";
 
     /// <summary>Upstream's interval.</summary>
@@ -34,7 +34,7 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
     /// <summary>Writes nothing if the ConfigMap is complete. A failed write is retried in the next interval.</summary>
     public async Task WriteAsync(CancellationToken stop)
     {
-        var request = new WriteRequest(kinds.Find(ConfigMap.Definition), Space, Name)
+        var request = new WriteRequest(kinds.Find(ConfigMap.Definition), SystemNamespace, Name)
         {
             User = UserInfo.Server,
             Cancellation = stop,
@@ -43,7 +43,7 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
         if (written.Error?.Reason == "NotFound")
         {
             await writer.CreateAsync(
-                Add(new ConfigMap { Metadata = new ObjectMeta { Namespace = Space, Name = Name } }), request);
+                Add(new ConfigMap { Metadata = new ObjectMeta { Namespace = SystemNamespace, Name = Name } }), request);
         }
     }
 

@@ -17,28 +17,28 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
     private const string Exists = "AlreadyExists";
     private const string Missing = "NotFound";
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
-    private IReadOnlyList<KubernetesObject> _left = BootstrapText.Load();
+    private IReadOnlyList<KubernetesObject> _remaining = BootstrapText.Load();
 
     /// <summary>Writes all missing objects once; <see cref="RunAsync"/> retries those that failed.</summary>
     public async Task WriteAsync(CancellationToken stop)
     {
         // Concurrently, so that the store can commit them together.
-        StatusError?[] errors = await Task.WhenAll(_left.Select(expected => WriteAsync(expected, stop)));
-        _left = [.. _left.Where((_, index) => errors[index] is not null)];
+        StatusError?[] errors = await Task.WhenAll(_remaining.Select(expected => WriteAsync(expected, stop)));
+        _remaining = [.. _remaining.Where((_, index) => errors[index] is not null)];
         if (errors.FirstOrDefault(error => error is not null) is { } first)
         {
-            logger.BootstrapIncomplete(_left.Count, first.Message);
+            logger.BootstrapIncomplete(_remaining.Count, first.Message);
         }
     }
 
     /// <summary>Retries until every object is written. A namespace may be missing at first.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        while (_left.Count > 0)
+        while (_remaining.Count > 0)
         {
-            await Task.Delay(RetryPause, time, stop);
+            await Task.Delay(RetryDelay, time, stop);
             await WriteAsync(stop);
         }
     }
@@ -60,22 +60,22 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
             User = UserInfo.Server,
             Cancellation = stop,
         };
-        KubernetesObject? misdirected = null;
+        KubernetesObject? stale = null;
         ApiResult<WriteResult> written = await writer.UpdateAsync(
             found =>
             {
                 // The role of a binding is immutable, so the binding must be replaced.
-                bool mustGo = HasOtherRole(found, expected) && BootstrapMerge.MayChange(found);
-                misdirected = mustGo ? found : null;
-                return mustGo ? found.Clone() : BootstrapMerge.Apply(found, expected);
+                bool mustReplace = HasOtherRole(found, expected) && BootstrapMerge.MayChange(found);
+                stale = mustReplace ? found : null;
+                return mustReplace ? found.Clone() : BootstrapMerge.Apply(found, expected);
             },
             request);
-        if (misdirected is not null)
+        if (stale is not null)
         {
             await writer.DeleteAsync(new DeleteOptions(), request);
         }
 
-        if (misdirected is not null || written.Error?.Reason == Missing)
+        if (stale is not null || written.Error?.Reason == Missing)
         {
             written = await writer.CreateAsync(expected.Clone(), request);
         }

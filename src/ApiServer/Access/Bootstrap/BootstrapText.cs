@@ -38,7 +38,7 @@ internal sealed class BootstrapText
             string[] words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
             if (words.Length > 0 && words[0] != "#")
             {
-                text.Take(words, line);
+                text.ParseLine(words, line);
             }
         }
 
@@ -52,25 +52,25 @@ internal sealed class BootstrapText
         return reader.ReadToEnd().Split('\n');
     }
 
-    private void Take(string[] words, string line)
+    private void ParseLine(string[] words, string line)
     {
         switch (words)
         {
             case ["clusterrole", var name]:
-                Begin(new ClusterRole { Metadata = Describe("", name) });
+                AddRole(new ClusterRole { Metadata = Describe("", name) });
                 break;
             case ["controller", var name]:
-                Begin(new ClusterRole { Metadata = Describe("", ControllerPrefix + name) });
+                AddRole(new ClusterRole { Metadata = Describe("", ControllerPrefix + name) });
                 Bind([$"serviceaccount:{SystemNamespace}/{name}"], _role.Metadata.Name);
                 break;
-            case ["role", var path] when path.Split('/') is [var space, var name]:
-                Begin(new Role { Metadata = Describe(space, name) });
+            case ["role", var path] when path.Split('/') is [var ns, var name]:
+                AddRole(new Role { Metadata = Describe(ns, name) });
                 break;
             case ["joins", var other]:
                 _role.Metadata.Labels!.Add($"{Group}/aggregate-to-{other}", "true");
                 break;
             case ["collects"] when _role is ClusterRole role:
-                role.AggregationRule = new AggregationRule { ClusterRoleSelectors = [Joining(role.Metadata.Name)] };
+                role.AggregationRule = new AggregationRule { ClusterRoleSelectors = [AggregateTo(role.Metadata.Name)] };
                 break;
             case ["to", "nobody"]:
                 Bind([], _role.Metadata.Name);
@@ -82,20 +82,20 @@ internal sealed class BootstrapText
                 Bind(subjects, _role.Metadata.Name);
                 break;
             case [var verbs, var groups, _, ..] when groups.EndsWith(':'):
-                Permit(ToRule(verbs, groups[..^1], words[2..]));
+                AddRule(ToRule(verbs, groups[..^1], words[2..]));
                 break;
             default:
                 throw new FormatException($"not understood: {line}");
         }
     }
 
-    private void Begin(KubernetesObject role)
+    private void AddRole(KubernetesObject role)
     {
         _role = role;
         _objects.Add(role);
     }
 
-    private void Permit(PolicyRule rule)
+    private void AddRule(PolicyRule rule)
     {
         if (_role is ClusterRole clusterRole)
         {
@@ -117,15 +117,15 @@ internal sealed class BootstrapText
             : new RoleBinding { Metadata = metadata, RoleRef = role, Subjects = all });
     }
 
-    private static ObjectMeta Describe(string space, string name) => new()
+    private static ObjectMeta Describe(string ns, string name) => new()
     {
-        Namespace = space,
+        Namespace = ns,
         Name = name,
         Labels = new() { ["kubernetes.io/bootstrapping"] = "rbac-defaults" },
         Annotations = new() { [BootstrapMerge.AutoUpdate] = "true" },
     };
 
-    private static LabelSelector Joining(string role) =>
+    private static LabelSelector AggregateTo(string role) =>
         new() { MatchLabels = new() { [$"{Group}/aggregate-to-{role}"] = "true" } };
 
     private static PolicyRule ToRule(string verbs, string groups, string[] targets)
@@ -155,8 +155,8 @@ internal sealed class BootstrapText
     {
         ["user", var name] => new Subject { ApiGroup = Group, Kind = "User", Name = name },
         ["group", var name] => new Subject { ApiGroup = Group, Kind = "Group", Name = name },
-        ["serviceaccount", var path] when path.Split('/') is [var space, var name] =>
-            new Subject { Kind = "ServiceAccount", Namespace = space, Name = name },
+        ["serviceaccount", var path] when path.Split('/') is [var ns, var name] =>
+            new Subject { Kind = "ServiceAccount", Namespace = ns, Name = name },
         _ => throw new FormatException($"not understood: {text}"),
     };
 }

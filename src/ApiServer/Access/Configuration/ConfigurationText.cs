@@ -44,7 +44,7 @@ internal static class ConfigurationText
     }
 
     /// <exception cref="FormatException">There are faults.</exception>
-    public static void Demand(FieldFaults faults, string kind)
+    public static void ThrowIfAny(FieldFaults faults, string kind)
     {
         if (faults.Count > 0)
         {

@@ -10,13 +10,13 @@ namespace Keelson.ApiServer.Access.Delegation;
 /// </summary>
 internal sealed class AuthorizerChain
 {
-    private readonly FollowedFile? _file;
+    private readonly WatchedFile? _file;
     private readonly Func<byte[], AuthorizerStep[]> _compile;
     private volatile AuthorizerStep[] _steps;
 
     private AuthorizerChain(AccessOptions options, TimeProvider time, ILogger logger)
     {
-        _file = options.AuthorizationFile is { } path ? new FollowedFile(path, logger) : null;
+        _file = options.AuthorizationFile is { } path ? new WatchedFile(path, logger) : null;
         _compile = content => new AuthorizerRules(options, time, logger).Compile(content);
         _steps = _file is null ? OfModes(options, time, logger) : _compile(_file.Content);
     }
@@ -36,7 +36,7 @@ internal sealed class AuthorizerChain
             : new AuthorizerChain(options, time, logger);
 
     /// <summary>Reloads the file if it has changed, which drops the cached answers of its webhooks.</summary>
-    public Task LookAsync() => _file?.LookAsync(TakeAsync) ?? Task.CompletedTask;
+    public Task PollAsync() => _file?.PollAsync(ApplyAsync) ?? Task.CompletedTask;
 
     private static AuthorizerStep[] OfModes(AccessOptions options, TimeProvider time, ILogger logger)
     {
@@ -59,13 +59,13 @@ internal sealed class AuthorizerChain
         return [.. modes.Select(mode => new AuthorizerStep(mode, mode == AuthorizerStep.Webhook ? authorizer : null))];
     }
 
-    private static HashSet<string> OwnTypesOf(AuthorizerStep[] steps) =>
+    private static HashSet<string> BuiltInTypesOf(AuthorizerStep[] steps) =>
         [.. steps.Where(static step => step.Hook is null).Select(static step => step.Type)];
 
-    private Task TakeAsync(byte[] content)
+    private Task ApplyAsync(byte[] content)
     {
         AuthorizerStep[] next = _compile(content);
-        _steps = OwnTypesOf(next).SetEquals(OwnTypesOf(_steps))
+        _steps = BuiltInTypesOf(next).SetEquals(BuiltInTypesOf(_steps))
             ? next
             : throw new FormatException("an authorizer that is no webhook was added or removed, which takes a restart");
         return Task.CompletedTask;

@@ -30,7 +30,7 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
         }
 
         AuthorizerStep[] steps = [.. sections.Select((section, index) => Compile(section, all.At(index)))];
-        ConfigurationText.Demand(_faults, nameof(AuthorizationConfiguration));
+        ConfigurationText.ThrowIfAny(_faults, nameof(AuthorizationConfiguration));
         return steps;
     }
 
@@ -76,20 +76,21 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
     private WebhookAuthorizer? Compile(WebhookSection hook, FieldPath field)
     {
         TimeSpan timeout = ReadTimeout(hook.Timeout, field.Child("timeout"));
-        TimeSpan yes = ReadTime(hook.AuthorizedTtl, field.Child("authorizedTTL")) ?? TimeSpan.FromMinutes(5);
-        TimeSpan no = ReadTime(hook.UnauthorizedTtl, field.Child("unauthorizedTTL")) ?? TimeSpan.FromSeconds(30);
+        TimeSpan allowTtl = ReadDuration(hook.AuthorizedTtl, field.Child("authorizedTTL")) ?? TimeSpan.FromMinutes(5);
+        TimeSpan denyTtl = ReadDuration(hook.UnauthorizedTtl, field.Child("unauthorizedTTL"))
+            ?? TimeSpan.FromSeconds(30);
         CheckChoice(field.Child("subjectAccessReviewVersion"), hook.SubjectAccessReviewVersion, "v1", "v1beta1");
         CheckChoice(field.Child("failurePolicy"), hook.FailurePolicy, "NoOpinion", "Deny");
         CheckConnection(hook.ConnectionInfo, field.Child("connectionInfo"));
         List<ConfiguredExpression> conditions = CompileConditions(hook, field);
-        var terms = new ReviewWebhookOptions(
+        var settings = new ReviewWebhookOptions(
             hook.ConnectionInfo.KubeConfigFile,
             hook.SubjectAccessReviewVersion,
-            hook.CacheAuthorizedRequests ? yes : TimeSpan.Zero,
-            hook.CacheUnauthorizedRequests ? no : TimeSpan.Zero);
+            hook.CacheAuthorizedRequests ? allowTtl : TimeSpan.Zero,
+            hook.CacheUnauthorizedRequests ? denyTtl : TimeSpan.Zero);
         return _faults.Count > 0 ? null : new WebhookAuthorizer(
-            new(options.ReadKubeconfig(terms.Kubeconfig), terms.Version, time, logger) { Timeout = timeout },
-            terms,
+            new(options.ReadKubeconfig(settings.Kubeconfig), settings.Version, time, logger) { Timeout = timeout },
+            settings,
             time)
         {
             Conditions = conditions,
@@ -98,7 +99,7 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
     }
 
     /// <summary>Null for zero, which stands for none.</summary>
-    private TimeSpan? ReadTime(string text, FieldPath field)
+    private TimeSpan? ReadDuration(string text, FieldPath field)
     {
         _faults.InvalidIf(
             field, text, GoDuration.FaultOf(text, out TimeSpan read) ?? (read < TimeSpan.Zero ? "must be > 0s" : null));
@@ -107,7 +108,7 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
 
     private TimeSpan ReadTimeout(string text, FieldPath field)
     {
-        if (ReadTime(text, field) is not { } timeout)
+        if (ReadDuration(text, field) is not { } timeout)
         {
             _faults.Required(field);
             return default;

@@ -27,13 +27,13 @@ internal sealed class ReviewClient(
     /// <summary>Upstream's, as are the pauses between them.</summary>
     private const int TriesMax = 5;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(10);
 
-    private readonly string _shown =
+    private readonly string _displayUrl =
         webhook.Url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
 
-    private long _reportedAt = time.GetTimestamp() - (long)(ReportEvery.TotalSeconds * time.TimestampFrequency);
+    private long _reportedAt = time.GetTimestamp() - (long)(ReportInterval.TotalSeconds * time.TimestampFrequency);
 
     /// <summary>For all tries together.</summary>
     public TimeSpan Timeout { get; init; } = TimeoutMax;
@@ -45,15 +45,15 @@ internal sealed class ReviewClient(
     public async Task<(ApiDocument? Answer, string Fault)> PostAsync(
         KindDescription kind, byte[] review, CancellationToken cancellation)
     {
-        using var late = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
-        WebhookReply reply = await SendWithTriesAsync(version == "v1" ? review : ToBeta(kind, review), either.Token);
+        using var deadline = new CancellationTokenSource(Timeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellation);
+        WebhookReply reply = await SendWithRetriesAsync(version == "v1" ? review : ToBeta(kind, review), linked.Token);
         cancellation.ThrowIfCancellationRequested();
         (ApiDocument? answer, string fault) = reply.Body is null ? (null, reply.Fault) : Read(kind, reply.Body);
-        if (answer is null && time.GetElapsedTime(Volatile.Read(ref _reportedAt)) >= ReportEvery)
+        if (answer is null && time.GetElapsedTime(Volatile.Read(ref _reportedAt)) >= ReportInterval)
         {
             Volatile.Write(ref _reportedAt, time.GetTimestamp());
-            logger.ReviewFailed(kind.Name, _shown, fault);
+            logger.ReviewFailed(kind.Name, _displayUrl, fault);
         }
 
         return (answer, fault);
@@ -88,26 +88,26 @@ internal sealed class ReviewClient(
         }
     }
 
-    private async Task<WebhookReply> SendWithTriesAsync(byte[] review, CancellationToken late)
+    private async Task<WebhookReply> SendWithRetriesAsync(byte[] review, CancellationToken deadline)
     {
         for (int tries = 1; ; tries++)
         {
-            (WebhookReply reply, bool mayPass) = await SendAsync(review, late);
-            if (!mayPass || tries == TriesMax)
+            (WebhookReply reply, bool isTransient) = await SendAsync(review, deadline);
+            if (!isTransient || tries == TriesMax)
             {
                 return reply;
             }
 
-            await Task.Delay(FirstPause * Math.Pow(1.5, tries - 1), time, late).ConfigureAwait(
+            await Task.Delay(FirstRetryDelay * Math.Pow(1.5, tries - 1), time, deadline).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            if (late.IsCancellationRequested)
+            if (deadline.IsCancellationRequested)
             {
                 return reply;
             }
         }
     }
 
-    private async Task<(WebhookReply Reply, bool MayPass)> SendAsync(byte[] review, CancellationToken late)
+    private async Task<(WebhookReply Reply, bool MayPass)> SendAsync(byte[] review, CancellationToken deadline)
     {
         using var http = new HttpMessageInvoker(webhook.Handler, disposeHandler: false);
         using var request = new HttpRequestMessage(HttpMethod.Post, webhook.Url);
@@ -116,23 +116,23 @@ internal sealed class ReviewClient(
         request.Content.Headers.ContentType = new MediaTypeHeaderValue(MediaRange.Json);
         try
         {
-            using HttpResponseMessage response = await http.SendAsync(request, late);
+            using HttpResponseMessage response = await http.SendAsync(request, deadline);
             if (!response.IsSuccessStatusCode)
             {
                 int code = (int)response.StatusCode;
                 return (new(null, CallFaults.Of(code, body: "")), code is 429 or (>= 500 and not 503));
             }
 
-            await response.Content.LoadIntoBufferAsync(AnswerBytesMax, late);
-            return (new(await response.Content.ReadAsByteArrayAsync(late)), false);
+            await response.Content.LoadIntoBufferAsync(AnswerBytesMax, deadline);
+            return (new(await response.Content.ReadAsByteArrayAsync(deadline)), false);
         }
         catch (Exception exception) when (
             exception is HttpRequestException or IOException or OperationCanceledException or FormatException)
         {
-            string why = late.IsCancellationRequested ? "context deadline exceeded" : CallFaults.Of(exception);
+            string why = deadline.IsCancellationRequested ? "context deadline exceeded" : CallFaults.Of(exception);
             // A pooled connection may have just been closed.
             return (
-                new(null, $"Post \"{_shown}\": {why}"),
+                new(null, $"Post \"{_displayUrl}\": {why}"),
                 exception.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset }
                     or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded });
         }

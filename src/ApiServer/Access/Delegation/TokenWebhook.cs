@@ -8,14 +8,14 @@ namespace Keelson.ApiServer.Access.Delegation;
 internal sealed class TokenWebhook : IAuthenticator
 {
     private readonly ReviewClient _client;
-    private readonly IReadOnlyList<string> _own;
+    private readonly IReadOnlyList<string> _ownAudiences;
     private readonly AnswerCache<TokenAnswer> _known;
 
     public TokenWebhook(AccessOptions options, TimeProvider time, ILogger logger)
     {
         ReviewWebhookOptions webhook = options.TokenWebhook!;
         _client = new ReviewClient(options.ReadKubeconfig(webhook.Kubeconfig), webhook.Version, time, logger);
-        _own = options.ServiceAccounts.Audiences;
+        _ownAudiences = options.ServiceAccounts.Audiences;
         // Errors are not cached: they may be transient.
         _known = new(time, answer => answer.User is not null ? (true, webhook.AcceptedFor)
             : (false, answer.Fault.Length == 0 ? webhook.RefusedFor : TimeSpan.Zero));
@@ -39,7 +39,8 @@ internal sealed class TokenWebhook : IAuthenticator
         }
 
         // If the webhook returns no audiences, the token is valid for those of the API server.
-        string[] common = [.. spec.Audiences!.Intersect(status.Audiences is { Count: > 0 } named ? named : _own)];
+        string[] common =
+            [.. spec.Audiences!.Intersect(status.Audiences is { Count: > 0 } named ? named : _ownAudiences)];
         var found = new Requests.UserInfo(user.Username, user.Groups ?? [])
         {
             Uid = user.Uid,

@@ -23,9 +23,9 @@ internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOption
     public async ValueTask<AccessDecision> DecideAsync(AccessRequest request, CancellationToken cancellation)
     {
         var review = new SubjectAccessReview { Spec = AccessSpecs.Of(request) };
-        if (Conditions.Count > 0 && Exclude(request.User, review.Spec) is { } unasked)
+        if (Conditions.Count > 0 && Exclude(request.User, review.Spec) is { } skipped)
         {
-            return unasked;
+            return skipped;
         }
 
         byte[] question = JsonBytes.Of(json => ObjectJson.Write(json, review));

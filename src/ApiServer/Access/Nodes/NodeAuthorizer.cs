@@ -12,9 +12,9 @@ namespace Keelson.ApiServer.Access.Nodes;
 /// </summary>
 internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, EventHub hub)
 {
-    private const string LeaseSpace = "kube-node-lease";
+    private const string LeaseNamespace = "kube-node-lease";
 
-    private static readonly TimeSpan CatchUpMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(1);
 
     private static readonly NodeVerdict Allowed = new(true);
     private static readonly NodeVerdict Refused = new(false);
@@ -34,7 +34,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Eve
         if (await graph.ReadAsync()
             && await storage.ReadRevisionAsync(cancellation) is { IsOK: true, Value.Revision: var revision })
         {
-            await hub.WaitAsync(revision, CatchUpMax, cancellation);
+            await hub.WaitAsync(revision, CatchUpTimeout, cancellation);
         }
     }
 
@@ -56,7 +56,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Eve
             ("storage.k8s.io", "volumeattachments") => DecideGet(node, LinkedKind.VolumeAttachment, request),
             ("", "serviceaccounts") => DecideAccount(node, request),
             ("coordination.k8s.io", "leases") => DecideLease(node, request),
-            ("storage.k8s.io", "csinodes") => DecideStorageNode(node, request),
+            ("storage.k8s.io", "csinodes") => DecideCsiNode(node, request),
             ("resource.k8s.io", "resourceslices") => DecideSlice(node, request),
             ("", "nodes") => DecideNode(node, request),
             ("", "pods") => DecidePod(node, request),
@@ -66,13 +66,13 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Eve
     private static NodeVerdict DecideLease(string node, AccessRequest request) =>
         request.Verb is not ("get" or "create" or "update" or "patch" or "delete")
             ? "can only get, create, update, patch, or delete a node lease"
-        : request.Namespace != LeaseSpace ? $"can only access leases in the \"{LeaseSpace}\" system namespace"
+        : request.Namespace != LeaseNamespace ? $"can only access leases in the \"{LeaseNamespace}\" system namespace"
         // For a creation, admission checks the name.
         : request.Verb != "create" && request.Name != node
             ? "can only access node lease with the same name as the requesting node"
         : Allowed;
 
-    private static NodeVerdict DecideStorageNode(string node, AccessRequest request) =>
+    private static NodeVerdict DecideCsiNode(string node, AccessRequest request) =>
         request.Verb is not ("get" or "create" or "update" or "patch" or "delete")
             ? "can only get, create, update, patch, or delete a CSINode"
         : request.Subresource.Length > 0 ? "cannot authorize CSINode subresources"

@@ -43,7 +43,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
         return new(true);
     }
 
-    public void Apply(ServedKind kind, StoreEvent happened)
+    public void Apply(ServedKind kind, StoreEvent storeEvent)
     {
         if (Volatile.Read(ref _changed) is null || Array.IndexOf(_kinds, kind) < 0)
         {
@@ -52,29 +52,29 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
 
         lock (_gate)
         {
-            string key = happened.KeyText;
+            string key = storeEvent.KeyText;
             if (_reading is { IsCompleted: false })
             {
                 _changed?.Add(key);
             }
 
-            if (happened.IsDelete)
+            if (storeEvent.IsDelete)
             {
                 _links.Remove(key);
             }
-            else if (!_links.IsSettled(key, happened.ObjectOf(kind).Value.Span))
+            else if (!_links.CanSkip(key, storeEvent.ObjectOf(kind).Value.Span))
             {
-                Put(key, happened.ObjectOf(kind));
+                Put(key, storeEvent.ObjectOf(kind));
             }
         }
     }
 
     /// <summary>Whether an object belongs to a node. False as well if the graph was not read yet.</summary>
-    public bool IsRelated(string node, LinkedKind kind, string space, string name)
+    public bool IsRelated(string node, LinkedKind kind, string ns, string name)
     {
         lock (_gate)
         {
-            return _links.IsRelated(node, kind, space, name);
+            return _links.IsRelated(node, kind, ns, name);
         }
     }
 
@@ -110,7 +110,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
                 // All nodes share this read, so the request that started it must not cancel it.
                 Cancellation = CancellationToken.None,
             };
-            if (await pages.VisitAsync(stored => Take(kind, stored, changed)) is not null)
+            if (await pages.VisitAsync(stored => PutUnlessChanged(kind, stored, changed)) is not null)
             {
                 return false;
             }
@@ -120,7 +120,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
     }
 
     /// <summary>Skips keys that changed during the read: the graph already has a newer state of them.</summary>
-    private void Take(ServedKind kind, StoredValue stored, HashSet<string> changed)
+    private void PutUnlessChanged(ServedKind kind, StoredValue stored, HashSet<string> changed)
     {
         string key = Encoding.UTF8.GetString(stored.Key.Span);
         lock (_gate)

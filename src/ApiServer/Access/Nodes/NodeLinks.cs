@@ -35,7 +35,7 @@ internal sealed class NodeLinks
     /// </summary>
     /// <param name="key">The object's key.</param>
     /// <param name="stored">Its bytes.</param>
-    public bool IsSettled(string key, ReadOnlySpan<byte> stored) =>
+    public bool CanSkip(string key, ReadOnlySpan<byte> stored) =>
         stored.StartsWith("{"u8) && key.StartsWith(PodPrefix, StringComparison.Ordinal)
         && (_pods.ContainsKey(key)
             ? stored.IndexOf("\"ephemeralContainers\":"u8) < 0
@@ -79,14 +79,14 @@ internal sealed class NodeLinks
         _others.Remove(key);
     }
 
-    public bool IsRelated(string node, LinkedKind kind, string space, string name) => kind switch
+    public bool IsRelated(string node, LinkedKind kind, string ns, string name) => kind switch
     {
         LinkedKind.VolumeAttachment or LinkedKind.ResourceSlice =>
             _others.Values.Any(one => one.Kind == kind && one.Name == name && one.Node == node),
         LinkedKind.Volume => _volumes.TryGetValue(VolumePrefix + name, out VolumeLinks? volume) && Uses(node, volume),
-        _ => HasPod(node, kind, space, name)
+        _ => HasPod(node, kind, ns, name)
             || (kind == LinkedKind.Secret
-                && _volumes.Values.Any(one => one.Secrets.Contains((space, name)) && Uses(node, one))),
+                && _volumes.Values.Any(one => one.Secrets.Contains((ns, name)) && Uses(node, one))),
     };
 
     private void Put(string key, PodLinks pod)
@@ -94,9 +94,9 @@ internal sealed class NodeLinks
         // Most pods name the same few objects.
         pod = pod with
         {
-            Node = _names.Share(pod.Node),
-            Namespace = _names.Share(pod.Namespace),
-            Objects = [.. pod.Objects.Select(one => (one.Kind, _names.Share(one.Name)))],
+            Node = _names.Intern(pod.Node),
+            Namespace = _names.Intern(pod.Namespace),
+            Objects = [.. pod.Objects.Select(one => (one.Kind, _names.Intern(one.Name)))],
         };
         _pods[key] = pod;
         if (!_podsByNode.TryGetValue(pod.Node, out HashSet<PodLinks>? others))
@@ -110,13 +110,13 @@ internal sealed class NodeLinks
     private bool Uses(string node, VolumeLinks volume) =>
         HasPod(node, LinkedKind.VolumeClaim, volume.Namespace, volume.Claim);
 
-    private bool HasPod(string node, LinkedKind kind, string space, string name)
+    private bool HasPod(string node, LinkedKind kind, string ns, string name)
     {
         if (_podsByNode.TryGetValue(node, out HashSet<PodLinks>? pods))
         {
             foreach (PodLinks pod in pods)
             {
-                if (pod.Has(kind, space, name))
+                if (pod.Has(kind, ns, name))
                 {
                     return true;
                 }

@@ -22,9 +22,9 @@ internal sealed record PodLinks(
         pod.Metadata.Name,
         pod.Metadata.Annotations?.ContainsKey(MirrorAnnotation) == true ? [] : ObjectsOf(pod));
 
-    public bool Has(LinkedKind kind, string space, string name)
+    public bool Has(LinkedKind kind, string ns, string name)
     {
-        if (Namespace != space)
+        if (Namespace != ns)
         {
             return false;
         }

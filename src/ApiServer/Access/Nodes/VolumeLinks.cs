@@ -14,7 +14,7 @@ internal sealed record VolumeLinks(
         ? new VolumeLinks(claim.Namespace, claim.Name, [.. SecretsOf(volume.Spec, claim.Namespace)]) : null;
 
     /// <summary>Those that nodes see (kubernetes, pkg/api/v1/persistentvolume/util.go: VisitPVSecretNames).</summary>
-    private static IEnumerable<(string Namespace, string Name)> SecretsOf(PersistentVolumeSpec spec, string space)
+    private static IEnumerable<(string Namespace, string Name)> SecretsOf(PersistentVolumeSpec spec, string ns)
     {
         SecretReference?[] references =
         [
@@ -24,17 +24,17 @@ internal sealed record VolumeLinks(
         ];
         foreach (SecretReference one in references.OfType<SecretReference>())
         {
-            yield return (one.Namespace.Length > 0 ? one.Namespace : space, one.Name);
+            yield return (one.Namespace.Length > 0 ? one.Namespace : ns, one.Name);
         }
 
         if (spec.AzureFile is { SecretName.Length: > 0 } azure)
         {
-            yield return (azure.SecretNamespace is { Length: > 0 } own ? own : space, azure.SecretName);
+            yield return (azure.SecretNamespace is { Length: > 0 } own ? own : ns, azure.SecretName);
         }
 
         if (spec.Storageos?.SecretRef is { } reference)
         {
-            yield return (reference.Namespace.Length > 0 ? reference.Namespace : space, reference.Name);
+            yield return (reference.Namespace.Length > 0 ? reference.Namespace : ns, reference.Name);
         }
     }
 }

@@ -21,7 +21,7 @@ internal sealed class IdTokenVerifier(
     /// <summary>
     /// The library's default factory would cache a signature provider for every key that it has ever seen.
     /// </summary>
-    private static readonly CryptoProviderFactory Forgetful = new() { CacheSignatureProviders = false };
+    private static readonly CryptoProviderFactory UncachedFactory = new() { CacheSignatureProviders = false };
 
     public IssuerKeys Keys => keys;
 
@@ -78,7 +78,7 @@ internal sealed class IdTokenVerifier(
             ValidAudiences = audiences,
             ValidAlgorithms = algorithms,
             IssuerSigningKeyResolver = (_, _, _, _) => named,
-            CryptoProviderFactory = Forgetful,
+            CryptoProviderFactory = UncachedFactory,
             LifetimeValidator = (_, _, _, _) => FindFaultOfTimes(claims) is null,
         })).IsValid;
     }

@@ -16,19 +16,19 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Aut
     /// <exception cref="IOException">The issuer is not reached, or its documents are not right.</exception>
     public async Task<SecurityKey[]> FetchKeysAsync(CancellationToken cancellation)
     {
-        var place = new Uri(
+        var location = new Uri(
             DiscoveryUrl.Length > 0 ? DiscoveryUrl : $"{Url.TrimEnd('/')}/.well-known/openid-configuration");
         // Keys are fetched too rarely to keep a connection. Proxy environment variables apply, as in Go.
         using var http = new HttpClient(new SocketsHttpHandler
         {
             SslOptions = BundleTrust.Apply(Encoding.ASCII.GetBytes(Authorities), new SslClientAuthenticationOptions()),
-            UseProxy = !place.IsLoopback,
+            UseProxy = !location.IsLoopback,
             UseCookies = false,
         })
         {
             MaxResponseContentBufferSize = DocumentBytesMax,
         };
-        Uri keys = FindKeys(ClaimSet.Parse(await GetAsync(http, place, cancellation)), place);
+        Uri keys = FindKeys(ClaimSet.Parse(await GetAsync(http, location, cancellation)), location);
         return ReadKeys(await GetAsync(http, keys, cancellation), keys);
     }
 
@@ -62,10 +62,10 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Aut
         }
     }
 
-    private Uri FindKeys(ClaimSet? document, Uri place) =>
+    private Uri FindKeys(ClaimSet? document, Uri location) =>
         document?.FindText("issuer") is var named && named != Url
-            ? throw new IOException($"expected the issuer \"{Url}\" in {place}, found \"{named}\"")
+            ? throw new IOException($"expected the issuer \"{Url}\" in {location}, found \"{named}\"")
         : Uri.TryCreate(document!.FindText("jwks_uri"), UriKind.Absolute, out Uri? keys)
             && keys.Scheme == Uri.UriSchemeHttps ? keys
-        : throw new IOException($"expected a jwks_uri with https in {place}");
+        : throw new IOException($"expected a jwks_uri with https in {location}");
 }

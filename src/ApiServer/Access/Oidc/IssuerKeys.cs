@@ -10,14 +10,14 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
     /// <summary>
     /// The minimum time between two fetches. Anyone can trigger one, by sending a token with an unknown key.
     /// </summary>
-    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan FetchIntervalMin = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// Keys are fetched again at this age, so that a withdrawn key stops working even if no token names a new one.
     /// </summary>
     public static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(10);
 
-    private static readonly TimeSpan FetchMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
     private volatile SecurityKey[]? _keys;
@@ -34,10 +34,10 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
     public string Fault => _fault;
 
     /// <summary>Fetches them, unless that is under way or has just been done.</summary>
-    public Task RefreshAsync() => RefreshAsync(Pause);
+    public Task RefreshAsync() => RefreshAsync(FetchIntervalMin);
 
     /// <summary>Fetches them if they are missing or old.</summary>
-    public Task MaintainAsync() => RefreshAsync(_fault.Length > 0 ? Pause : AgeMax);
+    public Task MaintainAsync() => RefreshAsync(_fault.Length > 0 ? FetchIntervalMin : AgeMax);
 
     private Task RefreshAsync(TimeSpan after)
     {
@@ -52,10 +52,10 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
     private async Task FetchAsync()
     {
         await Task.Yield();
-        using var late = new CancellationTokenSource(FetchMax, time);
+        using var timeout = new CancellationTokenSource(FetchTimeout, time);
         try
         {
-            _keys = await address.FetchKeysAsync(late.Token);
+            _keys = await address.FetchKeysAsync(timeout.Token);
             _fault = "";
         }
         catch (Exception exception)

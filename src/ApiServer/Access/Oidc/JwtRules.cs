@@ -30,7 +30,7 @@ internal sealed class JwtRules
     {
         var rules = new JwtRules();
         rules.Check(configuration, own);
-        ConfigurationText.Demand(rules._faults, nameof(AuthenticationConfiguration));
+        ConfigurationText.ThrowIfAny(rules._faults, nameof(AuthenticationConfiguration));
         return rules._compiled;
     }
 
@@ -230,7 +230,7 @@ internal sealed class JwtRules
 
     private void Compile(object part, string source, FieldPath field)
     {
-        CelEnvironment environment = part is UserRule ? UserMapping.OfUser : UserMapping.OfClaims;
+        CelEnvironment environment = part is UserRule ? UserMapping.UserEnvironment : UserMapping.ClaimsEnvironment;
         Require(source.Length > 0, field);
         if (source.Length > 0
             && ConfiguredExpression.Compile(source, environment, field, _faults, part is UserRule or ClaimRule)

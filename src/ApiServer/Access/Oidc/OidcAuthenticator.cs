@@ -14,19 +14,19 @@ internal sealed class OidcAuthenticator : IAuthenticator
     private readonly AccessOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly FollowedFile? _file;
+    private readonly WatchedFile? _file;
     private volatile OidcIssuer[] _issuers = [];
 
     /// <summary>
     /// The key sets of the last configuration that was read, even if it is still waiting for them to take effect.
     /// </summary>
-    private IssuerKeys[] _named = [];
+    private IssuerKeys[] _latestKeys = [];
 
     /// <exception cref="FormatException">The configuration is invalid.</exception>
     public OidcAuthenticator(AccessOptions options, TimeProvider time, ILogger logger)
     {
         (_options, _time, _logger) = (options, time, logger);
-        _file = options.AuthenticationFile is { } path ? new FollowedFile(path, logger) : null;
+        _file = options.AuthenticationFile is { } path ? new WatchedFile(path, logger) : null;
         AuthenticationConfiguration first =
             _file is null ? new() { Jwt = [Describe(options.Oidc!)] } : Parse(_file.Content);
         Anonymous = first.Anonymous;
@@ -57,10 +57,10 @@ internal sealed class OidcAuthenticator : IAuthenticator
     }
 
     /// <summary>Reloads the file if it has changed, and starts fetching keys that are missing or old.</summary>
-    public async Task LookAsync()
+    public async Task PollAsync()
     {
         Array.ForEach(_issuers, static issuer => _ = issuer.Keys.MaintainAsync());
-        await (_file?.LookAsync(TakeAsync) ?? Task.CompletedTask);
+        await (_file?.PollAsync(ApplyAsync) ?? Task.CompletedTask);
     }
 
     private static AuthenticationConfiguration Parse(byte[] text) =>
@@ -99,7 +99,7 @@ internal sealed class OidcAuthenticator : IAuthenticator
     /// <summary>
     /// The file takes effect only once its new issuers have answered, so that a mistyped URL locks nobody out.
     /// </summary>
-    private async Task TakeAsync(byte[] content)
+    private async Task ApplyAsync(byte[] content)
     {
         AuthenticationConfiguration next = Parse(content);
         if (next.Anonymous?.Enabled != Anonymous?.Enabled
@@ -109,10 +109,10 @@ internal sealed class OidcAuthenticator : IAuthenticator
         }
 
         OidcIssuer[] issuers = Compile(next);
-        IssuerKeys[] added = [.. _named.Except(_issuers.Select(static one => one.Keys))];
+        IssuerKeys[] added = [.. _latestKeys.Except(_issuers.Select(static one => one.Keys))];
         await Task.WhenAll(added.Select(static keys => keys.MaintainAsync()));
-        _issuers = Array.Find(added, static keys => keys.Current is null) is { } silent
-            ? throw new IOException($"the issuer {silent.Address.Url} has given no keys: {silent.Fault}")
+        _issuers = Array.Find(added, static keys => keys.Current is null) is { } unreachable
+            ? throw new IOException($"the issuer {unreachable.Address.Url} has given no keys: {unreachable.Fault}")
             : issuers;
     }
 
@@ -134,14 +134,15 @@ internal sealed class OidcAuthenticator : IAuthenticator
                 claims => new UserMapping(section, compiled, claims).Map(),
                 _time)),
         ];
-        _named = Array.ConvertAll(issuers, static one => one.Keys);
+        _latestKeys = Array.ConvertAll(issuers, static one => one.Keys);
         return issuers;
     }
 
     private IssuerKeys KeysOf(IssuerSection issuer)
     {
         var address = new IssuerAddress(issuer.Url, issuer.DiscoveryUrl, issuer.CertificateAuthority);
-        return _issuers.Select(static one => one.Keys).Concat(_named).FirstOrDefault(keys => keys.Address == address)
+        return _issuers.Select(static one => one.Keys).Concat(_latestKeys)
+            .FirstOrDefault(keys => keys.Address == address)
             ?? new IssuerKeys(address, _time, _logger);
     }
 }

@@ -8,7 +8,7 @@ internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenA
     /// <summary>
     /// How long a result is cached: as for service account tokens, but never past the token's expiry.
     /// </summary>
-    private static readonly TimeSpan KnownFor = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CacheTtl = TimeSpan.FromSeconds(10);
 
     private readonly AnswerCache<(TokenAnswer Answer, TimeSpan Life)> _known =
         new(time, static known => (true, known.Life));
@@ -26,6 +26,6 @@ internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenA
         TokenAnswer answer =
             await verifier.FindFaultAsync(token, claims) is { } fault ? new(User: null) { Fault = fault } : map(claims);
         TimeSpan left = answer.User is null ? TimeSpan.Zero : claims.FindTime("exp")!.Value - time.GetUtcNow();
-        return (answer, left < KnownFor ? left : KnownFor);
+        return (answer, left < CacheTtl ? left : CacheTtl);
     }
 }

@@ -19,10 +19,10 @@ namespace Keelson.ApiServer.Access.Oidc;
 internal sealed class UserMapping(
     JwtSection section, IReadOnlyDictionary<object, ConfiguredExpression> compiled, ClaimSet claims)
 {
-    public static readonly CelEnvironment OfClaims =
+    public static readonly CelEnvironment ClaimsEnvironment =
         CelEnvironment.ForStored.With("claims", CelType.MapOf(CelType.String, CelType.Dyn));
 
-    public static readonly CelEnvironment OfUser = CelEnvironment.ForStored.With(
+    public static readonly CelEnvironment UserEnvironment = CelEnvironment.ForStored.With(
         "user", CelType.Object("kubernetes.UserInfo", UserVariable.FieldsWith("username")));
 
     private readonly CelBindings _bindings = new CelBindings().Set("claims", claims.ToValue);
@@ -73,7 +73,7 @@ internal sealed class UserMapping(
             return compiled.ContainsKey(source) ? EvaluateTexts(source, "group") : [];
         }
 
-        return IsElsewhere(source.Claim) ? [Refuse("could not expand distributed claims: they are not supported")]
+        return IsDistributed(source.Claim) ? [Refuse("could not expand distributed claims: they are not supported")]
             : claims.FindTexts(source.Claim)?.Select(group => source.Prefix + group)
                 ?? [Refuse($"parse groups claim \"{source.Claim}\": expected a string or a list of strings")];
     }
@@ -82,7 +82,7 @@ internal sealed class UserMapping(
     /// Whether the claim is a distributed one. A user must not be accepted without such groups, since a rule may refuse
     /// one of them (OpenID Connect Core 1.0, section 5.6.2).
     /// </summary>
-    private bool IsElsewhere(string claim) =>
+    private bool IsDistributed(string claim) =>
         claims.Find(claim) is null && (claims.Find("_claim_names") as DocumentObject)?.Find(claim) is not null;
 
     private string ReadUid(ClaimSource source) =>

@@ -46,9 +46,9 @@ internal static class AccessReviews
     public static async ValueTask<ApiResult<KubernetesObject>> AnswerAsync(
         LocalSubjectAccessReview review, Authorizer authorizer, ApiCall call)
     {
-        string space = call.Info.Namespace;
-        List<StatusCause> faults = [.. FaultsOf(review.Spec), .. FaultsOf(review.Metadata, space)];
-        if (review.Spec.ResourceAttributes is { } resource && resource.Namespace != space)
+        string ns = call.Info.Namespace;
+        List<StatusCause> faults = [.. FaultsOf(review.Spec), .. FaultsOf(review.Metadata, ns)];
+        if (review.Spec.ResourceAttributes is { } resource && resource.Namespace != ns)
         {
             faults.Add(Fault(
                 $"{ResourceField}.namespace", "must match metadata.namespace", $"\"{resource.Namespace}\""));
@@ -125,12 +125,12 @@ internal static class AccessReviews
         : [];
 
     /// <summary>Metadata of reviews must be empty, except for the namespace.</summary>
-    private static IEnumerable<StatusCause> FaultsOf(ObjectMeta metadata, string space) =>
-        metadata.DeepEquals(new ObjectMeta { Namespace = space, ManagedFields = metadata.ManagedFields })
+    private static IEnumerable<StatusCause> FaultsOf(ObjectMeta metadata, string ns) =>
+        metadata.DeepEquals(new ObjectMeta { Namespace = ns, ManagedFields = metadata.ManagedFields })
             ? []
             : [Fault(
                 "metadata",
-                space.Length == 0 ? "must be empty" : "must be empty except for namespace",
+                ns.Length == 0 ? "must be empty" : "must be empty except for namespace",
                 TextOf(metadata))];
 
     private static string TextOf(NonResourceAttributes path) =>

@@ -34,9 +34,9 @@ internal sealed partial class EncryptionConfiguration
         }
         catch (JsonException exception)
         {
-            string place = PlainPath().Match(exception.Path ?? "").Value.TrimStart('$', '.');
+            string path = PlainPath().Match(exception.Path ?? "").Value.TrimStart('$', '.');
             throw Invalid(
-                $"{(place.Length == 0 ? "the file" : place)} is or has an unknown field, a field twice, or a value of "
+                $"{(path.Length == 0 ? "the file" : path)} is or has an unknown field, a field twice, or a value of "
                 + "the wrong type");
         }
         catch (ObjectFormatException exception)

@@ -19,17 +19,17 @@ internal sealed class KmsProvider : IValueCipher
     /// Writes use a seed for this long after the plugin last reported its key. So an operator who rotates the key knows
     /// when no server uses the old one any more.
     /// </summary>
-    private static readonly TimeSpan SeedLife = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan SeedTtl = TimeSpan.FromMinutes(3);
 
-    private static readonly TimeSpan PollWhenWell = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan PollWhenIll = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollWhenHealthy = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollWhenUnhealthy = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollWithoutSeed = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan CheckWhenWell = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan CheckWhenIll = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CheckWhenHealthy = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CheckWhenUnhealthy = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
     private readonly KmsPlugin _plugin;
-    private readonly OpenedSecrets _secrets;
+    private readonly DecryptedSecrets _secrets;
     private readonly EncryptionMetrics _metrics;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -43,7 +43,7 @@ internal sealed class KmsProvider : IValueCipher
     {
         (Settings, _metrics, _time, _logger) = (settings, metrics, time, logger);
         _plugin = new KmsPlugin(settings, metrics);
-        _secrets = new OpenedSecrets(_plugin, metrics, time);
+        _secrets = new DecryptedSecrets(_plugin, metrics, time);
     }
 
     public KmsSettings Settings { get; }
@@ -52,7 +52,7 @@ internal sealed class KmsProvider : IValueCipher
 
     public Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain)
     {
-        if (_seed is not { } seed || _time.GetElapsedTime(seed.ConfirmedAt) > SeedLife)
+        if (_seed is not { } seed || _time.GetElapsedTime(seed.ConfirmedAt) > SeedTtl)
         {
             return Transformed.Failed(
                 $"the KMS plugin \"{Name}\" has confirmed no key in the last three minutes: {_fault ?? "no answer"}");
@@ -73,7 +73,7 @@ internal sealed class KmsProvider : IValueCipher
         }
 
         (ByteString data, head.Data) = (head.Data, ByteString.Empty);
-        OpenedSecret? secret = _secrets.Find(head);
+        DecryptedSecret? secret = _secrets.Find(head);
         if (secret?.Cipher is null)
         {
             return (secret?.Fault ?? head.FindFault()) is { } fault ? Transformed.Failed(fault)
@@ -89,17 +89,18 @@ internal sealed class KmsProvider : IValueCipher
     }
 
     /// <summary>Null if the plugin works. The result is cached, so frequent checks cause few calls.</summary>
-    public Task<string?> CheckAsync() => ProbeAsync(CheckWhenWell, CheckWhenIll);
+    public Task<string?> CheckAsync() => ProbeAsync(CheckWhenHealthy, CheckWhenUnhealthy);
 
     /// <summary>Begins to ask the plugin for its key, if that is due.</summary>
-    public void Poll() => _ = ProbeAsync(PollWhenWell, _seed is null ? PollWithoutSeed : PollWhenIll);
+    public void Poll() => _ = ProbeAsync(PollWhenHealthy, _seed is null ? PollWithoutSeed : PollWhenUnhealthy);
 
-    private Task<string?> ProbeAsync(TimeSpan whenWell, TimeSpan whenIll)
+    private Task<string?> ProbeAsync(TimeSpan whenHealthy, TimeSpan whenUnhealthy)
     {
         lock (_lock)
         {
             bool isDue = _probe is null
-                || (_probe.IsCompleted && _time.GetElapsedTime(_probedAt) >= (_fault is null ? whenWell : whenIll));
+                || (_probe.IsCompleted
+                    && _time.GetElapsedTime(_probedAt) >= (_fault is null ? whenHealthy : whenUnhealthy));
             return _probe = isDue ? ProbeAsync() : _probe!;
         }
     }
@@ -108,12 +109,12 @@ internal sealed class KmsProvider : IValueCipher
     {
         // The caller holds the lock, so continue outside it.
         await Task.Yield();
-        long asked = _time.GetTimestamp();
+        long requestedAt = _time.GetTimestamp();
         (StatusResponse? status, string? fault) = await _plugin.StatusAsync();
         if (status is not null)
         {
             // A plugin that reports itself unhealthy may still report its key.
-            fault = SealedValues.FaultOfKeyId(status.KeyId) ?? await FollowAsync(status.KeyId, asked);
+            fault = SealedValues.FaultOfKeyId(status.KeyId) ?? await RotateSeedAsync(status.KeyId, requestedAt);
             fault = FindFault(status) ?? fault;
         }
 
@@ -136,11 +137,11 @@ internal sealed class KmsProvider : IValueCipher
     /// <summary>
     /// Switches writes to a seed under this key; null on success. On failure the old seed stays until it expires.
     /// </summary>
-    private async Task<string?> FollowAsync(string keyId, long asked)
+    private async Task<string?> RotateSeedAsync(string keyId, long requestedAt)
     {
         if (_seed is { } known && known.Head.KeyId == keyId)
         {
-            _seed = known with { ConfirmedAt = asked };
+            _seed = known with { ConfirmedAt = requestedAt };
             return null;
         }
 
@@ -159,14 +160,14 @@ internal sealed class KmsProvider : IValueCipher
             return $"failed to encrypt DEK, error: {fault}";
         }
 
-        var secret = new OpenedSecret(new SeedCipher(random), SealedValues.HashOf(keyId));
+        var secret = new DecryptedSecret(new SeedCipher(random), SealedValues.HashOf(keyId));
         _secrets.Add(head!, secret);
-        _seed = new Seed(head!, secret, asked);
+        _seed = new Seed(head!, secret, requestedAt);
         return null;
     }
 
     /// <param name="Head">What is stored with each value besides its data.</param>
     /// <param name="Secret">The decrypted seed.</param>
     /// <param name="ConfirmedAt">When the plugin was last asked, and named this key.</param>
-    private sealed record Seed(SealedValue Head, OpenedSecret Secret, long ConfirmedAt);
+    private sealed record Seed(SealedValue Head, DecryptedSecret Secret, long ConfirmedAt);
 }

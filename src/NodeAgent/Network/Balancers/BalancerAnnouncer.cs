@@ -21,7 +21,7 @@ internal sealed class BalancerAnnouncer
     /// <summary>How often the machine's links and addresses are checked.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan BetweenAnnouncements = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AnnounceInterval = TimeSpan.FromSeconds(1);
 
     private readonly NodeNetworkOptions _options;
     private readonly SteadyClock _clock;
@@ -53,7 +53,7 @@ internal sealed class BalancerAnnouncer
             while (true)
             {
                 Service[] services = [.. _options.Services.Lister.List().Where(IsFromPool)];
-                await TryCorrectAsync(services, cancellation);
+                await TrySyncAsync(services, cancellation);
                 await AnnounceAsync();
                 await _signal.WaitAsync(
                     _nextRepetition ?? (services.Length > 0 ? _clock.Now + Period : null), cancellation);
@@ -94,13 +94,13 @@ internal sealed class BalancerAnnouncer
         WakeIfFromPool(service?.Spec.ExternalTrafficPolicy == "Local" ? service : null);
     }
 
-    private async Task TryCorrectAsync(Service[] services, CancellationToken cancellation)
+    private async Task TrySyncAsync(Service[] services, CancellationToken cancellation)
     {
         try
         {
             (Dictionary<int, Link> links, LinkNetwork[] machine) = services.Length > 0 ? ReadMachine() : ([], []);
             HashSet<Announcement> wanted = await PlanAsync(services, machine, cancellation);
-            await CorrectAsync(
+            await SyncAsync(
                 wanted.ToLookup(one => (links[one.Link], one.Address.Family), static one => one.Address));
             _failure = null;
         }
@@ -134,9 +134,9 @@ internal sealed class BalancerAnnouncer
             one => (one, _byService.Of(ObjectKey.Of(one)).AsEnumerable())));
     }
 
-    private async Task CorrectAsync(ILookup<(Link Link, IPFamily Family), IPAddress> wanted)
+    private async Task SyncAsync(ILookup<(Link Link, IPFamily Family), IPAddress> wanted)
     {
-        await CloseAsync(_responders.Keys.Where(place => !wanted.Contains(place) || _responders[place].HasFailed));
+        await CloseAsync(_responders.Keys.Where(key => !wanted.Contains(key) || _responders[key].HasFailed));
         foreach (IGrouping<(Link Link, IPFamily Family), IPAddress> addresses in wanted)
         {
             if (!_responders.TryGetValue(addresses.Key, out LinkResponder? responder))
@@ -158,15 +158,15 @@ internal sealed class BalancerAnnouncer
             hasMore |= await responder.AnnounceAsync(repeats);
         }
 
-        _nextRepetition = !hasMore ? null : repeats ? _clock.Now + BetweenAnnouncements : _nextRepetition;
+        _nextRepetition = !hasMore ? null : repeats ? _clock.Now + AnnounceInterval : _nextRepetition;
     }
 
-    private async Task CloseAsync(IEnumerable<(Link, IPFamily)> places)
+    private async Task CloseAsync(IEnumerable<(Link, IPFamily)> keys)
     {
-        foreach ((Link, IPFamily) place in places.ToArray())
+        foreach ((Link, IPFamily) key in keys.ToArray())
         {
-            await _responders[place].DisposeAsync();
-            _responders.Remove(place);
+            await _responders[key].DisposeAsync();
+            _responders.Remove(key);
         }
     }
 }

@@ -9,7 +9,7 @@ internal static partial class BalancerLogMessages
     public static partial void AddressTaken(this ILogger logger, string address, string link);
 
     [LoggerMessage(4402, LogLevel.Information, "this node no longer answers for a load balancer's address")]
-    public static partial void AddressLeft(this ILogger logger, string address, string link);
+    public static partial void AddressReleased(this ILogger logger, string address, string link);
 
     [LoggerMessage(4403, LogLevel.Warning, "this node cannot answer for the addresses of load balancers, which needs "
         + "root; trying again. With the label node.kubernetes.io/exclude-from-external-load-balancers, others do")]

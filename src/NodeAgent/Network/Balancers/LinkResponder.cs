@@ -53,7 +53,7 @@ internal sealed class LinkResponder : IAsyncDisposable
         foreach (IPAddress gone in _addresses.Except(addresses))
         {
             _announcementsLeft.Remove(gone);
-            _logger.AddressLeft($"{gone}", _link.Name);
+            _logger.AddressReleased($"{gone}", _link.Name);
         }
 
         foreach (IPAddress added in addresses.Except(_addresses))

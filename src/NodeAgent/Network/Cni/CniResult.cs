@@ -50,7 +50,7 @@ internal sealed class CniResult
         if (gateway is not null)
         {
             entry["gateway"] = $"{gateway}";
-            Add("routes", new JsonObject { ["dst"] = $"{gateway.Family.Everywhere}", ["gw"] = $"{gateway}" });
+            Add("routes", new JsonObject { ["dst"] = $"{gateway.Family.AnyNetwork}", ["gw"] = $"{gateway}" });
         }
 
         Add("ips", entry);

@@ -27,7 +27,7 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
                 commands.Collect();
                 return null;
             default:
-                commands.CheckRoom();
+                commands.CheckCapacity();
                 return null;
         }
     }
@@ -76,7 +76,7 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
             pod => result.AddInterface(PodInterfaces.SetUpPodEnd(pod, call.PodLink, addresses), isInPod: true));
         // Reading a link lets the kernel notice at once that its other end is up.
         _ = node.Links.Read(call.NodeLink);
-        Array.ForEach(addresses, one => result.AddAddress(LinkAddress.Alone(0, one.Address), one.Gateway));
+        Array.ForEach(addresses, one => result.AddAddress(LinkAddress.ForHost(0, one.Address), one.Gateway));
         return result.Json;
     }
 
@@ -103,7 +103,7 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
 
         PodInterfaces.Check(node, call.NodeLink, [], addresses.Select(PodRanges.Only));
         using OpenFile sandbox = call.OpenSandbox();
-        IEnumerable<IPNetwork> defaults = addresses.Select(static one => one.Family.Everywhere);
+        IEnumerable<IPNetwork> defaults = addresses.Select(static one => one.Family.AnyNetwork);
         sandbox.Inside(pod => PodInterfaces.Check(pod, call.PodLink, addresses, defaults));
     }
 
@@ -125,7 +125,7 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
         PodInterfaces.RemoveAll(node, CniSettings.DataDirectoryOf(call.Configuration), link => !valid.Contains(link));
     }
 
-    private void CheckRoom()
+    private void CheckCapacity()
     {
         var settings = CniSettings.Of(call.Configuration);
         using var leases = new AddressLeases(settings.DataDirectory);

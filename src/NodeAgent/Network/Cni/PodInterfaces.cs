@@ -32,7 +32,7 @@ internal static class PodInterfaces
         foreach ((IPAddress address, IPAddress gateway) in addresses)
         {
             NetworkSysctls.TurnOnForwarding(address.Family);
-            node.Addresses.Add(LinkAddress.Alone(link.Index, gateway));
+            node.Addresses.Add(LinkAddress.ForHost(link.Index, gateway));
             node.Routes.Add(new Route(PodRanges.Only(address), link.Index) { Source = gateway });
             if (address.Family == IPFamily.IPv6)
             {
@@ -49,9 +49,9 @@ internal static class PodInterfaces
         Link link = SetUp(pod, name, addresses);
         foreach ((IPAddress address, IPAddress gateway) in addresses)
         {
-            pod.Addresses.Add(LinkAddress.Alone(link.Index, address));
+            pod.Addresses.Add(LinkAddress.ForHost(link.Index, address));
             pod.Routes.Add(new Route(PodRanges.Only(gateway), link.Index));
-            pod.Routes.Add(new Route(address.Family.Everywhere, link.Index, gateway));
+            pod.Routes.Add(new Route(address.Family.AnyNetwork, link.Index, gateway));
         }
 
         return link;

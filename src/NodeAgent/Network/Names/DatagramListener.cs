@@ -40,14 +40,14 @@ internal sealed class DatagramListener(Socket socket, Responder responder, NameC
     }
 
     private async Task RespondAsync(DnsMessage query, SocketAddress client) =>
-        Send(await responder.RespondAsync(query), Responses.RoomOf(query), client);
+        Send(await responder.RespondAsync(query), Responses.BytesMaxOf(query), client);
 
     private void Send(DnsMessage response, int bytesMax, SocketAddress client)
     {
-        Span<byte> room = stackalloc byte[bytesMax];
+        Span<byte> output = stackalloc byte[bytesMax];
         try
         {
-            socket.SendTo(room[..DnsWriter.Write(response, room)], SocketFlags.None, client);
+            socket.SendTo(output[..DnsWriter.Write(response, output)], SocketFlags.None, client);
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {

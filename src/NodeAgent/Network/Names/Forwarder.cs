@@ -41,7 +41,8 @@ internal sealed class Forwarder(NameServerOptions options, NameCounters counters
             if (forward is null)
             {
                 counters.CountForward();
-                _forwards[question] = forward = new Forward(Task.Run(() => AskAsync(question), CancellationToken.None));
+                forward = new Forward(Task.Run(() => QueryAsync(question), CancellationToken.None));
+                _forwards[question] = forward;
             }
 
             forward.Waiting++;
@@ -59,11 +60,11 @@ internal sealed class Forwarder(NameServerOptions options, NameCounters counters
         }
     }
 
-    private async Task<DnsMessage> AskAsync(OutsideQuestion question)
+    private async Task<DnsMessage> QueryAsync(OutsideQuestion question)
     {
         try
         {
-            DnsMessage response = await _resolvers.AskAsync(question, stop);
+            DnsMessage response = await _resolvers.QueryAsync(question, stop);
             lock (_lock)
             {
                 return _cache.Add(question, response, Now);

@@ -9,7 +9,7 @@ internal static partial class NameLogMessages
     public static partial void NoResolvers(this ILogger logger, string path, string reason);
 
     [LoggerMessage(4072, LogLevel.Warning, "no resolver answers, so pods cannot look up names outside the cluster")]
-    public static partial void ResolversSilent(this ILogger logger, string resolvers);
+    public static partial void ResolversUnreachable(this ILogger logger, string resolvers);
 
     [LoggerMessage(4073, LogLevel.Error, "a DNS query failed by a fault of this program; further ones are not logged")]
     public static partial void QueryFailed(this ILogger logger, Exception exception);

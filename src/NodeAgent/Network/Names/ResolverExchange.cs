@@ -12,21 +12,21 @@ namespace Keelson.NodeAgent.Network.Names;
 internal static class ResolverExchange
 {
     /// <returns>Null if the resolver cannot be reached, or has not answered before the cancellation.</returns>
-    public static async Task<DnsMessage?> AskAsync(
+    public static async Task<DnsMessage?> QueryAsync(
         IPEndPoint resolver, OutsideQuestion question, CancellationToken cancellation)
     {
         try
         {
             DnsMessage query = question.ToQuery(CreateId(), hasEdns: true);
-            DnsMessage response = await AskOverUdpAsync(resolver, query, cancellation);
+            DnsMessage response = await QueryUdpAsync(resolver, query, cancellation);
             if (response is { Code: ResponseCode.FormErr or ResponseCode.NotImp, Edns: null })
             {
                 // RFC 6891, section 7: this is how a resolver without EDNS support answers.
                 query = question.ToQuery(CreateId(), hasEdns: false);
-                response = await AskOverUdpAsync(resolver, query, cancellation);
+                response = await QueryUdpAsync(resolver, query, cancellation);
             }
 
-            return response.Has(HeaderBits.Truncated) ? await AskOverTcpAsync(resolver, query, cancellation) : response;
+            return response.Has(HeaderBits.Truncated) ? await QueryTcpAsync(resolver, query, cancellation) : response;
         }
         catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
         {
@@ -36,7 +36,7 @@ internal static class ResolverExchange
 
     private static ushort CreateId() => (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue + 1);
 
-    private static async Task<DnsMessage> AskOverUdpAsync(
+    private static async Task<DnsMessage> QueryUdpAsync(
         IPEndPoint resolver, DnsMessage query, CancellationToken cancellation)
     {
         using var socket = new Socket(resolver.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
@@ -54,7 +54,7 @@ internal static class ResolverExchange
         }
     }
 
-    private static async Task<DnsMessage?> AskOverTcpAsync(
+    private static async Task<DnsMessage?> QueryTcpAsync(
         IPEndPoint resolver, DnsMessage query, CancellationToken cancellation)
     {
         using var socket = new Socket(resolver.AddressFamily, SocketType.Stream, ProtocolType.Tcp);

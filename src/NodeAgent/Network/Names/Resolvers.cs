@@ -15,19 +15,19 @@ internal sealed class Resolvers(NameServerOptions options)
     private long? _warnedAt;
 
     /// <returns>Records, that there are none, or a server failure.</returns>
-    public async Task<DnsMessage> AskAsync(OutsideQuestion question, CancellationToken stop)
+    public async Task<DnsMessage> QueryAsync(OutsideQuestion question, CancellationToken stop)
     {
         IPEndPoint[] all = _file.Read();
         int first = Math.Max(0, Array.IndexOf(all, _preferred));
         bool isSilent = true;
 
         // A datagram may be lost, so a sole resolver is retried once after a timeout.
-        for (int turn = 0; turn < all.Length || (turn == 1 && isSilent); turn++)
+        for (int attempt = 0; attempt < all.Length || (attempt == 1 && isSilent); attempt++)
         {
-            IPEndPoint resolver = all[(first + turn) % all.Length];
+            IPEndPoint resolver = all[(first + attempt) % all.Length];
             using var timeout = new CancellationTokenSource(options.Limits.ResolverTimeout, options.Time);
-            using var ending = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
-            DnsMessage? response = await ResolverExchange.AskAsync(resolver, question, ending.Token);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+            DnsMessage? response = await ResolverExchange.QueryAsync(resolver, question, linked.Token);
             if (response?.Code is ResponseCode.NoError or ResponseCode.NXDomain)
             {
                 // Switch resolvers only after a timeout, not because one failed for a single name.
@@ -53,7 +53,7 @@ internal sealed class Resolvers(NameServerOptions options)
             if (_warnedAt is not { } last || options.Time.GetElapsedTime(last) >= WarningInterval)
             {
                 _warnedAt = options.Time.GetTimestamp();
-                options.Logger.ResolversSilent(string.Join<IPEndPoint>(' ', all));
+                options.Logger.ResolversUnreachable(string.Join<IPEndPoint>(' ', all));
             }
         }
     }

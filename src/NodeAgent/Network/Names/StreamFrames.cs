@@ -25,10 +25,10 @@ internal static class StreamFrames
 
     public static byte[] Of(DnsMessage message)
     {
-        byte[] room = BytePool.Rent(DnsMessage.BytesMax);
-        int length = DnsWriter.Write(message, room.AsSpan(0, DnsMessage.BytesMax));
-        byte[] frame = [(byte)(length >> 8), (byte)(length & 0xff), .. room.AsSpan(0, length)];
-        BytePool.Return(room);
+        byte[] buffer = BytePool.Rent(DnsMessage.BytesMax);
+        int length = DnsWriter.Write(message, buffer.AsSpan(0, DnsMessage.BytesMax));
+        byte[] frame = [(byte)(length >> 8), (byte)(length & 0xff), .. buffer.AsSpan(0, length)];
+        BytePool.Return(buffer);
         return frame;
     }
 }

@@ -27,7 +27,7 @@ internal sealed class StreamListener(Responder responder, NameCounters counters,
             catch (Exception exception) when (exception is SocketException or OperationCanceledException)
             {
                 // The process may be out of descriptors.
-                await Task.WhenAny(Task.Delay(RetryPauses.AfterFailedAccept, options.Time, stop));
+                await Task.WhenAny(Task.Delay(RetryDelays.AfterFailedAccept, options.Time, stop));
             }
         }
 

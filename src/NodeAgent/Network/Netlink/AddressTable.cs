@@ -18,7 +18,8 @@ internal sealed class AddressTable(NetlinkSocket socket)
     /// <summary>
     /// Adds an address without duplicate address detection, so it is usable at once. It may already exist.
     /// </summary>
-    public void Add(LinkAddress address) => socket.Ask(Addition(address, scope: 0), $"add address {address.Address}");
+    public void Add(LinkAddress address) =>
+        socket.Request(Addition(address, scope: 0), $"add address {address.Address}");
 
     /// <summary>
     /// The same for an address that the kernel does not choose as a source: in IPv4 it has the scope of the host, in
@@ -34,18 +35,18 @@ internal sealed class AddressTable(NetlinkSocket socket)
             request.Add(lifetimes, MemoryMarshal.AsBytes<uint>([0, uint.MaxValue, 0, 0]));
         }
 
-        socket.Ask(request, $"add address {address.Address}");
+        socket.Request(request, $"add address {address.Address}");
     }
 
     /// <summary>It may be gone already.</summary>
     public void Remove(LinkAddress address) =>
-        _ = socket.TryAsk(Request(Delete, 0, address, scope: 0), $"remove address {address.Address}");
+        _ = socket.TryRequest(Request(Delete, 0, address, scope: 0), $"remove address {address.Address}");
 
     private static NetlinkRequest Addition(LinkAddress address, byte scope)
     {
         const ushort flags = 8;
         const int noDuplicateDetection = 0x2, noPrefixRoute = 0x200;
-        bool isAlone = address == LinkAddress.Alone(address.Link, address.Address);
+        bool isAlone = address == LinkAddress.ForHost(address.Link, address.Address);
         return Request(New, NetlinkRequest.CreateOrReplace, address, scope)
             .Add(flags, noDuplicateDetection | (isAlone ? noPrefixRoute : 0));
     }

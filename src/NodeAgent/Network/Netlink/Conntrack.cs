@@ -26,7 +26,7 @@ internal static class Conntrack
         _ = reading.Dump(new NetlinkRequest(Get, 0, new byte[HeaderBytes]), "list tracked connections", message =>
         {
             if (FlowOf(new NetlinkAttributes(message[HeaderBytes..])) is { } flow && isStale(flow)
-                && deleting.TryAsk(DeletionOf(message), "delete a tracked connection"))
+                && deleting.TryRequest(DeletionOf(message), "delete a tracked connection"))
             {
                 count++;
             }

@@ -6,6 +6,6 @@ namespace Keelson.NodeAgent.Network.Netlink;
 internal sealed record LinkAddress(int Link, IPAddress Address, int PrefixLength)
 {
     /// <summary>A host address, without a subnet.</summary>
-    public static LinkAddress Alone(int link, IPAddress address) =>
+    public static LinkAddress ForHost(int link, IPAddress address) =>
         new(link, address, address.GetAddressBytes().Length * 8);
 }

@@ -30,7 +30,7 @@ internal sealed class LinkTable(NetlinkSocket socket)
     {
         Link? link = null;
         NetlinkRequest request = new NetlinkRequest(Get, 0, Header()).Add(Name, name);
-        return socket.TryAsk(request, $"read link {name}", message => link = Parse(message)) ? link : null;
+        return socket.TryRequest(request, $"read link {name}", message => link = Parse(message)) ? link : null;
     }
 
     /// <summary>For a link that must be there.</summary>
@@ -42,7 +42,7 @@ internal sealed class LinkTable(NetlinkSocket socket)
         const ushort vethPeer = 1, namespaceFile = 28;
         NetlinkRequest request = Creation(name, RandomMac(), mtu, "veth", data => data.Nest(vethPeer, end => end
             .Append(Header()).Add(Name, peer).Add(Mtu, mtu).Add(namespaceFile, peerNamespace)));
-        socket.Ask(request, $"add link {name}");
+        socket.Request(request, $"add link {name}");
     }
 
     /// <summary>It is down, and learns no peers from packets.</summary>
@@ -54,15 +54,15 @@ internal sealed class LinkTable(NetlinkSocket socket)
             .Add(isIPv4 ? VxlanLocal : VxlanLocal6, settings.Local)
             .Add(VxlanPort, [(byte)(settings.Port >> 8), (byte)(settings.Port & 0xFF)])
             .Add(VxlanLearning, [0]));
-        socket.Ask(request, $"add link {name}");
+        socket.Request(request, $"add link {name}");
     }
 
-    public void SetUp(string name) => socket.Ask(
+    public void SetUp(string name) => socket.Request(
         new NetlinkRequest(New, 0, Header(flags: Up, change: Up)).Add(Name, name), $"set link {name} up");
 
     /// <summary>Its addresses, routes and peer go with it. It may be gone already.</summary>
     public void Remove(string name) =>
-        _ = socket.TryAsk(new NetlinkRequest(Delete, 0, Header()).Add(Name, name), $"remove link {name}");
+        _ = socket.TryRequest(new NetlinkRequest(Delete, 0, Header()).Add(Name, name), $"remove link {name}");
 
     /// <summary>udev replaces an address that the kernel chose, after neighbours may have learned it.</summary>
     private static byte[] RandomMac() => [0x02, .. BitConverter.GetBytes(Random.Shared.NextInt64()).AsSpan(0, 5)];

@@ -13,7 +13,7 @@ internal static class LocalAddresses
     public static void Add(IPAddress address)
     {
         using var socket = NetlinkSocket.ForRouting();
-        new AddressTable(socket).AddPassive(LinkAddress.Alone(Loopback, address));
+        new AddressTable(socket).AddPassive(LinkAddress.ForHost(Loopback, address));
     }
 
     /// <summary>It may be gone already.</summary>
@@ -21,6 +21,6 @@ internal static class LocalAddresses
     public static void Remove(IPAddress address)
     {
         using var socket = NetlinkSocket.ForRouting();
-        new AddressTable(socket).Remove(LinkAddress.Alone(Loopback, address));
+        new AddressTable(socket).Remove(LinkAddress.ForHost(Loopback, address));
     }
 }

@@ -16,12 +16,12 @@ internal sealed class NeighbourTable(NetlinkSocket socket)
 
     public List<Neighbour> List() => [.. List(family: 0), .. List(Bridge)];
 
-    public void Add(Neighbour neighbour) => socket.Ask(
+    public void Add(Neighbour neighbour) => socket.Request(
         Request(New, NetlinkRequest.CreateOrReplace, neighbour), $"add neighbour {neighbour.Address}");
 
     /// <summary>It may be gone already.</summary>
     public void Remove(Neighbour neighbour) =>
-        _ = socket.TryAsk(Request(Delete, 0, neighbour), $"remove neighbour {neighbour.Address}");
+        _ = socket.TryRequest(Request(Delete, 0, neighbour), $"remove neighbour {neighbour.Address}");
 
     private static NetlinkRequest Request(ushort type, ushort flags, Neighbour neighbour)
     {

@@ -45,15 +45,15 @@ internal sealed class NetlinkSocket : IDisposable
     /// <param name="what">For the error: "add a route".</param>
     /// <param name="read">Gets the answer.</param>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
-    public void Ask(NetlinkRequest request, string what, Reader? read = null) =>
+    public void Request(NetlinkRequest request, string what, Reader? read = null) =>
         Exchange(request, Acknowledge, what, read);
 
     /// <summary>False if the kernel says that there is no such thing.</summary>
-    public bool TryAsk(NetlinkRequest request, string what, Reader? read = null)
+    public bool TryRequest(NetlinkRequest request, string what, Reader? read = null)
     {
         try
         {
-            Ask(request, what, read);
+            Request(request, what, read);
             return true;
         }
         catch (NetlinkException exception) when (exception.IsMissing)
@@ -147,10 +147,10 @@ internal sealed class NetlinkSocket : IDisposable
 
     private ReadOnlySpan<byte> Receive(string what)
     {
-        const int tellWholeLength = 0x20, tooLong = 90;
+        const int returnRealLength = 0x20, tooLong = 90;
         while (true)
         {
-            nint length = Receive(Descriptor, ref _buffer[0], _buffer.Length, tellWholeLength);
+            nint length = Receive(Descriptor, ref _buffer[0], _buffer.Length, returnRealLength);
             if (length >= 0)
             {
                 return length <= _buffer.Length ? _buffer.AsSpan(0, (int)length) : throw Error(what, tooLong);

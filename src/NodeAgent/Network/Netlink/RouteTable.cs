@@ -28,14 +28,14 @@ internal sealed class RouteTable(NetlinkSocket socket)
         const byte universe = 0, link = 253;
         byte scope = route is { Link: > 0, Gateway: null } ? link : universe;
         NetlinkRequest request = Request(New, NetlinkRequest.Create, route, scope).Add(Source, route.Source);
-        socket.Ask(request, $"add a route to {route.Destination}");
+        socket.Request(request, $"add a route to {route.Destination}");
     }
 
     /// <summary>It may be gone already.</summary>
     public void Remove(Route route)
     {
         const byte anyScope = 255;
-        _ = socket.TryAsk(Request(Delete, 0, route, anyScope), $"remove the route to {route.Destination}");
+        _ = socket.TryRequest(Request(Delete, 0, route, anyScope), $"remove the route to {route.Destination}");
     }
 
     private static NetlinkRequest Request(ushort type, ushort flags, Route route, byte scope)

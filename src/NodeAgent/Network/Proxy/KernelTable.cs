@@ -27,7 +27,7 @@ internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger log
     private IPFamily Family => Rules.Node.Family;
 
     /// <summary>Forgets all rules, for a node that has changed; the kernel keeps them until the next write.</summary>
-    public void StartOver(ProxyNode changed) => (Rules, _writtenAt) = (new FamilyRules(changed), null);
+    public void Reset(ProxyNode changed) => (Rules, _writtenAt) = (new FamilyRules(changed), null);
 
     /// <exception cref="IOException">The kernel has what it had before.</exception>
     public async Task WriteAsync(CancellationToken cancellation)

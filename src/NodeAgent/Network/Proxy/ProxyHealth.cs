@@ -19,7 +19,7 @@ internal sealed class ProxyHealth(TimeProvider time)
 
     public DateTimeOffset LastWritten => _state.Written ?? DateTimeOffset.UnixEpoch;
 
-    private bool IsWell => _state is { Written: not null } state
+    private bool IsHealthy => _state is { Written: not null } state
         && (state.LagsSince is not { } since || time.GetElapsedTime(since) < LagMax);
 
     /// <summary>Balancers stop using a node that is about to go.</summary>
@@ -37,28 +37,28 @@ internal sealed class ProxyHealth(TimeProvider time)
 
     public Task AnswerAsync(HttpContext context) => context.Request.Path.Value switch
     {
-        "/healthz" => AnswerProxyAsync(context, IsWell && !_isNodeLeaving),
-        "/livez" => AnswerProxyAsync(context, IsWell),
+        "/healthz" => AnswerProxyAsync(context, IsHealthy && !_isNodeLeaving),
+        "/livez" => AnswerProxyAsync(context, IsHealthy),
         _ => WriteAsync(context, StatusCodes.Status404NotFound, "{}"),
     };
 
     public Task AnswerServiceAsync(HttpContext context, int port)
     {
         HealthCheckPort check = _state.Checks.GetValueOrDefault(port) ?? new HealthCheckPort(port, "", "", 0);
-        bool isWell = IsWell;
+        bool isHealthy = IsHealthy;
         context.Response.Headers["X-Load-Balancing-Endpoint-Weight"] = $"{check.LocalEndpoints}";
         // Names of objects have nothing in them that would need an escape.
-        return WriteAsync(context, CodeOf(isWell && check.LocalEndpoints > 0), $$"""
+        return WriteAsync(context, CodeOf(isHealthy && check.LocalEndpoints > 0), $$"""
             {
               "service": {"namespace": "{{check.Namespace}}", "name": "{{check.Name}}"},
               "localEndpoints": {{check.LocalEndpoints}},
-              "serviceProxyHealthy": {{(isWell ? "true" : "false")}}
+              "serviceProxyHealthy": {{(isHealthy ? "true" : "false")}}
             }
             """);
     }
 
-    private static int CodeOf(bool isWell) =>
-        isWell ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+    private static int CodeOf(bool isHealthy) =>
+        isHealthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
 
     private static Task WriteAsync(HttpContext context, int code, string json)
     {
@@ -67,11 +67,11 @@ internal sealed class ProxyHealth(TimeProvider time)
         return context.Response.WriteAsync(json + "\n");
     }
 
-    private Task AnswerProxyAsync(HttpContext context, bool isWell) => WriteAsync(context, CodeOf(isWell), $$"""
+    private Task AnswerProxyAsync(HttpContext context, bool isHealthy) => WriteAsync(context, CodeOf(isHealthy), $$"""
         {
           "lastUpdated": "{{LastWritten:O}}",
           "currentTime": "{{time.GetUtcNow():O}}",
-          "healthy": {{(isWell ? "true" : "false")}}
+          "healthy": {{(isHealthy ? "true" : "false")}}
         }
         """);
 

@@ -16,7 +16,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private const string ZoneLabel = "topology.kubernetes.io/zone";
 
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(1);
 
     private readonly NodeNetworkOptions _options;
     private readonly ProxyInputs _inputs;
@@ -71,12 +71,12 @@ internal sealed class ServiceProxy : IAsyncDisposable
         while (true)
         {
             await _inputs.FollowPeersAsync(cancellation);
-            long began = Time.GetTimestamp();
+            long start = Time.GetTimestamp();
             if (await TrySyncAsync(cancellation))
             {
                 // Batch changes for as long as the last write took, so that writing uses at most half a core.
-                TimeSpan took = Time.GetElapsedTime(began);
-                await Task.Delay(took < PauseMax ? took : PauseMax, Time, cancellation);
+                TimeSpan took = Time.GetElapsedTime(start);
+                await Task.Delay(took < RetryDelayMax ? took : RetryDelayMax, Time, cancellation);
                 await _inputs.WaitAsync(CheckPeriod, cancellation);
             }
             else
@@ -93,7 +93,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         foreach (KernelTable table in _tables.Where(static one => one.IsWritten))
         {
             await table.RemoveAsync(CancellationToken.None);
-            await LetPodsPassAsync(table, isOpen: false, CancellationToken.None);
+            await SetForwardingAsync(table, isOpen: false, CancellationToken.None);
         }
 
         foreach (IPAddress address in _relayAddresses)
@@ -142,7 +142,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
 
     private async Task SyncAsync(CancellationToken cancellation)
     {
-        long began = Time.GetTimestamp();
+        long start = Time.GetTimestamp();
         Health.BeginWriting();
         Plan();
         if (_lock.IsHeld || _tables.Any(static one => one.Rules.IsNeeded))
@@ -152,7 +152,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         }
 
         Health.EndWriting(_tables.SelectMany(static one => one.Rules.Services.HealthChecks));
-        _metrics.CountSync(Time.GetElapsedTime(began), Health.LastWritten);
+        _metrics.CountSync(Time.GetElapsedTime(start), Health.LastWritten);
         await _relays.SetAsync(_tables.SelectMany(static one => one.Rules.Services.Relays).ToHashSet());
         await _healthChecks.SetAsync(Health.Ports);
         if (_lock.IsHeld && (_checkedAt is not { } at || Time.GetElapsedTime(at) >= CheckPeriod))
@@ -171,7 +171,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         bool plansAll = _planned != now;
         foreach (KernelTable table in plansAll ? _tables : [])
         {
-            table.StartOver(table.Rules.Node with { Zone = now.Zone });
+            table.Reset(table.Rules.Node with { Zone = now.Zone });
             _checkedAt = null;
         }
 
@@ -202,12 +202,12 @@ internal sealed class ServiceProxy : IAsyncDisposable
             await table.CheckAsync(cancellation);
             if (table.IsWritten && _hasPodNetwork())
             {
-                await LetPodsPassAsync(table, isOpen: true, cancellation);
+                await SetForwardingAsync(table, isOpen: true, cancellation);
             }
         }
     }
 
-    private async Task LetPodsPassAsync(KernelTable table, bool isOpen, CancellationToken cancellation)
+    private async Task SetForwardingAsync(KernelTable table, bool isOpen, CancellationToken cancellation)
     {
         try
         {

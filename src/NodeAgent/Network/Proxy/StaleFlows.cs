@@ -24,7 +24,7 @@ internal static class StaleFlows
         HashSet<IPAddress> own =
         [
             .. NetworkInterface.GetAllNetworkInterfaces()
-                .SelectMany(static card => card.GetIPProperties().UnicastAddresses)
+                .SelectMany(static nic => nic.GetIPProperties().UnicastAddresses)
                 .Select(static one => one.Address).Where(one => one.Family == family && !IPAddress.IsLoopback(one)),
         ];
         Conntrack.DeleteUdp(flow =>

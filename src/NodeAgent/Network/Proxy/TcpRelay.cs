@@ -12,7 +12,7 @@ internal sealed class TcpRelay : IAsyncDisposable
     private const int ConnectionsMax = 2048;
 
     private const int BufferBytes = 16 << 10;
-    private const int SilenceSeconds = 60;
+    private const int KeepAliveSeconds = 60;
 
     private readonly Socket _listener;
     private readonly IPEndPoint _target;
@@ -54,18 +54,18 @@ internal sealed class TcpRelay : IAsyncDisposable
     }
 
     /// <summary>The end of what one side sends is passed on, and the other side may still answer.</summary>
-    private static async Task CopyAsync(Socket from, Socket to, CancellationTokenSource ending)
+    private static async Task CopyAsync(Socket from, Socket to, CancellationTokenSource linked)
     {
         try
         {
             await using var source = new NetworkStream(from);
             await using var sink = new NetworkStream(to);
-            await source.CopyToAsync(sink, BufferBytes, ending.Token);
+            await source.CopyToAsync(sink, BufferBytes, linked.Token);
             to.Shutdown(SocketShutdown.Send);
         }
         catch (Exception exception) when (exception is IOException or SocketException or OperationCanceledException)
         {
-            await ending.CancelAsync();
+            await linked.CancelAsync();
         }
     }
 
@@ -78,33 +78,33 @@ internal sealed class TcpRelay : IAsyncDisposable
             {
                 await _free.WaitAsync(_stop.Token);
                 isTaken = true;
-                _ = CarryAsync(await _listener.AcceptAsync(_stop.Token));
+                _ = RelayAsync(await _listener.AcceptAsync(_stop.Token));
             }
             catch (Exception exception) when (exception is SocketException or OperationCanceledException)
             {
                 _ = isTaken ? _free.Release() : 0;
                 // No descriptor is free, for example.
-                await Task.Delay(_stop.IsCancellationRequested ? TimeSpan.Zero : RetryPauses.AfterFailedAccept, time);
+                await Task.Delay(_stop.IsCancellationRequested ? TimeSpan.Zero : RetryDelays.AfterFailedAccept, time);
             }
         }
     }
 
-    private async Task CarryAsync(Socket client)
+    private async Task RelayAsync(Socket client)
     {
         try
         {
-            using var ending = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
             using var server = new Socket(_target.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             foreach (Socket socket in (Socket[])[client, server])
             {
                 // A removed pod does not close its connections.
                 socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, SilenceSeconds);
+                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
                 socket.NoDelay = true;
             }
 
-            await server.ConnectAsync(_target, ending.Token);
-            await Task.WhenAll(CopyAsync(client, server, ending), CopyAsync(server, client, ending));
+            await server.ConnectAsync(_target, linked.Token);
+            await Task.WhenAll(CopyAsync(client, server, linked), CopyAsync(server, client, linked));
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)
         {

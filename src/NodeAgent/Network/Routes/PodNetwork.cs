@@ -20,7 +20,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     private readonly CniInstallation _files;
     private readonly SteadyClock _clock;
     private readonly WakeSignal _signal;
-    private HashSet<string> _said = [];
+    private HashSet<string> _logged = [];
     private volatile bool _isOurs;
     private bool _hasWritten;
     private bool _hasEnded;
@@ -68,7 +68,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             List<string> problems = [];
             try
             {
-                _options.OnNode(() => Correct(nodes, problems));
+                _options.OnNode(() => Reconcile(nodes, problems));
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
@@ -76,12 +76,12 @@ internal sealed class PodNetwork : IObjectHandler<Node>
                 problems.Add(exception.Message + (lacksRights ? "; run as root, or with --pod-network none" : ""));
             }
 
-            foreach (string problem in problems.Except(_said))
+            foreach (string problem in problems.Except(_logged))
             {
                 _options.Logger.PodNetworkIncomplete(problem);
             }
 
-            _said = [.. problems];
+            _logged = [.. problems];
             return !_hasEnded;
         }
     }
@@ -130,7 +130,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
     }
 
-    private void Correct(IReadOnlyList<Node> nodes, List<string> problems)
+    private void Reconcile(IReadOnlyList<Node> nodes, List<string> problems)
     {
         if (_hasEnded)
         {

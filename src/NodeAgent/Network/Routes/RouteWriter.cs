@@ -44,7 +44,7 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
 
         Dictionary<string, int> links = kernel.Links.List()
             .ToDictionary(static one => one.Name, static one => one.Index);
-        Correct(
+        Reconcile(
             kernel.Routes.List().Where(static route => route.Protocol == Protocol),
             routes.Where(route => route.Link is null || links.ContainsKey(route.Link)).Select(route =>
                 new Route(route.Destination, route.Link is null ? 0 : links[route.Link], route.Gateway)
@@ -92,12 +92,12 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
 
     private void WriteEnds(int link, Tunnel tunnel)
     {
-        Correct(
+        Reconcile(
             kernel.Addresses.List().Where(one => one.Link == link && !one.Address.IsIPv6LinkLocal),
-            tunnel.Addresses.Select(address => LinkAddress.Alone(link, address)),
+            tunnel.Addresses.Select(address => LinkAddress.ForHost(link, address)),
             kernel.Addresses.Remove,
             kernel.Addresses.Add);
-        Correct(
+        Reconcile(
             kernel.Neighbours.List().Where(one => one.Link == link),
             tunnel.Peers.SelectMany(peer => (Neighbour[])
             [
@@ -108,7 +108,7 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
             kernel.Neighbours.Add);
     }
 
-    private void Correct<T>(IEnumerable<T> found, IEnumerable<T> wanted, Action<T> remove, Action<T> add)
+    private void Reconcile<T>(IEnumerable<T> found, IEnumerable<T> wanted, Action<T> remove, Action<T> add)
     {
         T[] before = [.. found];
         T[] after = [.. wanted];

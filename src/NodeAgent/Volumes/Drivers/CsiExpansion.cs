@@ -31,7 +31,7 @@ internal sealed class CsiExpansion(AgentContext agent, PodVolume volume, CsiMoun
             agent.Events.OfClaim(volume.Pod, claim, "Warning", "FileSystemResizeFailed",
                 $"MountVolume.{Step} failed for volume \"{volume.Name}\" requested read-only file system");
         }
-        else if (ExpansionRules.SizeToAsk(claim, offered) is { } size)
+        else if (ExpansionRules.SizeToRequest(claim, offered) is { } size)
         {
             await ExpandAsync(claim, size, cancellation);
         }
@@ -43,7 +43,7 @@ internal sealed class CsiExpansion(AgentContext agent, PodVolume volume, CsiMoun
 
     private async Task ExpandAsync(PersistentVolumeClaim claim, Quantity size, CancellationToken cancellation)
     {
-        await WriteAsync(ExpansionRules.Begin, cancellation);
+        await WriteAsync(ExpansionRules.Start, cancellation);
         try
         {
             if (await mount.ExpandAsync(size, cancellation))

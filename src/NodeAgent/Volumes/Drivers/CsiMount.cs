@@ -21,15 +21,15 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
     /// <param name="cancellation">Gives the calls up.</param>
     public async Task PublishAsync(bool changesGroup, CancellationToken cancellation)
     {
-        DriverLink driver;
-        HashSet<NodeCall> abilities;
+        DriverClient driver;
+        HashSet<NodeCall> capabilities;
         try
         {
             driver = agent.Drivers.Get(_record.Driver);
-            abilities = await driver.ReadAbilitiesAsync(cancellation);
-            if (IsStaged(abilities) && !agent.Drivers.Staged.ContainsKey(_record.Staging))
+            capabilities = await driver.GetCapabilitiesAsync(cancellation);
+            if (IsStaged(capabilities) && !agent.Drivers.Staged.ContainsKey(_record.Staging))
             {
-                await StageAsync(driver, abilities, cancellation);
+                await StageAsync(driver, capabilities, cancellation);
             }
         }
         catch (IOException exception) when (!source.IsInline)
@@ -37,8 +37,8 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
             throw new VolumeException(_record.IsBlock ? "SetUpDevice" : "MountDevice", exception.Message);
         }
 
-        await PublishAsync(driver, abilities, cancellation);
-        if (changesGroup && source.NeedsGroup(abilities))
+        await PublishAsync(driver, capabilities, cancellation);
+        if (changesGroup && source.NeedsGroup(capabilities))
         {
             GroupOwnership.Apply(_record.Target, source.Volume.Pod.Spec.SecurityContext, cancellation);
         }
@@ -47,9 +47,9 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
     /// <summary>False if the driver grows no volumes on nodes.</summary>
     public async Task<bool> ExpandAsync(Quantity size, CancellationToken cancellation)
     {
-        DriverLink driver = agent.Drivers.Get(_record.Driver);
-        HashSet<NodeCall> abilities = await driver.ReadAbilitiesAsync(cancellation);
-        if (!abilities.Contains(NodeCall.ExpandVolume))
+        DriverClient driver = agent.Drivers.Get(_record.Driver);
+        HashSet<NodeCall> capabilities = await driver.GetCapabilitiesAsync(cancellation);
+        if (!capabilities.Contains(NodeCall.ExpandVolume))
         {
             return false;
         }
@@ -59,27 +59,27 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
         {
             VolumeId = _record.Handle,
             VolumePath = driver.NameOf(_record.Target),
-            StagingTargetPath = IsStaged(abilities) ? driver.NameOf(_record.Staging) : "",
+            StagingTargetPath = IsStaged(capabilities) ? driver.NameOf(_record.Staging) : "",
             CapacityRange = new CapacityRange { RequiredBytes = size.Value },
-            VolumeCapability = source.CapabilityOf(abilities),
+            VolumeCapability = source.CapabilityOf(capabilities),
             Secrets = { await _secrets.ReadAsync("NodeExpandSecretRef", secret, cancellation) },
         };
         await driver.ExpandAsync(request, cancellation);
         return true;
     }
 
-    private bool IsStaged(HashSet<NodeCall> abilities) =>
-        !source.IsInline && abilities.Contains(NodeCall.StageUnstageVolume);
+    private bool IsStaged(HashSet<NodeCall> capabilities) =>
+        !source.IsInline && capabilities.Contains(NodeCall.StageUnstageVolume);
 
     /// <summary>The staging folder's existence records that the volume may be staged.</summary>
-    private async Task StageAsync(DriverLink driver, HashSet<NodeCall> abilities, CancellationToken cancellation)
+    private async Task StageAsync(DriverClient driver, HashSet<NodeCall> capabilities, CancellationToken cancellation)
     {
         var request = new NodeStageVolumeRequest
         {
             VolumeId = _record.Handle,
             PublishContext = { attachment },
             StagingTargetPath = driver.NameOf(_record.Staging),
-            VolumeCapability = source.CapabilityOf(abilities),
+            VolumeCapability = source.CapabilityOf(capabilities),
             Secrets = { await _secrets.ReadAsync("NodeStageSecretRef", source.Spec.NodeStageSecretRef, cancellation) },
             VolumeContext = { source.Spec.VolumeAttributes ?? [] },
         };
@@ -97,16 +97,16 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
         }
     }
 
-    private async Task PublishAsync(DriverLink driver, HashSet<NodeCall> abilities, CancellationToken cancellation)
+    private async Task PublishAsync(DriverClient driver, HashSet<NodeCall> capabilities, CancellationToken cancellation)
     {
         SecretReference? secret = source.Spec.NodePublishSecretRef;
         var request = new NodePublishVolumeRequest
         {
             VolumeId = _record.Handle,
             PublishContext = { attachment },
-            StagingTargetPath = IsStaged(abilities) ? driver.NameOf(_record.Staging) : "",
+            StagingTargetPath = IsStaged(capabilities) ? driver.NameOf(_record.Staging) : "",
             TargetPath = driver.NameOf(_record.Target),
-            VolumeCapability = source.CapabilityOf(abilities),
+            VolumeCapability = source.CapabilityOf(capabilities),
             Readonly = source.IsReadOnly,
             Secrets = { await _secrets.ReadAsync("NodePublishSecretRef", secret, cancellation) },
             VolumeContext = { source.ContextOf(await _secrets.ReadTokensAsync(source, cancellation)) },

@@ -16,7 +16,7 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
     {
         if (record.MayBePublished)
         {
-            DriverLink driver = agent.Drivers.Get(record.Driver);
+            DriverClient driver = agent.Drivers.Get(record.Driver);
             var request = new NodeUnpublishVolumeRequest
             {
                 VolumeId = record.Handle,
@@ -26,13 +26,14 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
         }
 
         // Files that a driver has left there may be the volume's: they stay, and so does the pod.
-        MountPoints.RemovePlace(record.Target);
+        MountPoints.RemoveMountPoint(record.Target);
         if (record.MayBePublished)
         {
             (record with { MayBePublished = false }).Write();
         }
 
-        if (!CsiRecord.AllOf(record.Folder.Data).Any(one => one.Staging == record.Staging && one.Place != record.Place))
+        if (!CsiRecord.AllOf(record.Folder.Data)
+            .Any(one => one.Staging == record.Staging && one.RecordFolder != record.RecordFolder))
         {
             await UnstageAsync(cancellation);
         }
@@ -59,14 +60,14 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
         // Check the mount table first: a file system whose server is gone cannot be queried.
         if (MountPoints.IsListed(record.Staging) || Directory.Exists(record.Staging))
         {
-            DriverLink driver = agent.Drivers.Get(record.Driver);
+            DriverClient driver = agent.Drivers.Get(record.Driver);
             var request = new NodeUnstageVolumeRequest
             {
                 VolumeId = record.Handle,
                 StagingTargetPath = driver.NameOf(record.Staging),
             };
             await UnlessGoneAsync(driver.UnstageAsync(request, cancellation));
-            MountPoints.RemovePlace(record.Staging);
+            MountPoints.RemoveMountPoint(record.Staging);
         }
 
         _ = NativeFiles.TryRemove(Path.GetDirectoryName(record.IsBlock ? record.Target : record.Staging)!);

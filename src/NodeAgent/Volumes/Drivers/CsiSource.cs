@@ -38,8 +38,8 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
             + (Settings is null ? "(no CSIDriver object)" : $"(only supports [\"{string.Join("\" \"", modes)}\"])");
 
     /// <summary>Whether the node, rather than the driver, applies the pod's fsGroup.</summary>
-    public bool NeedsGroup(IReadOnlySet<NodeCall> abilities) =>
-        !Volume.IsBlock && !IsReadOnly && !abilities.Contains(NodeCall.VolumeMountGroup)
+    public bool NeedsGroup(IReadOnlySet<NodeCall> capabilities) =>
+        !Volume.IsBlock && !IsReadOnly && !capabilities.Contains(NodeCall.VolumeMountGroup)
         && Settings?.FsGroupPolicy switch
         {
             "None" => false,
@@ -48,9 +48,9 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
                 .Exists(static one => one is "ReadWriteOnce" or "ReadWriteOncePod"),
         };
 
-    public VolumeCapability CapabilityOf(IReadOnlySet<NodeCall> abilities)
+    public VolumeCapability CapabilityOf(IReadOnlySet<NodeCall> capabilities)
     {
-        var capability = new VolumeCapability { AccessMode = new AccessMode { Mode = WritersOf(abilities) } };
+        var capability = new VolumeCapability { AccessMode = new AccessMode { Mode = WritersOf(capabilities) } };
         if (Volume.IsBlock)
         {
             capability.Block = new NoFields();
@@ -58,7 +58,7 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
         }
 
         capability.Mount = new MountVolume { FsType = Spec.FsType, MountFlags = { Volume.MountOptions } };
-        if (abilities.Contains(NodeCall.VolumeMountGroup) && Volume.Pod.Spec.SecurityContext?.FsGroup is { } group)
+        if (capabilities.Contains(NodeCall.VolumeMountGroup) && Volume.Pod.Spec.SecurityContext?.FsGroup is { } group)
         {
             capability.Mount.VolumeMountGroup = group.ToString(CultureInfo.InvariantCulture);
         }
@@ -105,12 +105,12 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
         };
     }
 
-    private WriterMode WritersOf(IReadOnlySet<NodeCall> abilities) =>
+    private WriterMode WritersOf(IReadOnlySet<NodeCall> capabilities) =>
         Volume.Persistent?.Spec.AccessModes?.FirstOrDefault() switch
         {
             "ReadOnlyMany" => WriterMode.MultiNodeReaderOnly,
             "ReadWriteMany" => WriterMode.MultiNodeMultiWriter,
-            _ when !abilities.Contains(NodeCall.SingleNodeMultiWriter) => WriterMode.SingleNodeWriter,
+            _ when !capabilities.Contains(NodeCall.SingleNodeMultiWriter) => WriterMode.SingleNodeWriter,
             "ReadWriteOncePod" => WriterMode.SingleNodeSingleWriter,
             _ => WriterMode.SingleNodeMultiWriter,
         };

@@ -22,7 +22,7 @@ internal static class ExpansionRules
         claim.Status.Capacity?.GetValueOrDefault(Storage) ?? default;
 
     /// <summary>What to ask the driver for when the volume has grown; null if it is not the node's turn.</summary>
-    public static Quantity? SizeToAsk(PersistentVolumeClaim claim, Quantity ofVolume)
+    public static Quantity? SizeToRequest(PersistentVolumeClaim claim, Quantity ofVolume)
     {
         string? state = claim.Status.AllocatedResourceStatuses?.GetValueOrDefault(Storage);
         if (state is null && claim.Status.AllocatedResources is null)
@@ -41,7 +41,7 @@ internal static class ExpansionRules
     public static bool IsFinished(PersistentVolumeClaim claim, Quantity size) =>
         SizeOf(claim) >= size && claim.Status.AllocatedResourceStatuses?.ContainsKey(Storage) != true;
 
-    public static void Begin(PersistentVolumeClaimStatus status) => Set(status, InProgress);
+    public static void Start(PersistentVolumeClaimStatus status) => Set(status, InProgress);
 
     public static void Finish(PersistentVolumeClaimStatus status, Quantity size)
     {

@@ -15,14 +15,14 @@ internal sealed class NodeAttachments(AgentContext agent)
 {
     private const string Step = "WaitForAttach";
 
-    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+    private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
 
     /// <returns>What the driver said when it attached the volume.</returns>
     /// <exception cref="VolumeException">It is not attached in time.</exception>
     public async Task<Dictionary<string, string>> WaitAsync(CsiRecord record, CancellationToken cancellation)
     {
         DateTimeOffset end = agent.Clock.Now + agent.Settings.DriverTimeout;
-        TimeSpan pause = Pause.First;
+        TimeSpan delay = Backoff.First;
         while ((await ReportAsync(cancellation)).VolumesAttached?.Exists(one => one.Name == record.UniqueName) != true)
         {
             if (agent.Clock.Now >= end)
@@ -30,8 +30,8 @@ internal sealed class NodeAttachments(AgentContext agent)
                 throw new VolumeException(Step, $"volume {record.Handle} is not attached according to node status");
             }
 
-            await Task.Delay(pause, agent.Time, cancellation);
-            pause = Pause.After(pause);
+            await Task.Delay(delay, agent.Time, cancellation);
+            delay = Backoff.After(delay);
         }
 
         string name = CsiNames.OfAttachment(record.Driver, record.Handle, agent.NodeName);

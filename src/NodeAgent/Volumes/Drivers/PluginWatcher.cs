@@ -93,30 +93,30 @@ internal sealed class PluginWatcher(AgentContext agent)
 
     private async Task ServeAsync(string path, CancellationToken stop)
     {
-        DriverLink? link = null;
+        DriverClient? client = null;
         void Forget()
         {
-            if (link is not null && agent.Drivers.Remove(link))
+            if (client is not null && agent.Drivers.Remove(client))
             {
-                _gone[link.Name] = true;
+                _gone[client.Name] = true;
             }
         }
 
         try
         {
-            string told = "";
-            while (await FaultOfAsync(() => RegisterAsync(path, made => link = made, stop)) is { } fault)
+            string logged = "";
+            while (await FaultOfAsync(() => RegisterAsync(path, made => client = made, stop)) is { } fault)
             {
                 Forget();
-                if (fault != told)
+                if (fault != logged)
                 {
-                    agent.Logger.PluginFailed(path, told = fault);
+                    agent.Logger.PluginFailed(path, logged = fault);
                 }
 
                 await Task.Delay(RetryDelay, agent.Time, stop);
             }
 
-            agent.Logger.DriverRegistered(link!.Name, path);
+            agent.Logger.DriverRegistered(client!.Name, path);
             await Task.Delay(Timeout.InfiniteTimeSpan, agent.Time, stop);
         }
         finally
@@ -125,30 +125,30 @@ internal sealed class PluginWatcher(AgentContext agent)
         }
     }
 
-    private async Task RegisterAsync(string path, Action<DriverLink> made, CancellationToken cancellation)
+    private async Task RegisterAsync(string path, Action<DriverClient> made, CancellationToken cancellation)
     {
         var socket = new PluginSocket(path, agent.Settings.DriverTimeout, agent.Time);
         PluginInfo info = await socket.CallAsync(
             static (channel, options) => new RegistrationClient(channel).GetInfoAsync(new InfoRequest(), options),
             cancellation);
         string endpoint = info.Endpoint.Length > 0 ? info.Endpoint : path;
-        var link = new DriverLink(
+        var client = new DriverClient(
             info.Name,
             new PluginSocket(_paths.ToMachine(endpoint), agent.Settings.DriverTimeout, agent.Time),
             _paths.IsOwn(endpoint) ? null : _paths);
         string? fault = FaultOf(info) ?? await FaultOfAsync(async () =>
         {
-            NodeGetInfoResponse node = await link.DescribeNodeAsync(cancellation);
-            agent.Drivers.Add(link);
-            made(link);
-            await _info.AddAsync(link.Name, node, cancellation);
+            NodeGetInfoResponse node = await client.DescribeNodeAsync(cancellation);
+            agent.Drivers.Add(client);
+            made(client);
+            await _info.AddAsync(client.Name, node, cancellation);
         });
         var status = new RegistrationStatus { PluginRegistered = fault is null, Error = fault ?? "" };
         // A registrar exits on being told of a failure, before it answers.
-        string? unheard = await FaultOfAsync(() => socket.CallAsync(
+        string? notifyFault = await FaultOfAsync(() => socket.CallAsync(
             (channel, options) => new RegistrationClient(channel).NotifyRegistrationStatusAsync(status, options),
             cancellation));
-        if ((fault ?? unheard) is { } reason)
+        if ((fault ?? notifyFault) is { } reason)
         {
             throw new IOException(reason);
         }

@@ -135,7 +135,7 @@ internal sealed class BlockPool : MemoryPool<byte>
             {
                 _holder?.Returned();
                 _holder = null;
-                BytePool.Spoil(_bytes);
+                BytePool.PoisonMemory(_bytes);
                 pool.Return(this);
             }
         }

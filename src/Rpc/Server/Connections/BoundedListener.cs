@@ -13,7 +13,7 @@ internal sealed class BoundedListener : IConnectionListener
     /// <summary>
     /// After a failed accept, Go's net/http waits for the same time and doubles it (Go 1.22, Server.Serve).
     /// </summary>
-    private static readonly GrowingPause Pause = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromSeconds(1));
+    private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromSeconds(1));
 
     private readonly CancellationTokenSource _unbound = new();
     private readonly Func<CancellationToken, ValueTask<ConnectionContext>> _accept;
@@ -86,7 +86,7 @@ internal sealed class BoundedListener : IConnectionListener
 
     private async ValueTask<ConnectionContext> AcceptWithRetriesAsync()
     {
-        TimeSpan pause = TimeSpan.Zero;
+        TimeSpan delay = TimeSpan.Zero;
         while (true)
         {
             try
@@ -95,8 +95,8 @@ internal sealed class BoundedListener : IConnectionListener
             }
             catch (SocketException exception) when (!_unbound.IsCancellationRequested)
             {
-                bool isFirst = pause == TimeSpan.Zero;
-                pause = Pause.After(pause);
+                bool isFirst = delay == TimeSpan.Zero;
+                delay = Backoff.After(delay);
                 // The connection was reset while it waited in the kernel's queue, which needs no delay (accept(2),
                 // ECONNABORTED).
                 if (exception.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset)
@@ -109,7 +109,7 @@ internal sealed class BoundedListener : IConnectionListener
                     _failed?.Invoke(exception);
                 }
 
-                await Task.Delay(pause, _time, _unbound.Token);
+                await Task.Delay(delay, _time, _unbound.Token);
             }
             catch (SocketException)
             {

@@ -39,7 +39,7 @@ internal sealed class ConnectionGate
     /// <exception cref="OperationCanceledException">The token was cancelled first.</exception>
     public async ValueTask EnterAsync(CancellationToken cancellationToken)
     {
-        TaskCompletionSource place;
+        TaskCompletionSource slot;
         lock (_lock)
         {
             if (_free > 0)
@@ -48,8 +48,8 @@ internal sealed class ConnectionGate
                 return;
             }
 
-            place = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _waiting.Enqueue(place);
+            slot = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _waiting.Enqueue(slot);
         }
 
         if (MakesRoom)
@@ -62,8 +62,8 @@ internal sealed class ConnectionGate
         }
 
         await using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(
-            static waiter => ((TaskCompletionSource)waiter!).TrySetCanceled(), place);
-        await place.Task;
+            static waiter => ((TaskCompletionSource)waiter!).TrySetCanceled(), slot);
+        await slot.Task;
     }
 
     /// <summary>Registers a connection in the slot that was taken for it.</summary>
@@ -84,9 +84,9 @@ internal sealed class ConnectionGate
     {
         lock (_lock)
         {
-            while (_waiting.TryDequeue(out TaskCompletionSource? place))
+            while (_waiting.TryDequeue(out TaskCompletionSource? slot))
             {
-                if (place.TrySetResult())
+                if (slot.TrySetResult())
                 {
                     return;
                 }

@@ -20,12 +20,12 @@ internal sealed class ConnectionMemory(
     private const long StuckBytesMin = 128 << 10;
 
     /// <summary>A connection with fewer concurrent calls cannot be the one that fills the memory.</summary>
-    private const int ManyCalls = 256;
+    private const int FloodCallsMin = 256;
 
     /// <summary>
     /// Calls are counted in groups of this size, so that a few concurrent calls cost next to nothing.
     /// </summary>
-    private const int CallsTogether = 16;
+    private const int CallsPerGroup = 16;
 
     private long _bytes;
     private int _calls;
@@ -76,18 +76,18 @@ internal sealed class ConnectionMemory(
     /// <summary>Called when a call begins.</summary>
     public void EnterCall()
     {
-        if (Interlocked.Increment(ref _calls) % CallsTogether == 0)
+        if (Interlocked.Increment(ref _calls) % CallsPerGroup == 0)
         {
-            Hold(CallsTogether * CallBytes);
+            Hold(CallsPerGroup * CallBytes);
         }
     }
 
     /// <summary>Called when the response to a call was sent.</summary>
     public void LeaveCall()
     {
-        if ((Interlocked.Decrement(ref _calls) + 1) % CallsTogether == 0)
+        if ((Interlocked.Decrement(ref _calls) + 1) % CallsPerGroup == 0)
         {
-            Free(CallsTogether * CallBytes);
+            Free(CallsPerGroup * CallBytes);
         }
     }
 
@@ -123,7 +123,7 @@ internal sealed class ConnectionMemory(
     /// </summary>
     public void EndIfFlooded()
     {
-        if (Calls >= ManyCalls)
+        if (Calls >= FloodCallsMin)
         {
             End();
         }

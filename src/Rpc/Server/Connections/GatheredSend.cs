@@ -6,7 +6,7 @@ namespace Keelson.Rpc.Server.Connections;
 /// </summary>
 internal struct GatheredSend
 {
-    private const int MomentMilliseconds = 1;
+    private const int WindowMilliseconds = 1;
 
     private long _startedAt;
 
@@ -16,7 +16,7 @@ internal struct GatheredSend
     public void Start(IThreadPoolWorkItem connection, bool isLast = false)
     {
         long now = Environment.TickCount64;
-        bool isAlone = now - _startedAt > MomentMilliseconds;
+        bool isAlone = now - _startedAt > WindowMilliseconds;
         _startedAt = now;
         if (isAlone || isLast)
         {

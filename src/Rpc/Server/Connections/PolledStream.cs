@@ -13,13 +13,13 @@ namespace Keelson.Rpc.Server.Connections;
 /// </remarks>
 public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 {
-    private const string ClosedHere = "the connection was closed";
+    private const string ClosedMessage = "the connection was closed";
 
     /// <summary>
     /// After this many reads without a wait, the other sockets get their turn. A few clients that never stop sending
     /// would otherwise occupy all threads.
     /// </summary>
-    private const int ReadsInTurnMax = 16;
+    private const int ReadsInRowMax = 16;
 
     private readonly SocketPoller _poller;
     private readonly long _tag;
@@ -30,7 +30,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     private bool _isWatched;
     private int _isWaiting;
     private int _mayBeReadable = 1;
-    private int _readsInTurn;
+    private int _readsInRow;
     private volatile bool _isEnding;
     private volatile bool _hasEnded;
 
@@ -73,13 +73,13 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        bool isOver = ContinuesAtOnce && ++_readsInTurn > ReadsInTurnMax;
+        bool isOver = ContinuesAtOnce && ++_readsInRow > ReadsInRowMax;
         if (!isOver && TryReceive(buffer.Span, out int count))
         {
             return new ValueTask<int>(count);
         }
 
-        _readsInTurn = 0;
+        _readsInRow = 0;
         _target = buffer;
         _token = cancellationToken;
         _arrival.Reset();
@@ -142,7 +142,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 
             if (count == 0 && _hasEnded)
             {
-                throw new IOException(ClosedHere);
+                throw new IOException(ClosedMessage);
             }
         }
         catch (Exception exception)
@@ -193,7 +193,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
         if (Interlocked.Exchange(ref _isWaiting, 0) == 1)
         {
             _arrival.SetException(_hasEnded
-                ? new IOException(ClosedHere)
+                ? new IOException(ClosedMessage)
                 : new OperationCanceledException(_token));
         }
     }
@@ -228,7 +228,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
         }
         catch (ObjectDisposedException exception)
         {
-            throw new IOException(ClosedHere, exception);
+            throw new IOException(ClosedMessage, exception);
         }
 
         return error switch

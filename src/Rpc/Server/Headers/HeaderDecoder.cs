@@ -6,14 +6,14 @@ namespace Keelson.Rpc.Server.Headers;
 internal sealed class HeaderDecoder
 {
     private const int IndexedBits = 7;
-    private const int RememberedBits = 6;
-    private const int ResizedBits = 5;
+    private const int IncrementalBits = 6;
+    private const int SizeUpdateBits = 5;
     private const int LiteralBits = 4;
     private const int LengthBits = 7;
     private const int IntegerMax = 1 << 28;
 
     private readonly DynamicTable _table = new();
-    private readonly KnownTexts _texts = new();
+    private readonly HeaderStringCache _texts = new();
 
     /// <exception cref="Http2Exception">The block is malformed, so the tables of both sides may differ now.</exception>
     public void Decode(ReadOnlySpan<byte> block, RequestHead head)
@@ -28,13 +28,13 @@ internal sealed class HeaderDecoder
             }
             else if ((first & 0xc0) == 0x40)
             {
-                HeaderField field = ReadLiteral(ref block, RememberedBits);
+                HeaderField field = ReadLiteral(ref block, IncrementalBits);
                 _table.Add(field);
                 head.Add(field);
             }
             else if ((first & 0xe0) == 0x20)
             {
-                Require(isFirst && _table.TryResize(ReadInteger(ref block, ResizedBits)));
+                Require(isFirst && _table.TryResize(ReadInteger(ref block, SizeUpdateBits)));
                 continue;
             }
             else
@@ -101,10 +101,10 @@ internal sealed class HeaderDecoder
         Require(length <= block.Length);
         ReadOnlySpan<byte> text = block[..length];
         block = block[length..];
-        return isCompressed ? Expand(text) : _texts.Get(text);
+        return isCompressed ? DecodeHuffman(text) : _texts.Get(text);
     }
 
-    private string Expand(ReadOnlySpan<byte> encoded)
+    private string DecodeHuffman(ReadOnlySpan<byte> encoded)
     {
         const int StackBytesMax = 512;
         int lengthMax = HuffmanCode.DecodedMax(encoded.Length);

@@ -23,16 +23,16 @@ internal static class HuffmanCode
     static HuffmanCode()
     {
         int code = 0;
-        int place = 0;
+        int index = 0;
         for (int length = 1; length <= LengthMax; length++)
         {
             code <<= 1;
-            Offsets[length] = place - code;
+            Offsets[length] = index - code;
             for (short symbol = 0; symbol < Symbols; symbol++)
             {
                 if (Lengths[symbol] == length)
                 {
-                    Sorted[place++] = symbol;
+                    Sorted[index++] = symbol;
                     code++;
                 }
             }

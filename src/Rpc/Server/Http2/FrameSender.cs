@@ -37,7 +37,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
     /// The thread that starts sending makes at most this many writes, since others may wait for it. Later ones run on
     /// the thread pool.
     /// </summary>
-    private const int WritesHereMax = 4;
+    private const int InlineWritesMax = 4;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<int, Http2Stream> _streams = [];
@@ -97,12 +97,12 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
     }
 
     /// <summary>The stream's response will begin soon, so an acknowledgement may wait for it.</summary>
-    public void ExpectAnswer(Http2Stream stream)
+    public void ExpectResponse(Http2Stream stream)
     {
         lock (_lock)
         {
-            stream.IsAnswerExpected = !stream.IsClosed;
-            _unanswered += stream.IsAnswerExpected ? 1 : 0;
+            stream.IsResponseExpected = !stream.IsClosed;
+            _unanswered += stream.IsResponseExpected ? 1 : 0;
         }
     }
 
@@ -354,7 +354,7 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
     {
         for (int writes = 0; TakeReady(); writes++)
         {
-            if (writes == WritesHereMax)
+            if (writes == InlineWritesMax)
             {
                 await Task.Yield();
             }
@@ -458,8 +458,8 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
         while (blocks.Length > 0)
         {
             long allowed = Math.Min(_window, stream.Window);
-            int room = (int)Math.Min(allowed, Math.Min(_frames.PayloadBytesMax, blocks.Length));
-            if (room <= 0 || _ready.Length >= ReadyBytesMax)
+            int length = (int)Math.Min(allowed, Math.Min(_frames.PayloadBytesMax, blocks.Length));
+            if (length <= 0 || _ready.Length >= ReadyBytesMax)
             {
                 if (stream.Window > 0)
                 {
@@ -469,11 +469,11 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
                 return false;
             }
 
-            FrameEncoder.WriteHeader(_ready, new FrameHeader(room, FrameType.Data, FrameFlags.None, stream.Id));
-            blocks.MoveTo(_ready.GetSpan(room)[..room]);
-            _ready.Advance(room);
-            _window -= room;
-            stream.Window -= room;
+            FrameEncoder.WriteHeader(_ready, new FrameHeader(length, FrameType.Data, FrameFlags.None, stream.Id));
+            blocks.MoveTo(_ready.GetSpan(length)[..length]);
+            _ready.Advance(length);
+            _window -= length;
+            stream.Window -= length;
         }
 
         return true;
@@ -519,8 +519,8 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
 
     private void StopExpecting(Http2Stream stream)
     {
-        _unanswered -= stream.IsAnswerExpected ? 1 : 0;
-        stream.IsAnswerExpected = false;
+        _unanswered -= stream.IsResponseExpected ? 1 : 0;
+        stream.IsResponseExpected = false;
     }
 
     private void Close(Http2Stream stream, bool isReset)

@@ -85,7 +85,7 @@ internal sealed partial class Http2Connection
 
         Require(!stream.Body.IsComplete, Http2Error.StreamClosed);
         Require(stream.Received.TryReceive(payload.Length), Http2Error.FlowControl);
-        bool isTaken = stream.Body.Append(data, frame.IsEndOfStream, stream.IsReadHere);
+        bool isTaken = stream.Body.Append(data, frame.IsEndOfStream, stream.IsReadInline);
         int unread = isTaken ? payload.Length - data.Length : payload.Length;
         if (unread > 0)
         {
@@ -193,7 +193,7 @@ internal sealed partial class Http2Connection
             return;
         }
 
-        stream.BegunAt = _begun.Count > 0 ? _begun[0].BegunAt : Options.Time.GetTimestamp();
+        stream.ArrivedAt = _begun.Count > 0 ? _begun[0].ArrivedAt : Options.Time.GetTimestamp();
         _begun.Add(stream);
         // A client that resets its requests right away must not get an unlimited number of them running.
         long running = Interlocked.Increment(ref _running) - 1;
@@ -232,7 +232,7 @@ internal sealed partial class Http2Connection
     {
         Require(frame.Stream != 0);
         Require(payload.Length == sizeof(int), Http2Error.FrameSize);
-        Sender.Remove(frame.Stream)?.AbortHere();
+        Sender.Remove(frame.Stream)?.AbortInline();
     }
 
     private void TakeSettings(FrameHeader frame, ReadOnlySpan<byte> payload)

@@ -80,7 +80,7 @@ internal sealed partial class Http2Connection
     {
         CancellationToken closing =
             Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
-        await using var silence = new SilenceTimer(Options, Sender, StopReading);
+        await using var keepAlive = new KeepAliveTimer(Options, Sender, StopReading);
         await using CancellationTokenRegistration registration = closing.UnsafeRegister(
             static connection => ((Http2Connection)connection!).BeginClosing(), this);
         try
@@ -88,7 +88,7 @@ internal sealed partial class Http2Connection
             if (await _incoming.ReadPrefaceAsync(first))
             {
                 SendSettings();
-                await ReadFramesAsync(silence);
+                await ReadFramesAsync(keepAlive);
             }
         }
         catch (Http2Exception exception)
@@ -146,7 +146,7 @@ internal sealed partial class Http2Connection
         }
     }
 
-    private async Task ReadFramesAsync(SilenceTimer silence)
+    private async Task ReadFramesAsync(KeepAliveTimer keepAlive)
     {
         await using var acknowledgements = new AcknowledgementTimer(Sender, Options.Time);
         do
@@ -170,7 +170,7 @@ internal sealed partial class Http2Connection
             }
 
             Require(!Sender.IsFlooded, Http2Error.EnhanceYourCalm);
-            silence.Heard();
+            keepAlive.MarkActive();
         }
         while (await _incoming.ReadAsync());
     }
@@ -182,8 +182,8 @@ internal sealed partial class Http2Connection
         {
             if (stream.IsBrief)
             {
-                stream.IsReadHere = true;
-                Sender.ExpectAnswer(stream);
+                stream.IsReadInline = true;
+                Sender.ExpectResponse(stream);
                 stream.Execute();
             }
             else

@@ -44,18 +44,18 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
         && type.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>When the request arrived. It may start later, after earlier requests on the connection.</summary>
-    public long BegunAt { get; set; }
+    public long ArrivedAt { get; set; }
 
     /// <summary>How much the client may send.</summary>
     public ReceiveWindow Received { get; }
 
     /// <summary>Whether the call is brief, and so continues on the connection's thread when data arrives.</summary>
-    public bool IsReadHere { get; set; }
+    public bool IsReadInline { get; set; }
 
     // The following belong to the sender, under its lock.
 
     /// <summary>Whether the call is brief and its response has not begun.</summary>
-    public bool IsAnswerExpected { get; set; }
+    public bool IsResponseExpected { get; set; }
 
     /// <summary>How many bytes the client accepts on this stream.</summary>
     public long Window { get; set; }
@@ -90,7 +90,7 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
         Trailers.Clear();
         StatusCode = 200;
         Received.Clear();
-        IsDelayed = IsQueued = HasStarted = IsEnding = HasEnded = IsClosed = IsReset = IsReadHere = false;
+        IsDelayed = IsQueued = HasStarted = IsEnding = HasEnded = IsClosed = IsReset = IsReadInline = false;
         ClearFeatures();
     }
 
@@ -108,9 +108,9 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
     }
 
     /// <summary>The same on the connection's thread. A brief call that waits for data ends at once.</summary>
-    public void AbortHere()
+    public void AbortInline()
     {
-        Body.Abort(IsReadHere);
+        Body.Abort(IsReadInline);
         if (!Body.IsClosed)
         {
             CancelAborted();

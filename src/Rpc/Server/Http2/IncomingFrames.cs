@@ -52,7 +52,7 @@ internal sealed class IncomingFrames(Stream transport)
     /// <summary>Waits for more bytes; false at the end of the connection.</summary>
     public async ValueTask<bool> ReadAsync()
     {
-        MakeRoom();
+        CompactOrGrow();
         if (_waitsWithoutBuffer)
         {
             int nothing = await transport.ReadAsync(Memory<byte>.Empty);
@@ -93,7 +93,7 @@ internal sealed class IncomingFrames(Stream transport)
     }
 
     /// <summary>Moves the beginning of a frame to the front. A read that fills the buffer makes it larger.</summary>
-    private void MakeRoom()
+    private void CompactOrGrow()
     {
         int length = _end - _start;
         byte[] target = _end == _buffer.Length && _buffer.Length < BytesMax ? new byte[4 * _buffer.Length] : _buffer;

@@ -50,8 +50,8 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
     /// <summary>False if nobody will read the bytes.</summary>
     /// <param name="bytes">What has arrived.</param>
     /// <param name="isLast">Whether these bytes end the body.</param>
-    /// <param name="resumesHere">Whether a waiting reader continues on this thread, before this returns.</param>
-    public bool Append(ReadOnlySpan<byte> bytes, bool isLast, bool resumesHere = false)
+    /// <param name="resumesInline">Whether a waiting reader continues on this thread, before this returns.</param>
+    public bool Append(ReadOnlySpan<byte> bytes, bool isLast, bool resumesInline = false)
     {
         bool isDue;
         lock (_lock)
@@ -68,7 +68,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
             isDue = TryEndWait();
         }
 
-        Resume(isDue, resumesHere);
+        Resume(isDue, resumesInline);
         return true;
     }
 
@@ -88,7 +88,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
     }
 
     /// <summary>Ends the body: reads complete as if it were complete, and callers look at the call's token.</summary>
-    public void Abort(bool resumesHere = false)
+    public void Abort(bool resumesInline = false)
     {
         bool isDue;
         lock (_lock)
@@ -97,7 +97,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
             isDue = TryEndWait();
         }
 
-        Resume(isDue, resumesHere);
+        Resume(isDue, resumesInline);
     }
 
     public override bool TryRead(out ReadResult result)
@@ -164,7 +164,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
             isDue = TryEndWait();
         }
 
-        Resume(isDue, isHere: false);
+        Resume(isDue, isInline: false);
     }
 
     public override void Complete(Exception? exception = null)
@@ -207,11 +207,11 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
         return isDue;
     }
 
-    private void Resume(bool isDue, bool isHere)
+    private void Resume(bool isDue, bool isInline)
     {
         if (isDue)
         {
-            _arrival.RunContinuationsAsynchronously = !isHere;
+            _arrival.RunContinuationsAsynchronously = !isInline;
             _arrival.SetResult(default);
         }
     }

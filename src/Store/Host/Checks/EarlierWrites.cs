@@ -14,7 +14,7 @@ internal static class EarlierWrites
     /// <summary>Whether a store has written there. One that was restored and never used has not.</summary>
     /// <exception cref="DiskException">The disk failed.</exception>
     /// <exception cref="StoreVersionException">A newer program wrote the store.</exception>
-    public static bool AreIn(IDisk disk)
+    public static bool ExistIn(IDisk disk)
     {
         IReadOnlyList<RootRecord> roots = RootSlots.Read(disk);
         LogIndex newest = roots.Count == 0 ? default : roots[0].State.AppliedIndex;

@@ -63,7 +63,7 @@ internal sealed class TreeHistoryComparison
             WalkTree((cursor, revision) => _slice.Add(new RevisionSlice.Entry(revision, HashOf(cursor))));
             _slice.Seal();
             CompareSlice();
-            NameOrphans();
+            ReportOrphans();
             from = _slice.To;
             progress($"{Matched} of {_state.Keys.EntryCount} entries have their frame so far");
         }
@@ -150,7 +150,7 @@ internal sealed class TreeHistoryComparison
         return hasEntry ? at + 1 : at;
     }
 
-    private void NameOrphans()
+    private void ReportOrphans()
     {
         if (_orphans.Count == 0)
         {

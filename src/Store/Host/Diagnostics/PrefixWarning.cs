@@ -8,11 +8,11 @@ namespace Keelson.Store.Host.Diagnostics;
 /// <param name="exists">Whether a key exists.</param>
 internal sealed class PrefixWarning(StoreLogger? logger, Func<Bytes, bool> exists)
 {
-    private int _isSaid;
+    private int _isLogged;
 
     public void Check(KeyRange keys)
     {
-        if (!keys.MayMeanPrefix || _isSaid != 0 || exists(keys.Start) || Interlocked.Exchange(ref _isSaid, 1) != 0)
+        if (!keys.MayMeanPrefix || _isLogged != 0 || exists(keys.Start) || Interlocked.Exchange(ref _isLogged, 1) != 0)
         {
             return;
         }

@@ -11,15 +11,15 @@ namespace Keelson.Store.Host.Diagnostics;
 /// </remarks>
 internal sealed class StoreMeter : IDisposable
 {
-    private const long PauseMillisecondsMax = 1000;
+    private const long IntervalMillisecondsMax = 1000;
 
     private readonly Func<StoreEngine> _current;
     private readonly string _directory;
     private readonly Func<bool> _isMeasuring;
     private readonly Lock _lock = new();
     private volatile StoreInstruments? _instruments;
-    private long _lookAt;
-    private long _pause = 1;
+    private long _nextCheckAt;
+    private long _interval = 1;
     private bool _isDisposed;
 
     /// <param name="current">Returns the engine to measure.</param>
@@ -57,13 +57,13 @@ internal sealed class StoreMeter : IDisposable
 
     /// <summary>Null while nobody in this process measures anything.</summary>
     private StoreInstruments? Instruments =>
-        _instruments ?? (Environment.TickCount64 < Volatile.Read(ref _lookAt) ? null : FindInstruments());
+        _instruments ?? (Environment.TickCount64 < Volatile.Read(ref _nextCheckAt) ? null : FindInstruments());
 
     private StoreInstruments? FindInstruments()
     {
         // Back off, because the check allocates and a read into the caller's buffer should not.
-        _pause = Math.Min(2 * _pause, PauseMillisecondsMax);
-        Volatile.Write(ref _lookAt, Environment.TickCount64 + _pause);
+        _interval = Math.Min(2 * _interval, IntervalMillisecondsMax);
+        Volatile.Write(ref _nextCheckAt, Environment.TickCount64 + _interval);
         if (!_isMeasuring())
         {
             return null;

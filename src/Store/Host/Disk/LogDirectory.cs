@@ -39,7 +39,7 @@ internal static class LogDirectory
     /// <param name="directory">The data directory.</param>
     /// <param name="wanted">The log's directory; empty to leave it where it is.</param>
     /// <exception cref="IOException">The log cannot be there.</exception>
-    public static bool WillBeApart(string directory, string wanted)
+    public static bool WillBeSeparate(string directory, string wanted)
     {
         LogLink link = LogLink.Read(directory, LogLink.InData);
         if (wanted.Length == 0)
@@ -63,9 +63,9 @@ internal static class LogDirectory
     {
         (directory, wanted) = (Full(directory), Full(wanted));
         using RealDisk data = RealDisk.Open(directory);
-        bool isApart = WillBeApart(directory, wanted);
+        bool isSeparate = WillBeSeparate(directory, wanted);
         LogLink link = LogLink.Read(directory, LogLink.InData);
-        if (!isApart)
+        if (!isSeparate)
         {
             return link.Id.Length > 0 && MoveBack(data, link);
         }
@@ -74,8 +74,8 @@ internal static class LogDirectory
         bool isThere = IsAt(link, wanted);
         string id = isThere ? link.Id : CopyOut(data, directory, link, target);
         // Either directory may have been mounted at another path since.
-        WriteIfOther(target, wanted, LogLink.InLog, new LogLink(id, directory, ""));
-        WriteIfOther(data, directory, LogLink.InData, new LogLink(id, wanted, ""));
+        WriteIfChanged(target, wanted, LogLink.InLog, new LogLink(id, directory, ""));
+        WriteIfChanged(data, directory, LogLink.InData, new LogLink(id, wanted, ""));
         DeleteLog(data);
         if (!isThere && link.Id.Length > 0)
         {
@@ -167,7 +167,7 @@ internal static class LogDirectory
         target.Sync();
     }
 
-    private static void WriteIfOther(RealDisk disk, string directory, string name, LogLink link)
+    private static void WriteIfChanged(RealDisk disk, string directory, string name, LogLink link)
     {
         if (LogLink.Read(directory, name) != link)
         {

@@ -21,12 +21,12 @@ internal sealed class RealDisk : IOwnedDisk
     /// <summary>
     /// One second longer than callers wait by default, so that a shorter shortage only causes timeouts.
     /// </summary>
-    private const int ShortagePausesMax = 800;
+    private const int OpenRetriesMax = 800;
 
     private const int FileMode = 0b110_000_000;
     private const int DirectoryMode = 0b111_000_000;
 
-    private static readonly TimeSpan ShortagePause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan OpenRetryDelay = TimeSpan.FromMilliseconds(10);
 
     private readonly string _directory;
     private readonly IFileCalls _calls;
@@ -168,7 +168,7 @@ internal sealed class RealDisk : IOwnedDisk
     internal static SafeFileHandle OpenHandle(string path, int flags, IFileCalls calls)
     {
         byte[] bytes = Terminated(path);
-        int pauses = 0;
+        int retries = 0;
         while (true)
         {
             int descriptor = calls.Open(ref bytes[0], flags | LinuxCalls.CloseOnExec, FileMode);
@@ -178,10 +178,10 @@ internal sealed class RealDisk : IOwnedDisk
             }
 
             int errno = Marshal.GetLastPInvokeError();
-            bool isShortage = errno is LinuxCalls.ProcessFilesFull or LinuxCalls.SystemFilesFull;
-            if (isShortage && pauses++ < ShortagePausesMax)
+            bool isOutOfFiles = errno is LinuxCalls.ProcessFilesFull or LinuxCalls.SystemFilesFull;
+            if (isOutOfFiles && retries++ < OpenRetriesMax)
             {
-                Thread.Sleep(ShortagePause);
+                Thread.Sleep(OpenRetryDelay);
             }
             else if (errno != LinuxCalls.Interrupted)
             {
@@ -219,7 +219,7 @@ internal sealed class RealDisk : IOwnedDisk
         return alignment == 0 ? SectorBytesMax : Math.Clamp(alignment, SectorBytesMin, SectorBytesMax);
     }
 
-    private static byte[] Terminated(string path) => WholeText.Encode(path + '\0');
+    private static byte[] Terminated(string path) => StrictUtf8.Encode(path + '\0');
 
     private static void MakeDirectory(string full)
     {

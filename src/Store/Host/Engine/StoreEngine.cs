@@ -35,7 +35,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// How long a stop waits for pending requests. A single node always completes them; a cluster needs a quorum.
     /// Longer than any server call waits.
     /// </summary>
-    private static readonly TimeSpan AnswersMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(10);
 
     private readonly StoreOptions _options;
     private readonly StoreParts _parts;
@@ -46,11 +46,11 @@ internal sealed class StoreEngine : IAsyncDisposable
     private readonly IEngineThreads _threads;
     private readonly ILoop _commitThread;
     private readonly ILoop _applyThread;
-    private readonly ILoop _answerThread;
+    private readonly ILoop _responseThread;
     private readonly ILoop _maintenanceThread;
     private readonly ILoop _watchThread;
     private readonly ILoop _expiryThread;
-    private readonly LateAnswers _lateAnswers;
+    private readonly LateResponder _lateResponder;
     private readonly ILogWriters _logWriters;
     private readonly ClusterClock _clock;
     private readonly MaintenanceLoop _maintenance;
@@ -60,7 +60,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     private Task? _stop;
     private long _settledRound;
     private volatile bool _isBeingReplaced;
-    private volatile bool _hasGivenUp;
+    private volatile bool _skipsDrain;
     private Exception? _failure;
 
     private StoreEngine(StoreOptions options, StoreParts parts, EngineDependencies dependencies)
@@ -81,7 +81,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             ComparedKeysMin = options.Tuning.LargeRequestKeys / RequestLimits.Default.TxnOperationsMax,
         };
-        _lateAnswers = new LateAnswers(_threads, Readers, revisionPins, options.Tuning.AnswerBytesMax);
+        _lateResponder = new LateResponder(_threads, Readers, revisionPins, options.Tuning.ResponseBytesMax);
         Apply = new ApplyLoop(
             parts.Machine, parts.State, parts.Epochs, batches,
             new ApplyEvents(parts.Pages, OnPublished, WakeCommit, revisionPins.Oldest)
@@ -89,7 +89,7 @@ internal sealed class StoreEngine : IAsyncDisposable
                 MayTrim = () => _limits.MayTrim,
                 Threads = _threads,
                 Observer = options.Observer,
-                CompleteLate = _lateAnswers.Begin,
+                CompleteLate = _lateResponder.Begin,
             })
         {
             DeletionStepVersions = options.Tuning.DeletionStepVersions,
@@ -98,11 +98,11 @@ internal sealed class StoreEngine : IAsyncDisposable
         parts.Machine.PostponeFrom(options.Tuning.LargeRequestKeys);
         _applyThread = _threads.CreateLoop("keelson apply", Apply.Step, Fail);
         Apply.RunOn(_applyThread);
-        _answerThread = _threads.CreateLongLoop("keelson answers", _lateAnswers.Step, Fail);
-        _lateAnswers.RunOn(_answerThread);
+        _responseThread = _threads.CreateLongLoop("keelson answers", _lateResponder.Step, Fail);
+        _lateResponder.RunOn(_responseThread);
         revisionPins.Connect(_applyThread.Wake);
         _logWriters = _threads.CreateLogWriters(parts.Disk, OnWritten, options.Observer);
-        Order = CreateOrder(dependencies, new OrderContext(parts, segments, new(_logWriters.Submit, WriteHere), batches)
+        Order = CreateOrder(dependencies, new(parts, segments, new(_logWriters.Submit, WriteInline), batches)
         {
             Threads = _threads,
             Random = _random,
@@ -119,7 +119,7 @@ internal sealed class StoreEngine : IAsyncDisposable
             Throttle = Throttle,
             Expiry = sweep,
             FullDisk = new(options.Tuning.FullDiskWait, () => segments.IsOutOfSpace, () => !_reserve.Fits(0)),
-            IdleSleep = options.Tuning.RestsWhenIdle ? Timeout.InfiniteTimeSpan : CommitLoop.SleepMax,
+            IdleSleep = options.Tuning.SleepsWhenIdle ? Timeout.InfiniteTimeSpan : CommitLoop.SleepMax,
         };
         _commitThread = _threads.CreateLoop("keelson commit", _commit.Step, Fail);
         segments.Connect(WakeMaintenance, _commitThread.Wake);
@@ -169,7 +169,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     public long ClusterMilliseconds => _clock.Now;
 
     /// <summary>Free disk space above the reserve; negative when the reserve is in use.</summary>
-    public long DiskRoomBytes => _reserve.RoomBytes;
+    public long DiskAvailableBytes => _reserve.AvailableBytes;
 
     /// <summary>Slows writes down while checkpoints cannot keep up.</summary>
     public ProposalThrottle Throttle { get; }
@@ -190,14 +190,14 @@ internal sealed class StoreEngine : IAsyncDisposable
     public static StoreEngine Open(string directory, StoreOptions options)
     {
         options.Check();
-        return OpenInside(LogDirectory.Open(directory), options);
+        return OpenEmbedded(LogDirectory.Open(directory), options);
     }
 
     /// <summary>Opens an embedded store. It has no threads while it is idle.</summary>
-    public static StoreEngine OpenInside(IDisk disk, StoreOptions options) =>
+    public static StoreEngine OpenEmbedded(IDisk disk, StoreOptions options) =>
         Open(
-            options with { Tuning = options.Tuning.InsideProgram() },
-            new EngineDependencies(disk, new SystemClock(), new SystemRandom()) { Threads = EngineThreads.Resting });
+            options with { Tuning = options.Tuning.ForEmbedded() },
+            new EngineDependencies(disk, new SystemClock(), new SystemRandom()) { Threads = EngineThreads.OnDemand });
 
     /// <summary>Opens a store on the given disk, which is closed with the engine.</summary>
     public static StoreEngine Open(IDisk disk, StoreOptions options, IClock clock, IRandom random) =>
@@ -249,7 +249,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
 
         bool wakes = false;
-        StoreError error = HasDiskRoom(kind, request.Span) ? _queue.TryAdd(proposal, out wakes) : StoreError.NoSpace;
+        StoreError error = HasDiskSpace(kind, request.Span) ? _queue.TryAdd(proposal, out wakes) : StoreError.NoSpace;
         if (error != StoreError.None)
         {
             proposal.Outcome = new RequestOutcome(error, State.Revision, State.AppliedTerm);
@@ -259,7 +259,7 @@ internal sealed class StoreEngine : IAsyncDisposable
 
         if (wakes && continuesOn == ContinuesOn.WaitingThread)
         {
-            _commitThread.StepHere();
+            _commitThread.StepInline();
         }
         else if (wakes)
         {
@@ -273,8 +273,8 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// False when the request would use the disk's reserve. Checked before proposing: apply only knows the replicated
     /// alarm.
     /// </summary>
-    public bool HasDiskRoom(RequestKind kind, ReadOnlySpan<byte> request) =>
-        _reserve.HasRoom(request.Length + _queue.WaitingBytes) || RequestCost.Of(kind, request) == 0;
+    public bool HasDiskSpace(RequestKind kind, ReadOnlySpan<byte> request) =>
+        _reserve.HasSpace(request.Length + _queue.WaitingBytes) || RequestCost.Of(kind, request) == 0;
 
     /// <summary>
     /// Completes when all versions that a compaction at this revision removes are gone from the tree. Waits for backups
@@ -307,12 +307,12 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <summary>Starts a thorough reclaim pass in the background, which frees more than the regular one.</summary>
     public void StartReclaim()
     {
-        _maintenance.Pass.Want();
+        _maintenance.Pass.Request();
         WakeMaintenance();
     }
 
     /// <summary>Whether a requested reclaim pass is running.</summary>
-    public bool IsReclaiming => _maintenance.Pass.IsOn;
+    public bool IsReclaiming => _maintenance.Pass.IsRunning;
 
     /// <summary>Executes a RangeRequest on the published state.</summary>
     public StoreError Range(scoped in RangeRequest request, ProtoBuffer response, out Revision current) =>
@@ -433,7 +433,7 @@ internal sealed class StoreEngine : IAsyncDisposable
 
         _watchThread.StartAsleep();
         _expiryThread.StartAsleep();
-        _answerThread.StartAsleep();
+        _responseThread.StartAsleep();
     }
 
     private WatchHub CreateWatchHub(StoreState state) => new(
@@ -458,7 +458,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     private void Stop()
     {
         BeginStop();
-        SpinWait.SpinUntil(() => _isBeingReplaced || IsAnswered, AnswersMax);
+        SpinWait.SpinUntil(() => _isBeingReplaced || IsDrained, DrainTimeout);
         FinishStop();
     }
 
@@ -466,7 +466,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// Tells a stop not to wait for pending requests, because they cannot complete here: the member was removed, knows
     /// no leader or waits for a snapshot.
     /// </summary>
-    public void GiveUp() => _hasGivenUp = true;
+    public void SkipDrain() => _skipsDrain = true;
 
     /// <summary>Step 1 of a stop: rejects new requests.</summary>
     internal void BeginStop()
@@ -481,12 +481,12 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// Step 2 of a stop: poll until it is true, which means that all accepted requests are completed or the store has
     /// failed.
     /// </summary>
-    internal bool IsAnswered
+    internal bool IsDrained
     {
         get
         {
             _commitThread.Wake();
-            return (_commit.Rounds >= _settledRound && Apply.IsIdle) || _hasGivenUp || _commit.FullDisk.IsOverdue
+            return (_commit.Rounds >= _settledRound && Apply.IsIdle) || _skipsDrain || _commit.FullDisk.IsOverdue
                 || Volatile.Read(ref _failure) is not null;
         }
     }
@@ -498,7 +498,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         _expiryThread.Dispose();
         _logWriters.Dispose();
         _applyThread.Dispose();
-        _answerThread.Dispose();
+        _responseThread.Dispose();
         Apply.Trimming.Close(new StoreException(StoreError.Stopped));
         _maintenanceThread.Dispose();
         Watches.Close();
@@ -506,7 +506,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         Exception? failure = Volatile.Read(ref _failure);
         Order.Abandon(failure ?? new StoreException(StoreError.Stopped));
         Apply.Abandon(failure ?? new StoreException(StoreError.Stopped));
-        _lateAnswers.Abandon(failure ?? new StoreException(StoreError.Stopped));
+        _lateResponder.Abandon(failure ?? new StoreException(StoreError.Stopped));
         try
         {
             if (failure is null && !_isBeingReplaced)
@@ -527,17 +527,17 @@ internal sealed class StoreEngine : IAsyncDisposable
     {
         Written(write, exception);
         // In an embedded store a step may go on to run callers' code, which a log writer must not do.
-        if (_options.Tuning.RestsWhenIdle)
+        if (_options.Tuning.SleepsWhenIdle)
         {
             _commitThread.Wake();
         }
         else
         {
-            _commitThread.StepHere();
+            _commitThread.StepInline();
         }
     }
 
-    private void WriteHere(LogWrite write)
+    private void WriteInline(LogWrite write)
     {
         if (_logWriters.TryPerform(write, out Exception? failure))
         {

@@ -16,7 +16,7 @@ internal sealed class WatchSubscription(WatchService service, WatchStreamId id) 
     public bool IsBrief { get; set; }
 
     /// <summary>False while the consumer lags so far behind that it should not create more watches.</summary>
-    public bool HasRoom => service.Call(id, hub => hub.HasRoom(id));
+    public bool HasCapacity => service.Call(id, hub => hub.HasCapacity(id));
 
     /// <summary>
     /// Creates a watch. Returns its id, or -1 when it was rejected, which an item reports as well, or the stream has
@@ -61,11 +61,11 @@ internal sealed class WatchSubscription(WatchService service, WatchStreamId id) 
     }
 
     /// <summary>Runs the consumer's continuation on this thread.</summary>
-    public void Execute() => _ready.Set(runsHere: true);
+    public void Execute() => _ready.Set(runsInline: true);
 
     internal void Signal(IEngineThreads threads)
     {
-        if (threads.AreShort)
+        if (threads.IsPoolStarved)
         {
             threads.QueueNext(this);
         }

@@ -45,16 +45,16 @@ internal sealed class DiskReserve
     }
 
     /// <summary>True when this many more bytes fit without using the reserve. Any thread.</summary>
-    public bool HasRoom(long bytes) => RoomBytes >= bytes;
+    public bool HasSpace(long bytes) => AvailableBytes >= bytes;
 
     /// <summary>
     /// True when so little space is left that garbage should be reclaimed immediately: less than twice the reserve. Any
     /// thread.
     /// </summary>
-    public bool IsLow => RoomBytes < _measured.ReserveBytes;
+    public bool IsLow => AvailableBytes < _measured.ReserveBytes;
 
     /// <summary>Bytes that still fit above the reserve; negative when the reserve is in use.</summary>
-    public long RoomBytes
+    public long AvailableBytes
     {
         get
         {

@@ -17,7 +17,7 @@ internal sealed class MaintenanceLoop
     /// <summary>
     /// The pause between checkpoints that free space. Trimming, which a pass waits for, does not wake this loop.
     /// </summary>
-    private static readonly TimeSpan RecoveryPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RecoveryInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Less garbage than this fraction of a history segment is not worth a pass.</summary>
     private const int GarbageDivisor = 4;
@@ -33,7 +33,7 @@ internal sealed class MaintenanceLoop
     private readonly SpaceRecovery _recovery;
     private readonly ReclaimPass _pass;
     private volatile Box _sizes;
-    private StoreState? _tidied;
+    private StoreState? _lastState;
     private Revision _lastPass;
     private volatile bool _isAsleep;
     private bool _isIdle;
@@ -66,7 +66,7 @@ internal sealed class MaintenanceLoop
         _pass = new ReclaimPass(parts.Observer);
         _sizes = new Box(StoreSizes.Count(parts));
         segments.ReleaseThrough(_checkpointer.LogNeededAfter);
-        _isAsleep = parts.Tuning.RestsWhenIdle;
+        _isAsleep = parts.Tuning.SleepsWhenIdle;
     }
 
     /// <summary>Requests an empty batch, which lets the history close its open segment.</summary>
@@ -91,7 +91,7 @@ internal sealed class MaintenanceLoop
     {
         _isAsleep = false;
         _segments.Run();
-        _pass.BeginIfWanted();
+        _pass.BeginIfRequested();
         CheckpointStart? start = Interlocked.Exchange(ref _started, null);
         if (start is not null)
         {
@@ -101,8 +101,8 @@ internal sealed class MaintenanceLoop
         else if (!_requested && WantsRoot() && _reserve.Fits(0))
         {
             _requested = true;
-            IReadOnlySet<int> poor = _reclaimer.PoorTreeSegments(_pass.IsOn);
-            _apply.Between(state => Volatile.Write(ref _started, _checkpointer.Begin(state, poor)));
+            IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
+            _apply.RunBetweenBatches(state => Volatile.Write(ref _started, _checkpointer.Begin(state, sparse)));
         }
         else if (!_requested && _apply.Trimming.TrimmedTo == _apply.State.CompactRevision)
         {
@@ -111,36 +111,36 @@ internal sealed class MaintenanceLoop
 
         if (!_requested)
         {
-            Tidy();
+            Cleanup();
         }
 
-        return Pause();
+        return SleepTime();
     }
 
     private void Reclaim()
     {
-        if (_pass.IsOn && _parts.History.IsCloseRequested)
+        if (_pass.IsRunning && _parts.History.IsCloseRequested)
         {
             // The checkpoint was requested and the apply thread has not started it yet.
             return;
         }
 
-        bool found = _reclaimer.ReclaimHistory(_watchesReadFrom(), _pass.IsOn);
-        if (_pass.IsOn && _parts.History.RequestClose())
+        bool found = _reclaimer.ReclaimHistory(_watchesReadFrom(), _pass.IsRunning);
+        if (_pass.IsRunning && _parts.History.RequestClose())
         {
             WantBatch();
             found = true;
         }
 
         _hasReclaimed = found;
-        _pass.Looked(
-            found || _reclaimer.AwaitsCheckpoints || _reclaimer.PoorTreeSegments(_pass.IsOn).Count > 0);
+        _pass.EndRound(
+            found || _reclaimer.AwaitsCheckpoints || _reclaimer.SparseTreeSegments(_pass.IsRunning).Count > 0);
     }
 
     /// <summary>Skipped while polling for the apply thread.</summary>
-    private void Tidy()
+    private void Cleanup()
     {
-        _parts.History.Trim(_pass.IsOn);
+        _parts.History.Trim(_pass.IsRunning);
         _parts.Pages.Evict();
         _sizes = new Box(StoreSizes.Count(_parts));
         _reserve.Measure(_checkpointer.LastWrittenBytes);
@@ -167,7 +167,7 @@ internal sealed class MaintenanceLoop
             Write(_checkpointer.Begin(state, FrozenSet<int>.Empty));
         }
 
-        if (_parts.Tuning.RestsWhenIdle)
+        if (_parts.Tuning.SleepsWhenIdle)
         {
             DoUnlessFull(ShrinkLog);
         }
@@ -215,34 +215,34 @@ internal sealed class MaintenanceLoop
         _limits.IsCheckpointDue || _pass.WantsCheckpoint || _recovery.WantsRoot(_reclaimer.Passes)
         || (_isIdle && _reclaimer.AwaitsCheckpoints);
 
-    private TimeSpan Pause()
+    private TimeSpan SleepTime()
     {
         if (_requested || (_pass.WantsCheckpoint && _reserve.Fits(0)))
         {
             return CheckpointPoll;
         }
 
-        if (FallsAsleep())
+        if (TrySleep())
         {
             return Timeout.InfiniteTimeSpan;
         }
 
         TimeSpan interval = _parts.Tuning.MaintenanceInterval;
-        return (_recovery.IsBusy || _pass.IsOn) && interval > RecoveryPause ? RecoveryPause : interval;
+        return (_recovery.IsBusy || _pass.IsRunning) && interval > RecoveryInterval ? RecoveryInterval : interval;
     }
 
     /// <summary>
     /// True after two rounds without a change between them, if nothing is left to trim or free and the store sleeps
     /// when idle. A concurrent write is either seen here, or sees the sleep flag and wakes this loop.
     /// </summary>
-    private bool FallsAsleep()
+    private bool TrySleep()
     {
         StoreState state = _apply.State;
-        _isIdle = ReferenceEquals(_tidied, state) && _apply.Trimming.TrimmedTo == state.CompactRevision
-            && !_hasReclaimed && !_pass.IsOn && !_limits.IsCheckpointDue
+        _isIdle = ReferenceEquals(_lastState, state) && _apply.Trimming.TrimmedTo == state.CompactRevision
+            && !_hasReclaimed && !_pass.IsRunning && !_limits.IsCheckpointDue
             && !_reserve.IsLow && !_recovery.IsBusy && !_segments.IsOutOfSpace;
-        _tidied = state;
-        _isAsleep = _isIdle && _parts.Tuning.RestsWhenIdle && !_reclaimer.AwaitsCheckpoints && !BeginsPass(state);
+        _lastState = state;
+        _isAsleep = _isIdle && _parts.Tuning.SleepsWhenIdle && !_reclaimer.AwaitsCheckpoints && !BeginsPass(state);
         Interlocked.MemoryBarrier();
         return _isAsleep && ReferenceEquals(_apply.State, state);
     }
@@ -260,7 +260,7 @@ internal sealed class MaintenanceLoop
         }
 
         _lastPass = state.Revision;
-        _pass.Want();
+        _pass.Request();
         return true;
     }
 

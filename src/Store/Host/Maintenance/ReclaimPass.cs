@@ -19,24 +19,24 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
     /// <summary>Under constant writes there is always more to reclaim, so the number of rounds is limited.</summary>
     private const int RoundsMax = 64;
 
-    private int _wanted;
+    private int _requested;
     private volatile int _roundsLeft;
     private int _checkpointsLeft;
     private long _began;
 
     /// <summary>Whether a pass is running.</summary>
-    public bool IsOn => _roundsLeft > 0;
+    public bool IsRunning => _roundsLeft > 0;
 
     /// <summary>The pass needs a checkpoint, whether or not one is due.</summary>
     public bool WantsCheckpoint => _checkpointsLeft > 0;
 
     /// <summary>Asks for a pass.</summary>
-    public void Want() => Volatile.Write(ref _wanted, 1);
+    public void Request() => Volatile.Write(ref _requested, 1);
 
     /// <summary>Begins the pass that was asked for, if any.</summary>
-    public void BeginIfWanted()
+    public void BeginIfRequested()
     {
-        if (!IsOn && Interlocked.Exchange(ref _wanted, 0) != 0)
+        if (!IsRunning && Interlocked.Exchange(ref _requested, 0) != 0)
         {
             _roundsLeft = RoundsMax;
             // Only segments that are completely on disk can be copied.
@@ -52,16 +52,16 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
     /// Called after a round, once all compacted versions are trimmed and the previous round's files are removed.
     /// <paramref name="found"/> tells whether there was anything to reclaim.
     /// </summary>
-    public void Looked(bool found)
+    public void EndRound(bool found)
     {
-        if (!IsOn)
+        if (!IsRunning)
         {
             return;
         }
 
         _checkpointsLeft = found ? CheckpointsPerRound : 0;
         _roundsLeft = found ? _roundsLeft - 1 : 0;
-        if (!IsOn)
+        if (!IsRunning)
         {
             observer?.Reclaimed(Stopwatch.GetElapsedTime(_began));
         }

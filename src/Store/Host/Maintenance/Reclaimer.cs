@@ -25,10 +25,10 @@ namespace Keelson.Store.Host.Maintenance;
 internal sealed class Reclaimer
 {
     /// <summary>A tree segment with a smaller live fraction than 1 in this many is rewritten.</summary>
-    private const int PoorDivisor = 2;
+    private const int SparseDivisor = 2;
 
     /// <summary>In a thorough pass a segment with a larger garbage fraction than 1 in this many is rewritten.</summary>
-    private const int PoorDivisorThorough = 8;
+    private const int SparseDivisorThorough = 8;
 
     private const int RootSlotCount = 2;
 
@@ -136,24 +136,24 @@ internal sealed class Reclaimer
     /// The closed tree segments that the next checkpoint should rewrite, limited by the free disk space.
     /// </summary>
     /// <param name="thorough">Also rewrites small segments and those with little garbage.</param>
-    public IReadOnlySet<int> PoorTreeSegments(bool thorough)
+    public IReadOnlySet<int> SparseTreeSegments(bool thorough)
     {
-        HashSet<int> poor = [];
+        HashSet<int> sparse = [];
         long moved = 0;
         foreach (TreeSegment segment in _parts.Pages.Segments)
         {
-            bool isPoor = thorough
-                ? segment.Bytes - segment.LiveBytes > segment.Bytes / PoorDivisorThorough
-                : segment.LiveBytes < segment.Bytes / PoorDivisor
-                    && segment.Bytes >= _parts.Tuning.PoorTreeSegmentBytesMin;
-            if (isPoor && segment.LiveBytes > 0 && _reserve.Fits(moved + segment.LiveBytes))
+            bool isSparse = thorough
+                ? segment.Bytes - segment.LiveBytes > segment.Bytes / SparseDivisorThorough
+                : segment.LiveBytes < segment.Bytes / SparseDivisor
+                    && segment.Bytes >= _parts.Tuning.SparseTreeSegmentBytesMin;
+            if (isSparse && segment.LiveBytes > 0 && _reserve.Fits(moved + segment.LiveBytes))
             {
-                poor.Add(segment.Number);
+                sparse.Add(segment.Number);
                 moved += segment.LiveBytes;
             }
         }
 
-        return poor;
+        return sparse;
     }
 
     private bool IsLive(HistoryFrame frame)

@@ -13,7 +13,7 @@ internal sealed class SpaceRecovery(DiskReserve reserve, SegmentMaintenance segm
     /// A tree segment is emptied by one checkpoint and forgotten two later; its file is removed when both roots are
     /// newer.
     /// </summary>
-    private const int RootsToGiveBack = 5;
+    private const int RootsToFreeSpace = 5;
 
     /// <summary>
     /// Some reclaim rounds need no checkpoint, so a single one without effect does not end the recovery.
@@ -36,7 +36,7 @@ internal sealed class SpaceRecovery(DiskReserve reserve, SegmentMaintenance segm
         bool isRecovering = isLow || _quietRounds < QuietRoundsMax;
         if (now != _seen && isRecovering)
         {
-            _rootsLeft = RootsToGiveBack;
+            _rootsLeft = RootsToFreeSpace;
         }
 
         _seen = now;

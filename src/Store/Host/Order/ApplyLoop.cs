@@ -30,7 +30,7 @@ internal sealed class ApplyLoop
     /// <summary>If more bytes of changes wait behind a deletion, the rest of it is written in one slice.</summary>
     private const long AheadBytesMax = 64 << 20;
 
-    private static readonly TimeSpan HeldSleep = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TrimRetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly StateMachine _machine;
     private readonly EpochGate _epochs;
@@ -86,7 +86,7 @@ internal sealed class ApplyLoop
     public bool IsIdle =>
         Volatile.Read(ref _expected) == 0 && _state.Before is null && !_machine.LateReads.AreOpen;
 
-    public bool HasRoom => Volatile.Read(ref _expected) < ExpectedBatchesMax;
+    public bool HasCapacity => Volatile.Read(ref _expected) < ExpectedBatchesMax;
 
     /// <summary>The progress of trimming. Any thread.</summary>
     public TrimProgress Trimming { get; }
@@ -97,8 +97,8 @@ internal sealed class ApplyLoop
     /// <summary>Wakes the loop, for example because trimming may continue.</summary>
     public void Wake() => _thread?.Wake();
 
-    /// <inheritdoc cref="ILoop.StepHere"/>
-    public void StepHere() => _thread?.StepHere();
+    /// <inheritdoc cref="ILoop.StepInline"/>
+    public void StepInline() => _thread?.StepInline();
 
     /// <inheritdoc cref="ILoop.StepSoon"/>
     public void StepSoon() => _thread?.StepSoon();
@@ -138,7 +138,7 @@ internal sealed class ApplyLoop
     /// <summary>
     /// Runs an action once on the apply thread, between batches, when no large deletion is partly written.
     /// </summary>
-    public void Between(Action<StoreState> action)
+    public void RunBetweenBatches(Action<StoreState> action)
     {
         Interlocked.Exchange(ref _afterBatch, action);
         _thread?.Wake();
@@ -174,7 +174,7 @@ internal sealed class ApplyLoop
         }
 
         // Reading the oldest pin also expires pins that are overdue, so it is read again even without new writes.
-        return Trimming.TrimmedTo < _state.CompactRevision ? HeldSleep : Timeout.InfiniteTimeSpan;
+        return Trimming.TrimmedTo < _state.CompactRevision ? TrimRetryDelay : Timeout.InfiniteTimeSpan;
     }
 
     private void Apply(Batch batch)
@@ -269,16 +269,16 @@ internal sealed class ApplyLoop
 
     private bool TryTake(out Batch? batch)
     {
-        bool makesRoom;
+        bool freesCapacity;
         bool taken;
         lock (_lock)
         {
             taken = _waiting.TryDequeue(out batch);
-            makesRoom = taken && _queued == ExpectedBatchesMax;
+            freesCapacity = taken && _queued == ExpectedBatchesMax;
             _queued = _waiting.Count;
         }
 
-        if (makesRoom)
+        if (freesCapacity)
         {
             _commitIsAwaited();
         }

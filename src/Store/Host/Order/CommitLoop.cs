@@ -33,7 +33,7 @@ internal sealed class CommitLoop(
     /// A store that sleeps when idle records cluster time after this fraction of the first lease's remaining time. A
     /// crash extends the lease by at most that much, and an idle disk is rarely written to.
     /// </summary>
-    private const int StandstillPart = 16;
+    private const int TimeLagDivisor = 16;
 
     private Batch? _gathering;
     private long _lastProposedMilliseconds;
@@ -48,7 +48,7 @@ internal sealed class CommitLoop(
     public required ProposalExpiry Expiry { get; init; }
 
     /// <summary>Decides when a full disk fails the waiting requests, even those without a timeout.</summary>
-    public required FullDiskWatch FullDisk { get; init; }
+    public required FullDiskMonitor FullDisk { get; init; }
 
     /// <summary>How long to sleep when nothing is due.</summary>
     public TimeSpan IdleSleep { get; init; } = SleepMax;
@@ -64,8 +64,8 @@ internal sealed class CommitLoop(
     /// would otherwise keep them alive.
     /// </summary>
     public void WantTime() =>
-        _isBatchWanted |= Rests && apply.NextLeaseDeadline != ApplyLoop.NoLease
-            && clock.Now >= RecordedMilliseconds + ClusterClock.StandstillMillisecondsMax;
+        _isBatchWanted |= SleepsWhenIdle && apply.NextLeaseDeadline != ApplyLoop.NoLease
+            && clock.Now >= RecordedMilliseconds + ClusterClock.LagMillisecondsMax;
 
     /// <summary>One round; how long to sleep unless woken.</summary>
     public TimeSpan Step()
@@ -78,23 +78,23 @@ internal sealed class CommitLoop(
 
     private TimeSpan Round()
     {
-        PassOnCommitted();
+        DispatchCommitted();
         if (queue.WaitingBytes >= BatchBytesMin(Throttle.Wait(clock)) && TryGather())
         {
             Propose();
-            PassOnCommitted();
+            DispatchCommitted();
         }
 
         SettleWhenIdle();
         RefuseWhenFull();
-        long pause = Throttle.Wait(clock);
-        return queue.WakeFrom(BatchBytesMin(pause)) ? SleepTime(pause) : TimeSpan.Zero;
+        long delay = Throttle.Wait(clock);
+        return queue.WakeFrom(BatchBytesMin(delay)) ? SleepTime(delay) : TimeSpan.Zero;
     }
 
     /// <summary>Refuses waiting requests when the disk stays full. None is in the log, so none takes effect.</summary>
     private void RefuseWhenFull()
     {
-        FullDisk.Look(order.WaitsForSegment, Throttle.IsStopped, clock.LocalMilliseconds);
+        FullDisk.Check(order.WaitsForSegment, Throttle.IsStopped, clock.LocalMilliseconds);
         if (FullDisk.IsOverdue)
         {
             var refusal = new RequestOutcome(StoreError.NoSpace, apply.State.Revision, apply.State.AppliedTerm);
@@ -106,7 +106,7 @@ internal sealed class CommitLoop(
         }
     }
 
-    private void PassOnCommitted()
+    private void DispatchCommitted()
     {
         order.Poll();
         while (apply.CanTake && order.TryTakeCommitted(out Batch? committed))
@@ -114,7 +114,7 @@ internal sealed class CommitLoop(
             apply.Enqueue(committed);
             if (order.IsIdle && queue.WaitingBytes == 0)
             {
-                apply.StepHere();
+                apply.StepInline();
             }
             else if (order.MayBlock)
             {
@@ -127,7 +127,7 @@ internal sealed class CommitLoop(
         }
     }
 
-    private long BatchBytesMin(long pause) => pause == 0 && apply.HasRoom ? order.BatchBytesMin : long.MaxValue;
+    private long BatchBytesMin(long delay) => delay == 0 && apply.HasCapacity ? order.BatchBytesMin : long.MaxValue;
 
     /// <summary>
     /// Writes one more log record, which proves that the records before it were durable. Later damage to them is then
@@ -177,25 +177,25 @@ internal sealed class CommitLoop(
         // A batch in flight may remove the expired lease, so this checks again soon instead of proposing another one.
         bool settled = apply.State.ClusterTimeMilliseconds >= _lastProposedMilliseconds;
         long wanted = settled ? deadline : Math.Max(deadline, _lastProposedMilliseconds + SettleMilliseconds);
-        long standstill = Rests ? (deadline - RecordedMilliseconds) / StandstillPart : 0;
+        long timeLag = SleepsWhenIdle ? (deadline - RecordedMilliseconds) / TimeLagDivisor : 0;
         return Math.Min(
-            wanted, RecordedMilliseconds + Math.Max(standstill, ClusterClock.StandstillMillisecondsMax));
+            wanted, RecordedMilliseconds + Math.Max(timeLag, ClusterClock.LagMillisecondsMax));
     }
 
-    private bool Rests => IdleSleep == Timeout.InfiniteTimeSpan;
+    private bool SleepsWhenIdle => IdleSleep == Timeout.InfiniteTimeSpan;
 
     /// <summary>
     /// Cluster time in the last batch. A run that only reads uses the time recorded by an earlier run.
     /// </summary>
-    private long RecordedMilliseconds => Rests
+    private long RecordedMilliseconds => SleepsWhenIdle
         ? Math.Max(_lastProposedMilliseconds, apply.State.ClusterTimeMilliseconds)
         : _lastProposedMilliseconds;
 
     /// <summary>While batches are delayed, lease expiry waits with them.</summary>
-    private TimeSpan SleepTime(long pause)
+    private TimeSpan SleepTime(long delay)
     {
         long now = clock.LocalMilliseconds;
-        long next = Math.Min(order.DueMilliseconds, pause > 0 ? now + pause : NextTimeLocalMilliseconds(now));
+        long next = Math.Min(order.DueMilliseconds, delay > 0 ? now + delay : NextTimeLocalMilliseconds(now));
         next = order.NeedsSettling ? Math.Min(next, SettleDueMilliseconds) : next;
         next = FullDisk.IsWatching ? Math.Min(next, now + SettleMilliseconds) : next;
         if (next == long.MaxValue)
@@ -204,7 +204,7 @@ internal sealed class CommitLoop(
         }
 
         // A store that sleeps when idle uses a timer on the same clock. Some timers cannot run longer than weeks.
-        TimeSpan longest = Rests ? TimeSpan.FromDays(1) : SleepMax;
+        TimeSpan longest = SleepsWhenIdle ? TimeSpan.FromDays(1) : SleepMax;
         return TimeSpan.FromMilliseconds(Math.Clamp(next - now, 1, (long)longest.TotalMilliseconds));
     }
 

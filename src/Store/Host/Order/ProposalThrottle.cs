@@ -17,7 +17,7 @@ internal sealed class ProposalThrottle(ReplayBacklog tail)
     private const double SlowTails = 2;
 
     /// <summary>The longest pause.</summary>
-    private const double PauseMillisecondsMax = 100;
+    private const double DelayMillisecondsMax = 100;
 
     /// <summary>A checkpoint wakes the loop; this only bounds how late a missed one is noticed.</summary>
     private const long StopMilliseconds = 1000;
@@ -47,6 +47,6 @@ internal sealed class ProposalThrottle(ReplayBacklog tail)
     {
         double zone = Math.Clamp((tail.Checkpoints - SlowTails) / (ReplayBacklog.TailsMax - SlowTails), 0, 1);
         // Squared, so that the pause is short at first and grows fast near the limit.
-        _nextMilliseconds = nowMilliseconds + (long)(zone * zone * PauseMillisecondsMax);
+        _nextMilliseconds = nowMilliseconds + (long)(zone * zone * DelayMillisecondsMax);
     }
 }

@@ -14,7 +14,7 @@ namespace Keelson.Store.Host.Order;
 internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
 {
     /// <summary>With less free disk space, no log is retained for lagging members.</summary>
-    private const long RoomToHoldBytes = 1L << 30;
+    private const long RetainFreeBytesMin = 1L << 30;
 
     private readonly ConcurrentQueue<LogSegmentWork> _wanted = new();
     private readonly ConcurrentQueue<LogSegmentWork> _done = new();
@@ -72,7 +72,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     /// </summary>
     public void ReleaseThrough(LogIndex index)
     {
-        Volatile.Write(ref _mayRetain, fits(RoomToHoldBytes));
+        Volatile.Write(ref _mayRetain, fits(RetainFreeBytesMin));
         Volatile.Write(ref _neededAfter, index.Value);
         _wakeCommit();
     }
@@ -100,7 +100,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
 
         Volatile.Write(ref _inUse, log.SegmentsNeeded);
         Volatile.Write(ref _fullInUse, log.FullSegmentsNeeded);
-        Want(FindBetter(log));
+        Want(FindAlternative(log));
         while (log.TakeSegmentWork() is { } work)
         {
             Want(work);
@@ -108,19 +108,19 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     }
 
     /// <summary>What to do instead of the work that waits for space; null if there is nothing better.</summary>
-    private LogSegmentWork? FindBetter(LogAppender log)
+    private LogSegmentWork? FindAlternative(LogAppender log)
     {
         // Under the lock: if maintenance found no waiting work meanwhile, it would sleep and nobody would retry.
         lock (_waitingLock)
         {
-            LogSegmentWork? better = _waitingForSpace is null ? null : log.RecycleInstead(_waitingForSpace);
-            if (better == _waitingForSpace)
+            LogSegmentWork? alternative = _waitingForSpace is null ? null : log.RecycleInstead(_waitingForSpace);
+            if (alternative == _waitingForSpace)
             {
                 return null;
             }
 
             _waitingForSpace = null;
-            return better;
+            return alternative;
         }
     }
 

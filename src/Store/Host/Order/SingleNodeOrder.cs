@@ -101,7 +101,7 @@ internal sealed class SingleNodeOrder : IBatchOrder
     /// <summary>Writes the last batch, unless it still waits for a log segment.</summary>
     private void Stage()
     {
-        if (_unstaged is not { } batch || !_log.HasRoom(batch.Payload.Length))
+        if (_unstaged is not { } batch || !_log.HasSpace(batch.Payload.Length))
         {
             return;
         }
@@ -143,7 +143,7 @@ internal sealed class SingleNodeOrder : IBatchOrder
 
     public void Settle()
     {
-        if (NeedsSettling && _log.HasRoom(0))
+        if (NeedsSettling && _log.HasSpace(0))
         {
             _log.StageWatermark();
             _submit(_log.TakeWrite());

@@ -40,7 +40,7 @@ internal sealed class StoreParts : IDisposable
         Pages = new PageStore(PageOptions(options) with { FirstSegment = firstTreeSegment }, Epochs, disk);
         State = roots.Count == 0 ? StoreState.Empty : roots[0].OpenTrees(Pages);
         History = new HistoryStore(HistoryOptions(options), Epochs, disk, history);
-        Machine = new StateMachine(Pages, History, State) { AnswerBytesMax = options.Tuning.AnswerBytesMax };
+        Machine = new StateMachine(Pages, History, State) { ResponseBytesMax = options.Tuning.ResponseBytesMax };
     }
 
     public IDisk Disk { get; }

@@ -65,12 +65,12 @@ internal sealed class TrimProgress(IEngineThreads threads)
         lock (_lock)
         {
             Volatile.Write(ref _trimmedTo, trimmedTo);
-            for (int place = _waiting.Count - 1; place >= 0; place--)
+            for (int index = _waiting.Count - 1; index >= 0; index--)
             {
-                if (_waiting[place].Revision <= trimmedTo)
+                if (_waiting[index].Revision <= trimmedTo)
                 {
-                    threads.QueueNext(_waiting[place]);
-                    _waiting.RemoveAt(place);
+                    threads.QueueNext(_waiting[index]);
+                    _waiting.RemoveAt(index);
                 }
             }
         }

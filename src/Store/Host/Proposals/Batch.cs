@@ -49,7 +49,7 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
     public bool IsExpected { get; set; }
 
     /// <summary>Sets the committed entry: another member's, or this batch's own with the leader's time stamp.</summary>
-    public void Become(LogIndex index, Term term, ReadOnlyMemory<byte> payload)
+    public void SetEntry(LogIndex index, Term term, ReadOnlyMemory<byte> payload)
     {
         Index = index;
         Term = term;
@@ -137,7 +137,7 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
             return;
         }
 
-        if (threads.AreShort)
+        if (threads.IsPoolStarved)
         {
             Proposal[] callers = [.. Proposals];
             answered(this);

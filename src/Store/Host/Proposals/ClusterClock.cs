@@ -12,7 +12,7 @@ internal sealed class ClusterClock
     /// While leases exist, a batch records cluster time at least this often. An embedded store, which sleeps when idle,
     /// records it less often if the first lease has long to live.
     /// </summary>
-    public const long StandstillMillisecondsMax = 5000;
+    public const long LagMillisecondsMax = 5000;
 
     private readonly IClock _clock;
     private long _offsetMilliseconds;
@@ -20,7 +20,7 @@ internal sealed class ClusterClock
     public ClusterClock(IClock clock, long startMilliseconds)
     {
         _clock = clock;
-        GoOnFrom(startMilliseconds);
+        ResumeFrom(startMilliseconds);
     }
 
     /// <summary>The cluster time in milliseconds: exact on the leader, approximate elsewhere.</summary>
@@ -30,6 +30,6 @@ internal sealed class ClusterClock
     public long LocalMilliseconds => _clock.MonotonicMilliseconds;
 
     /// <summary>Continues from the time in the last log entry.</summary>
-    public void GoOnFrom(long milliseconds) =>
+    public void ResumeFrom(long milliseconds) =>
         Volatile.Write(ref _offsetMilliseconds, milliseconds - LocalMilliseconds);
 }

@@ -122,15 +122,15 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
 
         // The start of the wait is the first sweep that saw it: never too early, and requests need not read the clock.
         _seenMilliseconds = Math.Min(_seenMilliseconds, nowMilliseconds);
-        bool isGone = _timeout.Gone.IsCancellationRequested;
+        bool isCanceled = _timeout.Cancellation.IsCancellationRequested;
         bool isLate = nowMilliseconds - _seenMilliseconds >= _timeout.Milliseconds && !_isBeingAnswered;
-        if (!(isGone || isLate) || !TryEnd(state, Abandoned))
+        if (!(isCanceled || isLate) || !TryEnd(state, Abandoned))
         {
             return false;
         }
 
         _source.RunContinuationsAsynchronously = ContinuesOn != ContinuesOn.WaitingThread;
-        _source.SetResult(new RequestOutcome(isGone ? StoreError.Canceled : StoreError.TimedOut, default, default));
+        _source.SetResult(new RequestOutcome(isCanceled ? StoreError.Canceled : StoreError.TimedOut, default, default));
         return true;
     }
 

@@ -65,7 +65,7 @@ internal sealed class ProposalQueue(long waitingBytesMax)
         {
             // The loop is awake, and calls WakeFrom before it sleeps.
             _wakeFromBytes = long.MaxValue;
-            while (_waiting.TryPeek(out Proposal? proposal) && batch.Writer.HasRoom(proposal.Request.Length))
+            while (_waiting.TryPeek(out Proposal? proposal) && batch.Writer.HasSpace(proposal.Request.Length))
             {
                 _waiting.Dequeue();
                 _waitingBytes -= proposal.Request.Length;

@@ -21,21 +21,21 @@ internal sealed class LeaseAndAlarmReader(Snapshot snapshot)
     {
         List<SnapshotLease> leases = [];
         // The key after a lease's: its id and a zero. The cursor must seek again in each pin.
-        Span<byte> place = stackalloc byte[LeaseEntry.IdBytes + 1];
-        place.Clear();
-        int placeBytes = 0;
+        Span<byte> nextKey = stackalloc byte[LeaseEntry.IdBytes + 1];
+        nextKey.Clear();
+        int nextKeyBytes = 0;
         bool more = true;
         while (more)
         {
             using (EpochPin pin = snapshot.Enter())
             {
-                more = ReadLeases(place[..placeBytes], leases);
+                more = ReadLeases(nextKey[..nextKeyBytes], leases);
             }
 
             if (more)
             {
-                LeaseEntry.WriteId(place, leases[^1].Id);
-                placeBytes = place.Length;
+                LeaseEntry.WriteId(nextKey, leases[^1].Id);
+                nextKeyBytes = nextKey.Length;
             }
         }
 

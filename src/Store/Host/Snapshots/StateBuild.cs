@@ -20,7 +20,7 @@ internal sealed class StateBuild : IDisposable
 {
     private readonly StoreParts _live;
     private readonly StoreOptions _options;
-    private readonly Func<bool> _hasRoom;
+    private readonly Func<bool> _hasSpace;
     private StoreParts _parts;
     private WorkingState _state;
     private BulkLoad _load;
@@ -30,12 +30,12 @@ internal sealed class StateBuild : IDisposable
 
     /// <param name="live">The store that is running in the directory.</param>
     /// <param name="options">The options of that store.</param>
-    /// <param name="hasRoom">False when the disk is too full for the running store to continue.</param>
+    /// <param name="hasSpace">False when the disk is too full for the running store to continue.</param>
     /// <param name="own">The running store's root if the transfer continues from it; otherwise null.</param>
-    public StateBuild(StoreParts live, StoreOptions options, Func<bool> hasRoom, RootRecord? own = null)
+    public StateBuild(StoreParts live, StoreOptions options, Func<bool> hasSpace, RootRecord? own = null)
     {
         _live = live;
-        _hasRoom = hasRoom;
+        _hasSpace = hasSpace;
         // The two stores share one store's cache size meanwhile.
         _options = options with
         {
@@ -195,7 +195,7 @@ internal sealed class StateBuild : IDisposable
             }
         }
 
-        return _hasRoom() ? null : "the disk has no room for a second state";
+        return _hasSpace() ? null : "the disk has no room for a second state";
     }
 
     /// <summary>Adds at most one portion of frames.</summary>
@@ -237,9 +237,9 @@ internal sealed class StateBuild : IDisposable
 
     private bool TryEndBatch(HistoryFrame frame)
     {
-        bool isPlaced = frame.Revision >= Position.Last
+        bool isInOrder = frame.Revision >= Position.Last
             && frame.Revision == ChangeRevision.LastOf(frame.Revision.Revision);
-        if (!isPlaced || !HistoryBatchEnd.TryRead(frame, out HistoryBatchEnd end))
+        if (!isInOrder || !HistoryBatchEnd.TryRead(frame, out HistoryBatchEnd end))
         {
             return false;
         }
@@ -265,15 +265,15 @@ internal sealed class StateBuild : IDisposable
             AuxiliaryTree.Settings => _state.Settings,
             _ => null,
         };
-        bool isSound = tree is not null && kind >= _lastTree;
+        bool isValid = tree is not null && kind >= _lastTree;
         ReadOnlySpan<byte> last = kind == _lastTree ? _lastKey : default;
         using (_parts.Epochs.Enter())
         {
-            while (isSound && !entries.IsEmpty)
+            while (isValid && !entries.IsEmpty)
             {
-                isSound = TryReadEntry(entries, out ReadOnlySpan<byte> key, out ReadOnlySpan<byte> payload)
+                isValid = TryReadEntry(entries, out ReadOnlySpan<byte> key, out ReadOnlySpan<byte> payload)
                     && key.SequenceCompareTo(last) > 0;
-                if (isSound)
+                if (isValid)
                 {
                     tree!.Insert(key, default, payload, live: true);
                     entries = entries[(StatePieceLayout.EntryHeaderBytes + key.Length + payload.Length)..];
@@ -284,7 +284,7 @@ internal sealed class StateBuild : IDisposable
 
         (_lastTree, _lastKey) = (kind, last.ToArray());
         _load.End(_state.PublishPart());
-        return isSound ? null : $"entries of {kind} that are none";
+        return isValid ? null : $"entries of {kind} that are none";
     }
 
     private static bool TryReadEntry(

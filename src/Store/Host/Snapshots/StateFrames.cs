@@ -41,7 +41,7 @@ internal sealed class StateFrames
     /// <param name="resumes">Whether it can continue from that position.</param>
     public static StateFrames After(Snapshot snapshot, StatePosition held, out bool resumes)
     {
-        resumes = !held.IsStart && CanGoOn(snapshot, held);
+        resumes = !held.IsStart && CanResume(snapshot, held);
         return new StateFrames(snapshot, resumes ? held : StatePosition.Start);
     }
 
@@ -51,7 +51,7 @@ internal sealed class StateFrames
     /// Keys deleted between that position and the compact revision leave no frame here, so the member could not learn
     /// of the deletion. A sender that has compacted less makes revisions readable whose versions the member lacks.
     /// </summary>
-    private static bool CanGoOn(Snapshot snapshot, StatePosition held)
+    private static bool CanResume(Snapshot snapshot, StatePosition held)
     {
         long compact = snapshot.State.CompactRevision;
         bool missesNothing = held.CompactRevision == compact

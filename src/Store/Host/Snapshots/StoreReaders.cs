@@ -112,7 +112,7 @@ internal sealed class StoreReaders(
     {
         using EpochPin pin = Enter();
         ReadTools tools = Rent();
-        ResponseSize size = tools.Answers.Of(ReadView.Of(published()), request);
+        ResponseSize size = tools.ResponseSizes.Of(ReadView.Of(published()), request);
         Return(tools);
         return size;
     }
@@ -122,7 +122,7 @@ internal sealed class StoreReaders(
     {
         using EpochPin pin = Enter();
         ReadTools tools = Rent();
-        ResponseSize size = tools.Answers.Of(ReadView.Of(published()), request);
+        ResponseSize size = tools.ResponseSizes.Of(ReadView.Of(published()), request);
         Return(tools);
         return size;
     }
@@ -291,7 +291,7 @@ internal sealed class StoreReaders(
         {
             Ranges = new RangeReader(pages, history, counts);
             Txns = new TxnReader(pages, history);
-            Answers = new ResponseSizeEstimator(Txns, Ranges);
+            ResponseSizes = new ResponseSizeEstimator(Txns, Ranges);
             Compares = new EarlyCompares(pages, history) { KeysMin = comparedKeysMin };
             Leases = new LeaseReader(pages);
             Cursor = new TreeCursor(pages);
@@ -302,7 +302,7 @@ internal sealed class StoreReaders(
 
         public TxnReader Txns { get; }
 
-        public ResponseSizeEstimator Answers { get; }
+        public ResponseSizeEstimator ResponseSizes { get; }
 
         public EarlyCompares Compares { get; }
 

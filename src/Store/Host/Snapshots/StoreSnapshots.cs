@@ -14,7 +14,8 @@ internal sealed class StoreSnapshots(
     private const int PieceBytes = 1 << 20;
 
     // A store without a cluster has no members; etcdutl replaces the list when it restores.
-    private static readonly BackupMember[] Alone = [new(new MemberId(1), "default", ["http://localhost:2380"], [])];
+    private static readonly BackupMember[] DefaultMembers =
+        [new(new MemberId(1), "default", ["http://localhost:2380"], [])];
 
     /// <summary>Starts a backup of the current state; reads the history once before it returns.</summary>
     /// <param name="members">The cluster's members, to be listed in the backup.</param>
@@ -55,7 +56,7 @@ internal sealed class StoreSnapshots(
     /// <summary>Writes a backup of a standalone store; returns its revision. Reads on other threads.</summary>
     public async ValueTask<Revision> WriteAsync(Stream destination, CancellationToken cancellationToken)
     {
-        using BackupStream snapshot = await LoopWorkers.RunAsync(() => Begin(Alone));
+        using BackupStream snapshot = await LoopWorkers.RunAsync(() => Begin(DefaultMembers));
         var piece = new byte[PieceBytes];
         while (true)
         {

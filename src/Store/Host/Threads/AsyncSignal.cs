@@ -19,10 +19,10 @@ internal sealed class AsyncSignal : IValueTaskSource<bool>
     /// <summary>Whether all further waits return false.</summary>
     public bool HasEnded => _ended;
 
-    /// <param name="runsHere">
+    /// <param name="runsInline">
     /// Whether the consumer may continue on this thread; false if the thread has other work.
     /// </param>
-    public void Set(bool runsHere = false)
+    public void Set(bool runsInline = false)
     {
         lock (_lock)
         {
@@ -35,7 +35,7 @@ internal sealed class AsyncSignal : IValueTaskSource<bool>
             _waiting = false;
         }
 
-        _source.RunContinuationsAsynchronously = !runsHere;
+        _source.RunContinuationsAsynchronously = !runsInline;
         _source.SetResult(true);
     }
 

@@ -19,7 +19,7 @@ namespace Keelson.Store.Host.Threads;
 /// Which thread runs a step depends on where the store lives:
 /// <code>
 ///                     a server (Serving)            inside a program (Resting)
-///  a loop is          a LoopThread                  a RestingLoop
+///  a loop is          a LoopThread                  a OnDemandLoop
 ///  short steps        the loop's own thread, or     the thread pool, through PooledSteps
 ///                     the one that read a socket
 ///  long steps         the loop's own thread         LoopWorkers, shared by all stores of the process
@@ -28,49 +28,49 @@ namespace Keelson.Store.Host.Threads;
 ///  an idle store      keeps its loops' threads      has no thread
 /// </code>
 /// The rest of this folder serves two purposes. <b>Fewer thread switches</b>, each of which costs more than most steps:
-/// a thread that brings work may run the step itself (<see cref="ILoop.StepHere"/>), write the log itself
+/// a thread that brings work may run the step itself (<see cref="ILoop.StepInline"/>), write the log itself
 /// (<see cref="ILogWriters.TryPerform"/>) and then run the caller's continuation (<see cref="NextOnThread"/>).
 /// A server's socket threads do the same once they have handled a read (<see cref="INetworkThreads"/>).
 /// <b>Progress while callers block</b> every thread of the pool: a blocking call announces itself to
-/// <see cref="PooledSteps"/>, and <see cref="PoolWatch"/> notices those that do not; steps then move to
+/// <see cref="PooledSteps"/>, and <see cref="StarvationMonitor"/> notices those that do not; steps then move to
 /// <see cref="LoopWorkers"/>.
 /// </remarks>
 internal sealed class EngineThreads : IEngineThreads
 {
-    private static readonly TimeSpan WritersLinger = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan WriterIdleTimeout = TimeSpan.FromMilliseconds(10);
 
-    private readonly bool _rests;
+    private readonly bool _isOnDemand;
     private readonly INetworkThreads? _network;
 
-    private EngineThreads(bool rests, INetworkThreads? network = null)
+    private EngineThreads(bool isOnDemand, INetworkThreads? network = null)
     {
-        _rests = rests;
+        _isOnDemand = isOnDemand;
         _network = network;
     }
 
     /// <summary>Each loop keeps its thread.</summary>
-    public static EngineThreads Instance { get; } = new(rests: false);
+    public static EngineThreads Instance { get; } = new(isOnDemand: false);
 
     /// <summary>For programs that embed stores: an idle store has no threads.</summary>
-    public static EngineThreads Resting { get; } = new(rests: true);
+    public static EngineThreads OnDemand { get; } = new(isOnDemand: true);
 
     /// <summary>For servers: each loop keeps its thread, and threads that read sockets run steps too.</summary>
-    public static EngineThreads Serving(INetworkThreads network) => new(rests: false, network);
+    public static EngineThreads Serving(INetworkThreads network) => new(isOnDemand: false, network);
 
     public ILoop CreateLoop(string name, Func<TimeSpan> step, Action<Exception> failed) =>
-        _rests ? new RestingLoop(step, failed) : new LoopThread(name, step, failed) { Network = _network };
+        _isOnDemand ? new OnDemandLoop(step, failed) : new LoopThread(name, step, failed) { Network = _network };
 
     public ILoop CreateLongLoop(string name, Func<TimeSpan> step, Action<Exception> failed) =>
-        _rests ? new RestingLoop(step, failed, isLong: true) : new LoopThread(name, step, failed);
+        _isOnDemand ? new OnDemandLoop(step, failed, isLong: true) : new LoopThread(name, step, failed);
 
     public ILogWriters CreateLogWriters(
         IDisk disk, Action<LogWrite, Exception?> completed, IStoreObserver? observer) =>
-        new LogWriterPool(disk, completed, observer: observer, lingering: _rests ? WritersLinger : null)
+        new LogWriterPool(disk, completed, observer: observer, lingering: _isOnDemand ? WriterIdleTimeout : null)
         {
             Network = _network,
         };
 
-    public bool AreShort => _rests && PoolWatch.IsStuck;
+    public bool IsPoolStarved => _isOnDemand && StarvationMonitor.IsStarved;
 
     public void Queue(IThreadPoolWorkItem work) =>
         ThreadPool.UnsafeQueueUserWorkItem(Gathered(work), preferLocal: false);
@@ -97,7 +97,7 @@ internal sealed class EngineThreads : IEngineThreads
 
     public void QueueNext(IThreadPoolWorkItem work)
     {
-        if (AreShort)
+        if (IsPoolStarved)
         {
             LoopWorkers.Run(work.Execute);
         }
@@ -107,7 +107,7 @@ internal sealed class EngineThreads : IEngineThreads
         }
     }
 
-    public Task Run(Action work) => _rests ? LoopWorkers.RunWaiting(work) : Task.Run(work);
+    public Task Run(Action work) => _isOnDemand ? LoopWorkers.RunWaiting(work) : Task.Run(work);
 
     private IThreadPoolWorkItem Gathered(IThreadPoolWorkItem work) =>
         _network is null ? work : new GatheredWork(_network, work);

@@ -30,7 +30,7 @@ internal interface IEngineThreads
     /// Whether the thread pool is exhausted, because callers block its threads. Each caller is then completed by a
     /// <see cref="QueueNext"/> of its own.
     /// </summary>
-    bool AreShort => false;
+    bool IsPoolStarved => false;
 
     /// <summary>Like <see cref="Gather"/>, but on another thread. Used to complete callers.</summary>
     void Queue(IThreadPoolWorkItem work);

@@ -16,7 +16,7 @@ internal interface ILoop : IDisposable
     /// Like <see cref="Wake"/>, for a thread that has time: if the loop is idle, its next step may run on the calling
     /// thread, which saves a thread switch.
     /// </summary>
-    void StepHere() => Wake();
+    void StepInline() => Wake();
 
     /// <summary>
     /// Like <see cref="Wake"/>, for a thread that is still busy: a socket thread may run the step once it has handled

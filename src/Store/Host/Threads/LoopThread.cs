@@ -5,7 +5,7 @@ namespace Keelson.Store.Host.Threads;
 /// <summary>
 /// A thread that runs a step until there is no more work, then sleeps until it is woken or the returned time has
 /// passed. The step does not depend on the thread: another one that brings work may run it at once
-/// (<see cref="StepHere"/>), and so may the simulator.
+/// (<see cref="StepInline"/>), and so may the simulator.
 /// </summary>
 /// <remarks>
 /// The thread that finds the loop resting when it wakes it is responsible for the next step: it runs the step itself,
@@ -13,7 +13,7 @@ namespace Keelson.Store.Host.Threads;
 /// </remarks>
 internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
 {
-    private const int Resting = 0;
+    private const int Idle = 0;
 
     /// <summary>A step is running. If <see cref="Woken"/> is set too, another one must follow.</summary>
     private const int Running = 1;
@@ -25,7 +25,7 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
     /// <summary>
     /// How late a timed step may begin. It saves waking the loop's thread only to shorten its sleep.
     /// </summary>
-    private static readonly long Lateness = Stopwatch.Frequency / 1000;
+    private static readonly long TimerSlack = Stopwatch.Frequency / 1000;
 
     private readonly Func<TimeSpan> _step;
     private readonly Action<Exception> _failed;
@@ -70,12 +70,12 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
         }
     }
 
-    public void StepHere()
+    public void StepInline()
     {
         if (TryWake())
         {
             Step(isBorrowed: true);
-            if (Volatile.Read(ref _due) < Volatile.Read(ref _sleepsUntil) - Lateness)
+            if (Volatile.Read(ref _due) < Volatile.Read(ref _sleepsUntil) - TimerSlack)
             {
                 Wake();
             }
@@ -87,13 +87,13 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
     /// </remarks>
     public void StepSoon()
     {
-        if (Volatile.Read(ref _state) != Resting || Network?.TryDefer(this) != true)
+        if (Volatile.Read(ref _state) != Idle || Network?.TryDefer(this) != true)
         {
             Wake();
         }
     }
 
-    void IThreadPoolWorkItem.Execute() => StepHere();
+    void IThreadPoolWorkItem.Execute() => StepInline();
 
     /// <summary>Ends the loop after the current step and waits for it.</summary>
     public void Dispose()
@@ -128,7 +128,7 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
     }
 
     /// <summary>False if the loop is running or already woken: another thread will run the next step.</summary>
-    private bool TryWake() => Interlocked.Or(ref _state, Woken) == Resting;
+    private bool TryWake() => Interlocked.Or(ref _state, Woken) == Idle;
 
     /// <summary>Runs a step, and more while there is work.</summary>
     private void Step(bool isBorrowed)
@@ -143,7 +143,7 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
             _due = sleep == Timeout.InfiniteTimeSpan ? long.MaxValue
                 : Stopwatch.GetTimestamp() + (long)(sleep.TotalSeconds * Stopwatch.Frequency);
             bool hasMore = sleep == TimeSpan.Zero;
-            if (!hasMore && Interlocked.CompareExchange(ref _state, Resting, Running) == Running)
+            if (!hasMore && Interlocked.CompareExchange(ref _state, Idle, Running) == Running)
             {
                 return;
             }

@@ -6,7 +6,7 @@ namespace Keelson.Store.Host.Threads;
 internal static class LoopWorkers
 {
     /// <summary>A thread ends after being idle for this long.</summary>
-    private static readonly TimeSpan Lingering = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(1);
 
     private static readonly Lock Gate = new();
     private static readonly List<Worker> Idle = [];
@@ -77,7 +77,7 @@ internal static class LoopWorkers
                     Idle.Add(this);
                 }
 
-                Signal.Wait(Lingering);
+                Signal.Wait(IdleTimeout);
             }
         }
 

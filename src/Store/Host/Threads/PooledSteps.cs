@@ -9,7 +9,7 @@ namespace Keelson.Store.Host.Threads;
 internal sealed class PooledSteps : IThreadPoolWorkItem
 {
     private static readonly PooledSteps Next = new();
-    private static readonly ConcurrentQueue<RestingLoop> Due = new();
+    private static readonly ConcurrentQueue<OnDemandLoop> Due = new();
     private static int _waiting;
 
     private PooledSteps()
@@ -25,7 +25,7 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
 
     public static void EndWait() => Interlocked.Decrement(ref _waiting);
 
-    public static void Add(RestingLoop loop)
+    public static void Add(OnDemandLoop loop)
     {
         Due.Enqueue(loop);
         // BeginWait raises the count and then drains the queue; this fills the queue and then reads the count. With a
@@ -37,7 +37,7 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
             return;
         }
 
-        PoolWatch.Begin();
+        StarvationMonitor.Begin();
         // Queued behind the tasks that are ready to run, so that their requests share the next batch.
         ThreadPool.UnsafeQueueUserWorkItem(Next, preferLocal: false);
     }
@@ -45,7 +45,7 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
     /// <summary>One step on a thread of the pool, and then the code that waited for it.</summary>
     public void Execute()
     {
-        if (Due.TryDequeue(out RestingLoop? loop))
+        if (Due.TryDequeue(out OnDemandLoop? loop))
         {
             NextOnThread.Expect();
             loop.RunOnce();
@@ -55,7 +55,7 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
 
     private static void TakeOver()
     {
-        while (Due.TryDequeue(out RestingLoop? loop))
+        while (Due.TryDequeue(out OnDemandLoop? loop))
         {
             LoopWorkers.Run(loop.RunOnce);
         }

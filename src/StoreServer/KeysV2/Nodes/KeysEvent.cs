@@ -3,10 +3,10 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 /// <summary>The answer to a request that succeeded, and what those who wait for a change receive.</summary>
 /// <param name="Action">What was done.</param>
 /// <param name="Node">The node afterwards; of a deleted one only its key and indexes.</param>
-internal sealed record KeysEvent(KeysAction Action, ShownNode Node)
+internal sealed record KeysEvent(KeysAction Action, NodeView Node)
 {
     /// <summary>The node before; null when there was none.</summary>
-    public ShownNode? Previous { get; init; }
+    public NodeView? Previous { get; init; }
 
     /// <summary>Only the TTL was renewed, so waiters are not notified.</summary>
     public bool IsRefresh { get; init; }

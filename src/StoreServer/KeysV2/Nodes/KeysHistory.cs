@@ -18,6 +18,6 @@ internal static class KeysHistory
     {
         byte[]? stored = settings.Find(TreeSettings.Of(TreeSettings.Events, index));
         Invariant.Require(stored is not null);
-        return StoredEvent.Read(stored).Show(tree) with { TreeIndex = tree.Head.Index };
+        return StoredEvent.Read(stored).ToEvent(tree) with { TreeIndex = tree.Head.Index };
     }
 }

@@ -14,10 +14,10 @@ internal readonly record struct Lifetime(long Deadline, long Expiration)
     /// </summary>
     private const long ExpirationMin = 946_684_800 * NanosecondsPerSecond;
 
-    public bool IsEndless => Expiration == 0;
+    public bool IsPermanent => Expiration == 0;
 
     /// <summary>A TTL that is too long overflows as it does in etcd.</summary>
-    public static Lifetime Of(ulong? seconds, KeysMoment now)
+    public static Lifetime Of(ulong? seconds, KeysTime now)
     {
         if (seconds is null)
         {
@@ -31,9 +31,9 @@ internal readonly record struct Lifetime(long Deadline, long Expiration)
             : new Lifetime(now.ClusterMilliseconds + (length / NanosecondsPerMillisecond), expiration);
     }
 
-    public bool IsOver(KeysMoment now) => !IsEndless && Deadline <= now.ClusterMilliseconds;
+    public bool IsExpired(KeysTime now) => !IsPermanent && Deadline <= now.ClusterMilliseconds;
 
     /// <summary>The remaining seconds, rounded up.</summary>
-    public long SecondsLeft(KeysMoment now) =>
-        IsEndless ? 0 : (long)Math.Ceiling((Deadline - now.ClusterMilliseconds) / 1000.0);
+    public long SecondsLeft(KeysTime now) =>
+        IsPermanent ? 0 : (long)Math.Ceiling((Deadline - now.ClusterMilliseconds) / 1000.0);
 }

@@ -26,10 +26,10 @@ internal static class NodeExpiry
             string path = Encoding.UTF8.GetString(due.Value);
             long directory = TreeSettings.NumberIn(due.Key, TreeSettings.Deadlines.Length + DirectoryOffset);
             // Read at time zero, so that the expired node is still found.
-            NodePlace? place = new NodeTree(settings, default).Find(path).Place;
-            if (place?.Parent == directory)
+            LocatedNode? located = new NodeTree(settings, default).Find(path).Place;
+            if (located?.Parent == directory)
             {
-                Remove(editor, place);
+                Remove(editor, located);
             }
             else
             {
@@ -42,35 +42,35 @@ internal static class NodeExpiry
     /// <summary>Removes what is due on the way to a path, so that a write there finds it gone.</summary>
     public static void RemoveOn(string path, PendingSettings settings, TreeEditor editor)
     {
-        NodePlace? place = NodePlace.Root;
+        LocatedNode? located = LocatedNode.Root;
         foreach (string name in NodePath.NamesOf(path))
         {
-            place = place.Node.IsDirectory ? new NodeTree(settings, default).FindIn(place, name) : null;
-            if (place is null)
+            located = located.Node.IsDirectory ? new NodeTree(settings, default).FindIn(located, name) : null;
+            if (located is null)
             {
                 return;
             }
 
-            if (place.Node.Lifetime.IsOver(editor.Now))
+            if (located.Node.Lifetime.IsExpired(editor.Now))
             {
-                Remove(editor, place);
+                Remove(editor, located);
                 return;
             }
         }
     }
 
-    private static void Remove(TreeEditor editor, NodePlace place)
+    private static void Remove(TreeEditor editor, LocatedNode located)
     {
-        editor.Remove(place);
+        editor.Remove(located);
         var gone = new Node
         {
-            Created = place.Node.Created,
+            Created = located.Node.Created,
             Modified = editor.NextIndex,
-            Directory = place.Node.Directory,
+            Directory = located.Node.Directory,
         };
-        editor.Record(new StoredEvent(KeysAction.Expire, place.Path, gone, place.Node)
+        editor.Record(new StoredEvent(KeysAction.Expire, located.Path, gone, located.Node)
         {
-            PreviousTtl = place.Node.Lifetime.SecondsLeft(editor.Now),
+            PreviousTtl = located.Node.Lifetime.SecondsLeft(editor.Now),
         });
     }
 }

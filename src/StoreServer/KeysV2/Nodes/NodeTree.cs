@@ -6,51 +6,51 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 /// <summary>
 /// Reads the tree as of one state. A node past its TTL is not there, even if nobody has removed it yet.
 /// </summary>
-internal sealed class NodeTree(ISettings settings, KeysMoment now)
+internal sealed class NodeTree(ISettings settings, KeysTime now)
 {
     public TreeHead Head { get; } = TreeHead.Read(settings);
 
     /// <summary>The node at a clean path, or the error that names the first thing in the way.</summary>
-    public (NodePlace? Place, KeysError? Error) Find(string path)
+    public (LocatedNode? Place, KeysError? Error) Find(string path)
     {
-        NodePlace place = NodePlace.Root;
+        LocatedNode located = LocatedNode.Root;
         foreach (string name in NodePath.NamesOf(path))
         {
-            if (!place.Node.IsDirectory)
+            if (!located.Node.IsDirectory)
             {
-                return (null, new KeysError(KeysErrorCode.NotDirectory, place.Path, Head.Index));
+                return (null, new KeysError(KeysErrorCode.NotDirectory, located.Path, Head.Index));
             }
 
-            if (FindIn(place, name) is not { } next)
+            if (FindIn(located, name) is not { } next)
             {
-                string missing = NodePath.Join(place.Path, name);
+                string missing = NodePath.Join(located.Path, name);
                 return (null, new KeysError(KeysErrorCode.KeyNotFound, missing, Head.Index));
             }
 
-            place = next;
+            located = next;
         }
 
-        return (place, null);
+        return (located, null);
     }
 
     /// <summary>Null when the directory has no node of this name.</summary>
-    public NodePlace? FindIn(NodePlace directory, string name) =>
+    public LocatedNode? FindIn(LocatedNode directory, string name) =>
         settings.Find(TreeSettings.Node(directory.Node.Directory, name)) is { } stored
-            && Node.Read(stored) is { } node && !node.Lifetime.IsOver(now)
-            ? new NodePlace(NodePath.Join(directory.Path, name), directory.Node.Directory, name, node)
+            && Node.Read(stored) is { } node && !node.Lifetime.IsExpired(now)
+            ? new LocatedNode(NodePath.Join(directory.Path, name), directory.Node.Directory, name, node)
             : null;
 
     /// <summary>The nodes of a directory in the order of their names.</summary>
-    public IEnumerable<NodePlace> List(NodePlace directory)
+    public IEnumerable<LocatedNode> List(LocatedNode directory)
     {
         byte[] prefix = TreeSettings.Of(TreeSettings.Nodes, directory.Node.Directory);
         foreach ((byte[] key, byte[] stored) in settings.List(prefix))
         {
             string name = Encoding.UTF8.GetString(key.AsSpan(prefix.Length));
             var node = Node.Read(stored);
-            if (!node.Lifetime.IsOver(now))
+            if (!node.Lifetime.IsExpired(now))
             {
-                yield return new NodePlace(
+                yield return new LocatedNode(
                     NodePath.Join(directory.Path, name), directory.Node.Directory, name, node);
             }
         }
@@ -58,17 +58,17 @@ internal sealed class NodeTree(ISettings settings, KeysMoment now)
 
     public KeysResult Get(string path, bool isRecursive)
     {
-        (NodePlace? place, KeysError? error) = Find(path);
-        return place is null
+        (LocatedNode? located, KeysError? error) = Find(path);
+        return located is null
             ? error!
-            : new KeysEvent(KeysAction.Get, Show(place, isListed: true, isRecursive)) { TreeIndex = Head.Index };
+            : new KeysEvent(KeysAction.Get, ToView(located, isListed: true, isRecursive)) { TreeIndex = Head.Index };
     }
 
     /// <summary>A node without its children.</summary>
     /// <param name="path">Its path.</param>
     /// <param name="node">What is stored.</param>
     /// <param name="ttl">The seconds that it has left.</param>
-    public ShownNode Show(string path, Node node, long ttl) => new(path)
+    public NodeView ToView(string path, Node node, long ttl) => new(path)
     {
         Value = node.IsDirectory ? default(ReadOnlyMemory<byte>?) : ReadValue(node.Value),
         IsDirectory = node.IsDirectory,
@@ -93,15 +93,15 @@ internal sealed class NodeTree(ISettings settings, KeysMoment now)
         return value;
     }
 
-    private ShownNode Show(NodePlace place, bool isListed, bool isRecursive)
+    private NodeView ToView(LocatedNode located, bool isListed, bool isRecursive)
     {
-        ShownNode shown = Show(place.Path, place.Node, place.Node.Lifetime.SecondsLeft(now));
-        return isListed && place.Node.IsDirectory
-            ? shown with
+        NodeView view = ToView(located.Path, located.Node, located.Node.Lifetime.SecondsLeft(now));
+        return isListed && located.Node.IsDirectory
+            ? view with
             {
-                Nodes = List(place).Where(static node => !NodePath.IsHidden(node.Name))
-                    .Select(node => Show(node, isRecursive, isRecursive)),
+                Nodes = List(located).Where(static node => !NodePath.IsHidden(node.Name))
+                    .Select(node => ToView(node, isRecursive, isRecursive)),
             }
-            : shown;
+            : view;
     }
 }

@@ -23,25 +23,25 @@ internal sealed class PendingSettings(ISettings settings) : ISettings
 
     public byte[]? Find(ReadOnlySpan<byte> name)
     {
-        int place = FirstFrom(name);
-        return place < _changes.Count && name.SequenceEqual(_changes.GetKeyAtIndex(place))
-            ? _changes.GetValueAtIndex(place)
+        int index = FirstFrom(name);
+        return index < _changes.Count && name.SequenceEqual(_changes.GetKeyAtIndex(index))
+            ? _changes.GetValueAtIndex(index)
             : settings.Find(name);
     }
 
     public KeyValuePair<byte[], byte[]>? Next(ReadOnlySpan<byte> from)
     {
         KeyValuePair<byte[], byte[]>? below = settings.Next(from);
-        for (int place = FirstFrom(from); place < _changes.Count; place++)
+        for (int index = FirstFrom(from); index < _changes.Count; index++)
         {
-            byte[] name = _changes.GetKeyAtIndex(place);
+            byte[] name = _changes.GetKeyAtIndex(index);
             int order = below is { } found ? name.AsSpan().SequenceCompareTo(found.Key) : -1;
             if (order > 0)
             {
                 return below;
             }
 
-            if (_changes.GetValueAtIndex(place) is { } value)
+            if (_changes.GetValueAtIndex(index) is { } value)
             {
                 return new(name, value);
             }

@@ -68,11 +68,11 @@ internal sealed record StoredEvent(KeysAction Action, string Path, Node Node, No
     }
 
     /// <summary>The event with its values.</summary>
-    public KeysEvent Show(NodeTree tree)
+    public KeysEvent ToEvent(NodeTree tree)
     {
-        var change = new KeysEvent(Action, tree.Show(Path, Node, Ttl))
+        var change = new KeysEvent(Action, tree.ToView(Path, Node, Ttl))
         {
-            Previous = Previous is null ? null : tree.Show(Path, Previous, PreviousTtl),
+            Previous = Previous is null ? null : tree.ToView(Path, Previous, PreviousTtl),
             IsRefresh = IsRefresh,
         };
         return change.HasRemoved ? change with { Node = change.Node with { Value = null } } : change;

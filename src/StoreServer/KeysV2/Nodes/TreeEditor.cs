@@ -7,11 +7,11 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 /// Changes the tree in <see cref="PendingSettings"/>. Each change has an index and an event, and whatever it removes is
 /// freed later: values when no event needs them any more, the nodes of a directory in small steps.
 /// </summary>
-internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
+internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
 {
     private TreeHead _head = TreeHead.Read(settings);
 
-    public KeysMoment Now => now;
+    public KeysTime Now => now;
 
     /// <summary>The index of the last change.</summary>
     public long Index => _head.Index;
@@ -45,28 +45,28 @@ internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
     }
 
     /// <summary>Puts a node into its place, instead of the one that is there.</summary>
-    public void Put(NodePlace place, Node? previous)
+    public void Put(LocatedNode located, Node? previous)
     {
-        Forget(place, previous);
-        settings.Set(TreeSettings.Node(place.Parent, place.Name), place.Node.ToBytes());
-        if (!place.Node.Lifetime.IsEndless)
+        Forget(located, previous);
+        settings.Set(TreeSettings.Node(located.Parent, located.Name), located.Node.ToBytes());
+        if (!located.Node.Lifetime.IsPermanent)
         {
             settings.Set(
-                TreeSettings.Deadline(place.Node.Lifetime.Deadline, place.Parent, place.Name),
-                Encoding.UTF8.GetBytes(place.Path));
+                TreeSettings.Deadline(located.Node.Lifetime.Deadline, located.Parent, located.Name),
+                Encoding.UTF8.GetBytes(located.Path));
         }
 
-        if (previous is not null && previous.Value != place.Node.Value)
+        if (previous is not null && previous.Value != located.Node.Value)
         {
             Free(previous.Value);
         }
     }
 
     /// <summary>Takes a node out, with everything below it.</summary>
-    public void Remove(NodePlace place)
+    public void Remove(LocatedNode located)
     {
-        TakeOut(place);
-        Free(place.Node.Value);
+        Unlink(located);
+        Free(located.Node.Value);
     }
 
     /// <summary>Ends a change: its event gets the next index, and the oldest event is dropped.</summary>
@@ -78,7 +78,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
         settings.Set([.. TreeSettings.Head], _head.ToBytes());
         settings.Set(TreeSettings.Of(TreeSettings.Events, _head.Index), change.ToBytes());
         DropEvent(_head.Index - KeysHistory.EventsMax);
-        return change.Show(Tree) with { TreeIndex = _head.Index };
+        return change.ToEvent(Tree) with { TreeIndex = _head.Index };
     }
 
     /// <summary>Frees some of the nodes below deleted directories.</summary>
@@ -94,7 +94,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
             }
 
             long directory = TreeSettings.NumberIn(next.Key, TreeSettings.Deleted.Length);
-            var deleted = new NodePlace("", 0, "", new Node { Directory = directory });
+            var deleted = new LocatedNode("", 0, "", new Node { Directory = directory });
             // Read at time zero, so that expired nodes are listed too: nothing else removes them.
             if (new NodeTree(settings, default).List(deleted).FirstOrDefault() is { } node)
             {
@@ -107,34 +107,34 @@ internal sealed class TreeEditor(PendingSettings settings, KeysMoment now)
         }
     }
 
-    private void FreeDeleted(NodePlace place)
+    private void FreeDeleted(LocatedNode located)
     {
-        TakeOut(place);
-        if (place.Node.Modified < KeysHistory.FirstOf(_head))
+        Unlink(located);
+        if (located.Node.Modified < KeysHistory.FirstOf(_head))
         {
-            DropValue(place.Node.Value.Id);
+            DropValue(located.Node.Value.Id);
         }
         else
         {
-            Free(place.Node.Value);
+            Free(located.Node.Value);
         }
     }
 
-    private void TakeOut(NodePlace place)
+    private void Unlink(LocatedNode located)
     {
-        Forget(place, place.Node);
-        settings.Set(TreeSettings.Node(place.Parent, place.Name), null);
-        if (place.Node.IsDirectory)
+        Forget(located, located.Node);
+        settings.Set(TreeSettings.Node(located.Parent, located.Name), null);
+        if (located.Node.IsDirectory)
         {
-            settings.Set(TreeSettings.Of(TreeSettings.Deleted, place.Node.Directory), []);
+            settings.Set(TreeSettings.Of(TreeSettings.Deleted, located.Node.Directory), []);
         }
     }
 
-    private void Forget(NodePlace place, Node? previous)
+    private void Forget(LocatedNode located, Node? previous)
     {
-        if (previous is { Lifetime.IsEndless: false })
+        if (previous is { Lifetime.IsPermanent: false })
         {
-            settings.Set(TreeSettings.Deadline(previous.Lifetime.Deadline, place.Parent, place.Name), null);
+            settings.Set(TreeSettings.Deadline(previous.Lifetime.Deadline, located.Parent, located.Name), null);
         }
     }
 

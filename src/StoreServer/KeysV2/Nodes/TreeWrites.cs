@@ -22,37 +22,37 @@ internal static class TreeWrites
 
     private static KeysResult Set(TreeEditor editor, KeysRequest request)
     {
-        (NodePlace? place, KeysError? error) = editor.Tree.Find(request.Path);
-        if (place is null && (error!.Code != KeysErrorCode.KeyNotFound || request.IsRefresh))
+        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        if (located is null && (error!.Code != KeysErrorCode.KeyNotFound || request.IsRefresh))
         {
             return error!;
         }
 
-        if (place is { IsRoot: true })
+        if (located is { IsRoot: true })
         {
             return RootIsReadOnly(editor);
         }
 
-        return place is { Node.IsDirectory: true }
+        return located is { Node.IsDirectory: true }
             ? new KeysError(KeysErrorCode.NotFile, request.Path, editor.Index)
-            : Put(editor, request, KeysAction.Set, place);
+            : Put(editor, request, KeysAction.Set, located);
     }
 
     private static KeysResult Create(TreeEditor editor, KeysRequest request)
     {
-        (NodePlace? place, KeysError? error) = editor.Tree.Find(request.Path);
-        return place is { IsRoot: true } ? RootIsReadOnly(editor)
-            : place is not null ? new KeysError(KeysErrorCode.KeyExists, request.Path, editor.Index)
+        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        return located is { IsRoot: true } ? RootIsReadOnly(editor)
+            : located is not null ? new KeysError(KeysErrorCode.KeyExists, request.Path, editor.Index)
             : error!.Code != KeysErrorCode.KeyNotFound ? error
             : Put(editor, request, KeysAction.Create, null);
     }
 
     /// <summary>Puts a new node, also where a file was.</summary>
-    private static KeysResult Put(TreeEditor editor, KeysRequest request, KeysAction action, NodePlace? replaced)
+    private static KeysResult Put(TreeEditor editor, KeysRequest request, KeysAction action, LocatedNode? replaced)
     {
         string[] names = NodePath.NamesOf(request.Path);
-        NodePlace directory = names.SkipLast(1).Aggregate(
-            NodePlace.Root, (parent, name) => editor.Tree.FindIn(parent, name) ?? AddDirectory(editor, parent, name));
+        LocatedNode directory = names.SkipLast(1).Aggregate(
+            LocatedNode.Root, (parent, name) => editor.Tree.FindIn(parent, name) ?? AddDirectory(editor, parent, name));
         NodeValue kept = request.IsRefresh && replaced is not null ? replaced.Node.Value : default;
         var node = new Node
         {
@@ -63,11 +63,11 @@ internal static class TreeWrites
                 : request.IsRefresh ? kept : editor.AddValue(request.Value.Span),
             Lifetime = Lifetime.Of(request.TtlSeconds, editor.Now),
         };
-        var place = new NodePlace(request.Path, directory.Node.Directory, names[^1], node);
-        return Record(editor, request, action, place, replaced?.Node);
+        var located = new LocatedNode(request.Path, directory.Node.Directory, names[^1], node);
+        return Record(editor, request, action, located, replaced?.Node);
     }
 
-    private static NodePlace AddDirectory(TreeEditor editor, NodePlace parent, string name)
+    private static LocatedNode AddDirectory(TreeEditor editor, LocatedNode parent, string name)
     {
         var node = new Node
         {
@@ -75,49 +75,49 @@ internal static class TreeWrites
             Modified = editor.NextIndex,
             Directory = editor.AddDirectory(),
         };
-        var place = new NodePlace(NodePath.Join(parent.Path, name), parent.Node.Directory, name, node);
-        editor.Put(place, null);
-        return place;
+        var located = new LocatedNode(NodePath.Join(parent.Path, name), parent.Node.Directory, name, node);
+        editor.Put(located, null);
+        return located;
     }
 
     private static KeysResult Update(TreeEditor editor, KeysRequest request)
     {
-        (NodePlace? place, KeysError? error) = editor.Tree.Find(request.Path);
-        return place is { IsRoot: true } ? RootIsReadOnly(editor)
-            : place is null ? error!
-            : place.Node.IsDirectory && !request.Value.IsEmpty
+        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        return located is { IsRoot: true } ? RootIsReadOnly(editor)
+            : located is null ? error!
+            : located.Node.IsDirectory && !request.Value.IsEmpty
                 ? new KeysError(KeysErrorCode.NotFile, request.Path, editor.Index)
-                : Change(editor, request, KeysAction.Update, place);
+                : Change(editor, request, KeysAction.Update, located);
     }
 
     private static KeysResult CompareAndSwap(TreeEditor editor, KeysRequest request)
     {
-        (NodePlace? place, KeysError? error) = editor.Tree.Find(request.Path);
-        return place is { IsRoot: true } ? RootIsReadOnly(editor)
-            : place is null ? error!
-            : Compare(editor, request, place) ?? Change(editor, request, KeysAction.CompareAndSwap, place);
+        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        return located is { IsRoot: true } ? RootIsReadOnly(editor)
+            : located is null ? error!
+            : Compare(editor, request, located) ?? Change(editor, request, KeysAction.CompareAndSwap, located);
     }
 
     /// <summary>Updates a node in place, so it keeps its creation index.</summary>
-    private static KeysResult Change(TreeEditor editor, KeysRequest request, KeysAction action, NodePlace place)
+    private static KeysResult Change(TreeEditor editor, KeysRequest request, KeysAction action, LocatedNode located)
     {
-        bool keepsValue = request.IsRefresh || place.Node.IsDirectory;
-        Node node = place.Node with
+        bool keepsValue = request.IsRefresh || located.Node.IsDirectory;
+        Node node = located.Node with
         {
             Modified = editor.NextIndex,
-            Value = keepsValue ? place.Node.Value : editor.AddValue(request.Value.Span),
+            Value = keepsValue ? located.Node.Value : editor.AddValue(request.Value.Span),
             Lifetime = Lifetime.Of(request.TtlSeconds, editor.Now),
         };
-        return Record(editor, request, action, place with { Node = node }, place.Node);
+        return Record(editor, request, action, located with { Node = node }, located.Node);
     }
 
     private static KeysEvent Record(
-        TreeEditor editor, KeysRequest request, KeysAction action, NodePlace place, Node? previous)
+        TreeEditor editor, KeysRequest request, KeysAction action, LocatedNode located, Node? previous)
     {
-        editor.Put(place, previous);
-        return editor.Record(new StoredEvent(action, place.Path, place.Node, previous)
+        editor.Put(located, previous);
+        return editor.Record(new StoredEvent(action, located.Path, located.Node, previous)
         {
-            Ttl = place.Node.Lifetime.SecondsLeft(editor.Now),
+            Ttl = located.Node.Lifetime.SecondsLeft(editor.Now),
             PreviousTtl = previous?.Lifetime.SecondsLeft(editor.Now) ?? 0,
             IsRefresh = request.IsRefresh && previous is not null,
         });
@@ -125,55 +125,55 @@ internal static class TreeWrites
 
     private static KeysResult Delete(TreeEditor editor, KeysRequest request)
     {
-        (NodePlace? place, KeysError? error) = editor.Tree.Find(request.Path);
-        if (place is null or { IsRoot: true })
+        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        if (located is null or { IsRoot: true })
         {
             return error ?? RootIsReadOnly(editor);
         }
 
-        if (place.Node.IsDirectory && !request.IsDirectory && !request.IsRecursive)
+        if (located.Node.IsDirectory && !request.IsDirectory && !request.IsRecursive)
         {
-            return new KeysError(KeysErrorCode.NotFile, place.Path, editor.Index);
+            return new KeysError(KeysErrorCode.NotFile, located.Path, editor.Index);
         }
 
-        return place.Node.IsDirectory && !request.IsRecursive && editor.Tree.List(place).Any()
-            ? new KeysError(KeysErrorCode.DirectoryNotEmpty, place.Path, editor.Index)
-            : Remove(editor, KeysAction.Delete, place);
+        return located.Node.IsDirectory && !request.IsRecursive && editor.Tree.List(located).Any()
+            ? new KeysError(KeysErrorCode.DirectoryNotEmpty, located.Path, editor.Index)
+            : Remove(editor, KeysAction.Delete, located);
     }
 
     private static KeysResult CompareAndDelete(TreeEditor editor, KeysRequest request)
     {
-        (NodePlace? place, KeysError? error) = editor.Tree.Find(request.Path);
-        return place is null
+        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        return located is null
             ? error!
-            : Compare(editor, request, place) ?? Remove(editor, KeysAction.CompareAndDelete, place);
+            : Compare(editor, request, located) ?? Remove(editor, KeysAction.CompareAndDelete, located);
     }
 
-    private static KeysResult Remove(TreeEditor editor, KeysAction action, NodePlace place)
+    private static KeysResult Remove(TreeEditor editor, KeysAction action, LocatedNode located)
     {
-        editor.Remove(place);
+        editor.Remove(located);
         var gone = new Node
         {
-            Created = place.Node.Created,
+            Created = located.Node.Created,
             Modified = editor.NextIndex,
-            Directory = place.Node.Directory,
+            Directory = located.Node.Directory,
         };
-        return editor.Record(new StoredEvent(action, place.Path, gone, place.Node)
+        return editor.Record(new StoredEvent(action, located.Path, gone, located.Node)
         {
-            PreviousTtl = place.Node.Lifetime.SecondsLeft(editor.Now),
+            PreviousTtl = located.Node.Lifetime.SecondsLeft(editor.Now),
         });
     }
 
     /// <summary>Null when the node is the one that the request expects.</summary>
-    private static KeysResult? Compare(TreeEditor editor, KeysRequest request, NodePlace place)
+    private static KeysResult? Compare(TreeEditor editor, KeysRequest request, LocatedNode located)
     {
-        if (place.Node.IsDirectory)
+        if (located.Node.IsDirectory)
         {
-            return new KeysError(KeysErrorCode.NotFile, place.IsRoot ? "" : place.Path, editor.Index);
+            return new KeysError(KeysErrorCode.NotFile, located.IsRoot ? "" : located.Path, editor.Index);
         }
 
-        ReadOnlyMemory<byte> value = editor.Tree.Show(place.Path, place.Node, 0).Value!.Value;
-        bool hasIndex = request.PreviousIndex == 0 || request.PreviousIndex == (ulong)place.Node.Modified;
+        ReadOnlyMemory<byte> value = editor.Tree.ToView(located.Path, located.Node, 0).Value!.Value;
+        bool hasIndex = request.PreviousIndex == 0 || request.PreviousIndex == (ulong)located.Node.Modified;
         bool hasValue = request.PreviousValue.IsEmpty || request.PreviousValue.Span.SequenceEqual(value.Span);
         if (hasIndex && hasValue)
         {
@@ -181,7 +181,7 @@ internal static class TreeWrites
         }
 
         string values = $"[{Text(request.PreviousValue)} != {Text(value)}]";
-        string indexes = $"[{request.PreviousIndex} != {place.Node.Modified}]";
+        string indexes = $"[{request.PreviousIndex} != {located.Node.Modified}]";
         string cause = hasValue ? indexes : hasIndex ? values : $"{values} {indexes}";
         return new KeysError(KeysErrorCode.CompareFailed, cause, editor.Index);
     }

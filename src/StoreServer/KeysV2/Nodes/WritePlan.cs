@@ -10,13 +10,13 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IReadOnlyList<KeysResult> Results)
 {
     /// <summary>How many nodes expire at once, and how many below deleted directories are freed.</summary>
-    private const int TidiedMax = 200;
+    private const int SweptMax = 200;
 
     /// <summary>How many nodes expire by it.</summary>
     public int Expired { get; init; }
 
     /// <summary>Computes what requests do one after the other.</summary>
-    public static WritePlan Make(ISettings settings, IEnumerable<KeysRequest> requests, KeysMoment now)
+    public static WritePlan Make(ISettings settings, IEnumerable<KeysRequest> requests, KeysTime now)
     {
         var changes = new PendingSettings(settings);
         var editor = new TreeEditor(changes, now);
@@ -31,12 +31,12 @@ internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IRea
     }
 
     /// <summary>Computes what is due without requests: removes nodes past their TTL and frees deleted ones.</summary>
-    public static WritePlan Tidy(ISettings settings, KeysMoment now)
+    public static WritePlan Sweep(ISettings settings, KeysTime now)
     {
         var changes = new PendingSettings(settings);
         var editor = new TreeEditor(changes, now);
-        NodeExpiry.RemoveDue(changes, editor, TidiedMax);
-        editor.FreeDeleted(TidiedMax);
+        NodeExpiry.RemoveDue(changes, editor, SweptMax);
+        editor.FreeDeleted(SweptMax);
         return new WritePlan(settings.Find(TreeSettings.Head), changes, []) { Expired = editor.Expired };
     }
 

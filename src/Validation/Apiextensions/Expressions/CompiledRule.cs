@@ -18,8 +18,8 @@ internal sealed class CompiledRule
     private const int CharactersPerStep = 4;
 
     /// <summary>They live as long as their schema, and kinds that share a schema share them.</summary>
-    private static readonly ConditionalWeakTable<Schema, CompiledRule[]> OfResources = [];
-    private static readonly ConditionalWeakTable<Schema, CompiledRule[]> OfParts = [];
+    private static readonly ConditionalWeakTable<Schema, CompiledRule[]> ResourceRuleCache = [];
+    private static readonly ConditionalWeakTable<Schema, CompiledRule[]> FieldRuleCache = [];
 
     public CompiledRule(ValidationRule source, SchemaView view, CelEnvironment functions)
     {
@@ -75,7 +75,7 @@ internal sealed class CompiledRule
     public string Title => (Source.Message.Length > 0 ? Source.Message : Source.Rule).Trim();
 
     /// <summary>The rules of a served schema, compiled on first use.</summary>
-    public static CompiledRule[] Of(SchemaView view) => (view.IsResource ? OfResources : OfParts).GetOrAdd(
+    public static CompiledRule[] Of(SchemaView view) => (view.IsResource ? ResourceRuleCache : FieldRuleCache).GetOrAdd(
         view.Schema,
         static (schema, view) =>
             [.. schema.Rules.Select(rule => new CompiledRule(rule, view, CelEnvironment.ForStored))],

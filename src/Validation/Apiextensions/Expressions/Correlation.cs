@@ -12,14 +12,14 @@ internal sealed class Correlation(DocumentNode value, DocumentNode before, Schem
     public bool IsUnchanged => _isUnchanged ??= AreEqual(value, before, schema);
 
     /// <summary>Finds the old item that corresponds to an item of a list; only those of keyed lists have one.</summary>
-    public static Func<DocumentNode, DocumentNode?> FormerItems(DocumentNode? before, Schema list)
+    public static Func<DocumentNode, DocumentNode?> OldItemFinder(DocumentNode? before, Schema list)
     {
-        if (list.ListType != ListType.Map || before is not DocumentList former)
+        if (list.ListType != ListType.Map || before is not DocumentList oldList)
         {
             return static _ => null;
         }
 
-        ILookup<string?, DocumentNode> byKey = former.Elements.ToLookup(item => KeyOf(item, list));
+        ILookup<string?, DocumentNode> byKey = oldList.Elements.ToLookup(item => KeyOf(item, list));
         return item => KeyOf(item, list) is { } key ? byKey[key].FirstOrDefault() : null;
     }
 
@@ -46,10 +46,10 @@ internal sealed class Correlation(DocumentNode value, DocumentNode before, Schem
                     member => AreEqual(member.Value, old.Find(member.Key), schema.Member(member.Key)));
         }
 
-        if (schema.ListType == ListType.Map && value is DocumentList list && before is DocumentList former)
+        if (schema.ListType == ListType.Map && value is DocumentList list && before is DocumentList oldList)
         {
-            Func<DocumentNode, DocumentNode?> find = FormerItems(former, schema);
-            return list.Elements.Count == former.Elements.Count
+            Func<DocumentNode, DocumentNode?> find = OldItemFinder(oldList, schema);
+            return list.Elements.Count == oldList.Elements.Count
                 && list.Elements.All(item => AreEqual(item, find(item), schema.Items));
         }
 

@@ -13,10 +13,10 @@ namespace Keelson.Validation.Apiextensions.Expressions;
 /// </summary>
 /// <param name="budget">For all rules together.</param>
 /// <param name="faults">Receives the errors.</param>
-/// <param name="forgiven">
+/// <param name="ratcheted">
 /// Receives the failures of values that an update leaves unchanged; null turns ratcheting off.
 /// </param>
-internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, FieldFaults? forgiven = null)
+internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, FieldFaults? ratcheted = null)
 {
     private const string NoFurtherRules = "no further validation rules will be run";
     private const int MessageBytesMax = 5 * 1024;
@@ -41,20 +41,20 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
             or "FieldValueTooLong" or "FieldValueTooMany" or "FieldValueTypeInvalid"))
         {
             faults.Invalid(
-                ValuePlaces.Root, FieldValue.Null,
+                ValueWalker.Root, FieldValue.Null,
                 "some validation rules were not checked because the object was invalid; correct the existing errors to "
                     + "complete validation");
             return [];
         }
 
-        var forgiven = new FieldFaults();
-        new ExpressionCheck(new CelBudget(CelBudget.ForRules), faults, forgiven)
-            .Visit(new Place(value, before, new SchemaView(schema, IsResource: true), null));
-        return [.. forgiven.All.Select(static fault => $"{fault.Field}: {fault.Message}")];
+        var ratcheted = new FieldFaults();
+        new ExpressionCheck(new CelBudget(CelBudget.ForRules), faults, ratcheted)
+            .Visit(new Location(value, before, new SchemaView(schema, IsResource: true), null));
+        return [.. ratcheted.All.Select(static fault => $"{fault.Field}: {fault.Message}")];
     }
 
     public bool CheckDefault(DocumentNode value, DocumentNode? before, SchemaView view, FieldPath field) =>
-        Visit(new Place(value, before, view, field));
+        Visit(new Location(value, before, view, field));
 
     private static void Report(CompiledRule rule, FieldPath field, string type, string message, FieldFaults faults)
     {
@@ -75,49 +75,50 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         }
     }
 
-    private bool Visit(Place place)
+    private bool Visit(Location location)
     {
-        Schema schema = place.View.Schema;
-        if (!schema.HasRules || place.Value.IsNull)
+        Schema schema = location.View.Schema;
+        if (!schema.HasRules || location.Value.IsNull)
         {
             return true;
         }
 
-        if (schema.Rules.Count > 0 && place.View.HasType && !Evaluate(place))
+        if (schema.Rules.Count > 0 && location.View.HasType && !Evaluate(location))
         {
             return false;
         }
 
-        if (place.Value is DocumentList list && schema.Items is { HasRules: true } items)
+        if (location.Value is DocumentList list && schema.Items is { HasRules: true } items)
         {
-            Func<DocumentNode, DocumentNode?> former = Correlation.FormerItems(place.Before, schema);
+            Func<DocumentNode, DocumentNode?> findOld = Correlation.OldItemFinder(location.Before, schema);
             return list.Elements.Index().All(
-                item => Visit(place.Below(item.Item, former(item.Item), items, place.Shown.At(item.Index))));
+                item => Visit(location.Below(item.Item, findOld(item.Item), items, location.ErrorPath.At(item.Index))));
         }
 
-        return place.Value is not DocumentObject members
-            || members.Members.All(member => VisitMember(place, member.Key, member.Value));
+        return location.Value is not DocumentObject members
+            || members.Members.All(member => VisitMember(location, member.Key, member.Value));
     }
 
-    private bool VisitMember(Place place, string name, DocumentNode value)
+    private bool VisitMember(Location location, string name, DocumentNode value)
     {
-        if (place.View.Schema.Member(name) is not { HasRules: true } schema)
+        if (location.View.Schema.Member(name) is not { HasRules: true } schema)
         {
             return true;
         }
 
-        FieldPath field = ValuePlaces.Below(place.Field, place.View.HasFields ? name : $"[{name}]");
-        Place below = place.Below(value, (place.Before as DocumentObject)?.Find(name), schema, field);
+        FieldPath field = ValueWalker.Below(location.Field, location.View.HasFields ? name : $"[{name}]");
+        Location below = location.Below(value, (location.Before as DocumentObject)?.Find(name), schema, field);
 
         // The stored object was converted to the version of the request, so these two always look unchanged.
-        return Visit(place.Field is null && name is "apiVersion" or "kind" ? below with { Nearest = null } : below);
+        return Visit(location.Field is null && name is "apiVersion" or "kind" ? below with { Nearest = null } : below);
     }
 
-    private bool Evaluate(Place place)
+    private bool Evaluate(Location location)
     {
-        CelValue? old = place.Before is { IsNull: false } before ? SchemaValues.Wrap(before, place.View) : null;
-        CelBindings bindings = new CelBindings().Set(CompiledRule.Self, SchemaValues.Wrap(place.Value, place.View));
-        foreach (CompiledRule rule in CompiledRule.Of(place.View))
+        CelValue? old = location.Before is { IsNull: false } before ? SchemaValues.Wrap(before, location.View) : null;
+        CelBindings bindings =
+            new CelBindings().Set(CompiledRule.Self, SchemaValues.Wrap(location.Value, location.View));
+        foreach (CompiledRule rule in CompiledRule.Of(location.View))
         {
             // Also rules that cost nothing take time.
             budget.Spend(0, 16);
@@ -125,7 +126,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
             bindings.Set(CompiledRule.OldSelf, isOptional ? new CelOptional(old) : old ?? NoOldSelf);
             if (rule.Fault is not null)
             {
-                faults.Invalid(place.Shown, place.View.TypeName, $"rule compile error: {rule.Fault}");
+                faults.Invalid(location.ErrorPath, location.View.TypeName, $"rule compile error: {rule.Fault}");
             }
 
             bool applies = old is not null || isOptional || !rule.UsesOldSelf;
@@ -134,11 +135,11 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
                 : new(CelBool.True, 0);
             if (FaultOf(result, rule) is { } fault)
             {
-                faults.Invalid(place.Shown, place.View.TypeName, fault);
+                faults.Invalid(location.ErrorPath, location.View.TypeName, fault);
             }
 
             if (budget.IsExceeded || result.IsTooExpensive
-                || (result is { IsTrue: false, Error: null } && !Fail(rule, place, bindings)))
+                || (result is { IsTrue: false, Error: null } && !Fail(rule, location, bindings)))
             {
                 budget.Spend(long.MaxValue / 2, 0);
                 return false;
@@ -160,19 +161,19 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         var error => $"{error} evaluating rule: {rule.Title}",
     };
 
-    private bool Fail(CompiledRule rule, Place place, CelBindings bindings)
+    private bool Fail(CompiledRule rule, Location location, CelBindings bindings)
     {
-        FieldFaults told = forgiven is not null && !rule.UsesOldSelf && place.Nearest?.IsUnchanged == true
-            ? forgiven
+        FieldFaults target = ratcheted is not null && !rule.UsesOldSelf && location.Nearest?.IsUnchanged == true
+            ? ratcheted
             : faults;
         FieldPath field = rule.FieldPath.Length == 0
-            ? place.Shown
-            : FieldPath.Of(place.Field is null ? rule.FieldPath : $"{place.Field}.{rule.FieldPath}");
+            ? location.ErrorPath
+            : FieldPath.Of(location.Field is null ? rule.FieldPath : $"{location.Field}.{rule.FieldPath}");
         CelResult? written = rule.Message?.Evaluate(bindings, budget);
         if (budget.IsExceeded || written?.IsTooExpensive == true)
         {
             // Never ratcheted: the remaining rules would not be checked, and the object would pass.
-            faults.Invalid(field, place.View.TypeName, budget.IsExceeded
+            faults.Invalid(field, location.View.TypeName, budget.IsExceeded
                 ? $"messageExpression evaluation failed due to running out of cost budget, {NoFurtherRules}"
                 : $"{NoFurtherRules} due to call cost exceeds limit for messageExpression: "
                     + GoStrings.Quote(rule.Source.MessageExpression));
@@ -186,7 +187,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
             message = rule.Source.Message.Length > 0 ? rule.Title : $"failed rule: {rule.Title}";
         }
 
-        Report(rule, field, place.View.TypeName, message, told);
+        Report(rule, field, location.View.TypeName, message, target);
         return true;
     }
 
@@ -197,12 +198,12 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
     /// <param name="Nearest">
     /// This part, or its nearest ancestor that has an old value. Never the whole object, whose metadata changes.
     /// </param>
-    private sealed record Place(
+    private sealed record Location(
         DocumentNode Value, DocumentNode? Before, SchemaView View, FieldPath? Field, Correlation? Nearest = null)
     {
-        public FieldPath Shown => Field ?? ValuePlaces.Root;
+        public FieldPath ErrorPath => Field ?? ValueWalker.Root;
 
-        public Place Below(DocumentNode value, DocumentNode? before, Schema schema, FieldPath field) => new(
+        public Location Below(DocumentNode value, DocumentNode? before, Schema schema, FieldPath field) => new(
             value, before, SchemaView.Of(schema), field,
             before is null ? Nearest : new Correlation(value, before, schema));
     }

@@ -36,7 +36,7 @@ internal sealed class ExpressionRules
     /// <param name="faults">Receives the errors.</param>
     public static void Check(Schema root, FieldPath field, bool isSound, FieldFaults faults)
     {
-        var top = new Place(new SchemaView(root, IsResource: true), field, CountMax: 1);
+        var top = new Location(new SchemaView(root, IsResource: true), field, CountMax: 1);
         int start = faults.Count;
         if (isSound)
         {
@@ -44,8 +44,8 @@ internal sealed class ExpressionRules
         }
 
         isSound &= faults.Count == start;
-        List<Place> wellFormed = [];
-        CheckForms(top, wellFormed, faults);
+        List<Location> wellFormed = [];
+        CheckWellFormed(top, wellFormed, faults);
         if (isSound)
         {
             var rules = new ExpressionRules(faults);
@@ -59,19 +59,20 @@ internal sealed class ExpressionRules
     private static ulong Times(ulong cost, ulong count) => ulong.CreateSaturating((UInt128)cost * count);
 
     /// <summary>A default must be valid both as a new value and as an unchanged one.</summary>
-    private static void CheckDefaults(Place place, CelBudget budget, FieldFaults faults)
+    private static void CheckDefaults(Location location, CelBudget budget, FieldFaults faults)
     {
-        if (place.View.Schema.Default is { } value)
+        if (location.View.Schema.Default is { } value)
         {
             int start = faults.Count;
             var check = new ExpressionCheck(budget, faults);
-            if (check.CheckDefault(value, value, place.View, place.Field.Child("default")) && faults.Count == start)
+            if (check.CheckDefault(value, value, location.View, location.Field.Child("default"))
+                && faults.Count == start)
             {
-                check.CheckDefault(value, null, place.View, place.Field.Child("default"));
+                check.CheckDefault(value, null, location.View, location.Field.Child("default"));
             }
         }
 
-        foreach (Place below in place.View.HasFields ? place.Below() : [])
+        foreach (Location below in location.View.HasFields ? location.Below() : [])
         {
             if (!budget.IsExceeded)
             {
@@ -80,26 +81,26 @@ internal sealed class ExpressionRules
         }
     }
 
-    /// <param name="place">Checked with its descendants, which come first.</param>
+    /// <param name="location">Checked with its descendants, which come first.</param>
     /// <param name="wellFormed">Receives the places with rules at and below which nothing is wrong.</param>
     /// <param name="faults">Receives the errors.</param>
-    private static void CheckForms(Place place, List<Place> wellFormed, FieldFaults faults)
+    private static void CheckWellFormed(Location location, List<Location> wellFormed, FieldFaults faults)
     {
         int start = faults.Count;
-        foreach (Place below in place.Below())
+        foreach (Location below in location.Below())
         {
-            CheckForms(below, wellFormed, faults);
+            CheckWellFormed(below, wellFormed, faults);
         }
 
-        foreach ((int index, ValidationRule rule) in place.View.Schema.Rules.Index())
+        foreach ((int index, ValidationRule rule) in location.View.Schema.Rules.Index())
         {
-            CheckTexts(rule, place.Field.Child(Name).At(index), faults);
-            CheckReport(rule, place.View.Schema, place.Field.Child(Name).At(index), faults);
+            CheckTexts(rule, location.Field.Child(Name).At(index), faults);
+            CheckReport(rule, location.View.Schema, location.Field.Child(Name).At(index), faults);
         }
 
-        if (faults.Count == start && place.View.Schema.Rules.Count > 0)
+        if (faults.Count == start && location.View.Schema.Rules.Count > 0)
         {
-            wellFormed.Add(place);
+            wellFormed.Add(location);
         }
     }
 
@@ -145,7 +146,7 @@ internal sealed class ExpressionRules
     }
 
     /// <summary>As upstream prints its internal form: with Go's JSON encoder, which escapes HTML characters.</summary>
-    private static FieldValue Show(ValidationRule rule) => FieldValue.Of(
+    private static FieldValue ToFieldValue(ValidationRule rule) => FieldValue.Of(
         FieldValue.Of(rule, Write).Text,
         static (json, text) => json.Raw(Encoding.UTF8.GetBytes(
             new StringBuilder(text).Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026")
@@ -186,10 +187,10 @@ internal sealed class ExpressionRules
             + "maxProperties, and maxLength where arrays, maps, and strings are declared)";
     }
 
-    private void Compile(Place place)
+    private void Compile(Location location)
     {
-        FieldPath field = place.Field.Child(Name);
-        if (!place.View.HasType)
+        FieldPath field = location.Field.Child(Name);
+        if (!location.View.HasType)
         {
             _faults.Internal(
                 field,
@@ -198,19 +199,19 @@ internal sealed class ExpressionRules
             return;
         }
 
-        for (int index = 0; index < place.View.Schema.Rules.Count && _steps <= StepsMax; index++)
+        for (int index = 0; index < location.View.Schema.Rules.Count && _steps <= StepsMax; index++)
         {
-            var rule = new CompiledRule(place.View.Schema.Rules[index], place.View, CelEnvironment.ForNew);
+            var rule = new CompiledRule(location.View.Schema.Rules[index], location.View, CelEnvironment.ForNew);
             _steps += rule.Steps;
-            CheckCompiled(rule, place, field.At(index));
+            CheckCompiled(rule, location, field.At(index));
         }
     }
 
-    private void CheckCompiled(CompiledRule rule, Place place, FieldPath field)
+    private void CheckCompiled(CompiledRule rule, Location location, FieldPath field)
     {
-        CheckExpression(rule.Program, rule.Fault, "rule", place.CountMax ?? (ulong)_sizes.CountMax(place.View));
+        CheckExpression(rule.Program, rule.Fault, "rule", location.CountMax ?? (ulong)_sizes.CountMax(location.View));
         CheckExpression(rule.Message, rule.MessageFault, "messageExpression", 1);
-        if (rule.UsesOldSelf && place.Uncorrelated is { } list)
+        if (rule.UsesOldSelf && location.Uncorrelated is { } list)
         {
             _faults.Invalid(
                 field.Child("rule"), rule.Source.Rule,
@@ -224,11 +225,11 @@ internal sealed class ExpressionRules
 
         void CheckExpression(CelProgram? program, string? fault, string name, ulong count)
         {
-            ulong cost = Times(program?.EstimateCost(path => _sizes.At(place.View, path)).Max ?? 0, count);
+            ulong cost = Times(program?.EstimateCost(path => _sizes.At(location.View, path)).Max ?? 0, count);
             _costs.Add((field.Child(name), cost));
             if (fault is not null)
             {
-                _faults.Invalid(field.Child(name), Show(rule.Source), fault);
+                _faults.Invalid(field.Child(name), ToFieldValue(rule.Source), fault);
             }
             else if (cost > RuleCostMax)
             {
@@ -267,26 +268,26 @@ internal sealed class ExpressionRules
     /// How many of its values an object can have; null if a list or a map above has no limit.
     /// </param>
     /// <param name="Uncorrelated">The outermost list above whose items have no keys, and so no former values.</param>
-    private sealed record Place(SchemaView View, FieldPath Field, ulong? CountMax, FieldPath? Uncorrelated = null)
+    private sealed record Location(SchemaView View, FieldPath Field, ulong? CountMax, FieldPath? Uncorrelated = null)
     {
         /// <summary>Those with rules at or below them.</summary>
-        public IEnumerable<Place> Below()
+        public IEnumerable<Location> Below()
         {
             Schema schema = View.Schema;
             long? each = schema.Type == SchemaType.Array ? schema.Limits.MaxItems
                 : schema.AllowsOthers is not null ? schema.Limits.MaxProperties
                 : 1;
-            ulong? count = CountMax is { } above && each is { } most ? Times(above, (ulong)Math.Max(most, 0)) : null;
+            ulong? count = CountMax is { } above && each is { } max ? Times(above, (ulong)Math.Max(max, 0)) : null;
             if (View.Element is { Schema.HasRules: true } element)
             {
                 bool hasKeys = schema.Items is null || schema.ListType == ListType.Map;
                 FieldPath field = Field.Child(schema.Items is null ? "additionalProperties" : "items");
-                yield return new Place(element, field, count, Uncorrelated ?? (hasKeys ? null : Field));
+                yield return new Location(element, field, count, Uncorrelated ?? (hasKeys ? null : Field));
             }
 
             foreach ((string name, Schema property) in schema.Properties.Where(static pair => pair.Value.HasRules))
             {
-                yield return new Place(
+                yield return new Location(
                     SchemaView.Of(property), Field.Child("properties").Key(name), count, Uncorrelated);
             }
         }

@@ -53,11 +53,11 @@ internal sealed class SchemaListValue : CelList
         }
 
         List<CelValue> items = [.. Items];
-        ILookup<string, int> places = Enumerable.Range(0, Count + other.Count)
+        ILookup<string, int> positions = Enumerable.Range(0, Count + other.Count)
             .ToLookup(index => KeyOf(index < Count ? this[index] : other[index - Count], meter));
         items.AddRange(other.Items);
         var isMerged = new bool[items.Count];
-        foreach (IGrouping<string, int> group in places)
+        foreach (IGrouping<string, int> group in positions)
         {
             foreach (int index in group.Where(index => index >= Count))
             {

@@ -17,7 +17,7 @@ internal sealed class SchemaSizes
     private const long ContentBytesMax = RequestBytesMax - 2;
 
     private readonly Dictionary<SchemaView, long> _bytesMin = [];
-    private readonly Dictionary<Schema, long> _longestChoice = [];
+    private readonly Dictionary<Schema, long> _longestEnumValue = [];
 
     /// <summary>How often a value can occur in a request.</summary>
     public long CountMax(SchemaView view) => RequestBytesMax / (BytesMin(view) + 1);
@@ -53,15 +53,15 @@ internal sealed class SchemaSizes
             (SchemaType.String, "byte", _) => limits.MaxLength ?? ContentBytesMax,
             (SchemaType.String, "duration" or "date-time", _) => 32,
             (SchemaType.String, "date", _) => 12,
-            (SchemaType.String, _, _) when limits.Enum.Count > 0 => textBytes ?? LongestChoice(view.Schema),
+            (SchemaType.String, _, _) when limits.Enum.Count > 0 => textBytes ?? LongestEnumValue(view.Schema),
             (SchemaType.String or SchemaType.IntOrString, _, _) => textBytes ?? ContentBytesMax,
             _ => 0,
         };
     }
 
-    private long LongestChoice(Schema schema) => _longestChoice.TryGetValue(schema, out long known)
+    private long LongestEnumValue(Schema schema) => _longestEnumValue.TryGetValue(schema, out long known)
         ? known
-        : _longestChoice[schema] = schema.Limits.Enum.Max(
+        : _longestEnumValue[schema] = schema.Limits.Enum.Max(
             static choice =>
                 choice is DocumentScalar { Kind: ScalarKind.Text } text ? Encoding.UTF8.GetByteCount(text.Text) : 0);
 

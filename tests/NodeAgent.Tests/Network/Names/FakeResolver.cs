@@ -30,11 +30,11 @@ internal sealed class FakeResolver : IAsyncDisposable
     {
         IEnumerable<ResourceRecord> records = Enumerable.Range(first, count).Select(number =>
             ResourceRecord.Address(query.Question!.Name, IPAddress.Parse($"192.0.2.{number}")) with { Ttl = 300 });
-        return Responses.To(query, new DnsMessage { Answers = [.. records] }, turn: 0);
+        return Responses.To(query, new DnsMessage { Answers = [.. records] }, rotation: 0);
     }
 
     public static DnsMessage Failed(DnsMessage query, ResponseCode code) =>
-        Responses.To(query, new DnsMessage { Code = code }, turn: 0);
+        Responses.To(query, new DnsMessage { Code = code }, rotation: 0);
 
     public async ValueTask DisposeAsync()
     {
@@ -54,7 +54,7 @@ internal sealed class FakeResolver : IAsyncDisposable
             Asked.Enqueue((query.Id, ((IPEndPoint)from.RemoteEndPoint).Port));
             foreach (DnsMessage response in _respond(query))
             {
-                int length = DnsWriter.Write(response, buffer.AsSpan(0, Responses.RoomOf(query)));
+                int length = DnsWriter.Write(response, buffer.AsSpan(0, Responses.BytesMaxOf(query)));
                 await _sockets.Udp.SendToAsync(buffer.AsMemory(0, length), from.RemoteEndPoint, _stop.Token);
             }
         }

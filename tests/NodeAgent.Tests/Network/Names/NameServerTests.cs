@@ -170,11 +170,11 @@ public sealed partial class NameServerTests
         var resolvers = new Resolvers(names.Options with { Time = time });
         var question = new OutsideQuestion("example.org", RecordType.A, WantsSignatures: false, IsUnchecked: false);
 
-        Task<DnsMessage> first = resolvers.AskAsync(question, CancellationToken.None);
+        Task<DnsMessage> first = resolvers.QueryAsync(question, CancellationToken.None);
         time.FireFirst();
 
         Assert.That(TestNames.TextOf(await first.WaitAsync(TimeSpan.FromSeconds(60))), Is.EqualTo("192.0.2.1"));
-        await resolvers.AskAsync(question, CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(60));
+        await resolvers.QueryAsync(question, CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(60));
         Assert.That(good.Asked, Has.Count.EqualTo(2));
     }
 

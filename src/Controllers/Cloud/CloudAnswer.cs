@@ -1,6 +1,0 @@
-namespace Keelson.Controllers.Cloud;
-
-/// <summary>How a call to a cloud ended.</summary>
-/// <param name="Value">The result, if there is no fault.</param>
-/// <param name="Fault">Null on success.</param>
-internal sealed record CloudAnswer<T>(T? Value, string? Fault = null);

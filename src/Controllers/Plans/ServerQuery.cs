@@ -1,0 +1,18 @@
+using Keelson.Objects.AuthorizationV1;
+using Keelson.Objects.AutoscalingV1;
+
+namespace Keelson.Controllers.Plans;
+
+/// <summary>What only the API server can say, and the plan that follows from its answer.</summary>
+internal abstract record ServerQuery
+{
+    /// <summary>The scale of a workload of any kind; null if the server has none under that name.</summary>
+    public sealed record ScaleOf(KindDescription Kind, ObjectKey Key, Func<Scale?, Plan> Then) : ServerQuery;
+
+    /// <summary>The objects of a kind in a namespace, with every write that the caches may still lack.</summary>
+    public sealed record ObjectsOf(
+        KindDescription Kind, string Namespace, Func<IReadOnlyList<KubernetesObject>, Plan> Then) : ServerQuery;
+
+    /// <summary>Whether a user may do something.</summary>
+    public sealed record Access(SubjectAccessReviewSpec Review, Func<bool, Plan> Then) : ServerQuery;
+}

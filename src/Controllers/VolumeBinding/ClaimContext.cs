@@ -1,0 +1,13 @@
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.Controllers.VolumeBinding;
+
+/// <summary>What decides about a claim.</summary>
+/// <param name="Volumes">
+/// At least the one that it names; if it names none, those that name it and the free ones of its class.
+/// </param>
+/// <param name="Classes">All.</param>
+/// <param name="Pods">Those that name it.</param>
+internal sealed record ClaimContext(
+    IReadOnlyList<PersistentVolume> Volumes, IReadOnlyList<StorageClass> Classes, IReadOnlyList<Pod> Pods);

@@ -1,0 +1,164 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Keelson.NodeAgent.Cri.Messages;
+using Keelson.NodeAgent.Network.Cni;
+using Keelson.NodeAgent.Runtime;
+using Container = Keelson.NodeAgent.Cri.Messages.Container;
+using ContainerState = Keelson.NodeAgent.Cri.Messages.ContainerState;
+using ContainerStatus = Keelson.NodeAgent.Cri.Messages.ContainerStatus;
+
+namespace Keelson.NodeAgent.Cri;
+
+/// <summary>What CRI's messages say of sandboxes and containers.</summary>
+internal static class CriResponses
+{
+    private const string OutOfMemory = "OOMKilled";
+    private const int KilledExitCode = 137;
+
+    public static RuntimeSandbox Of(PodSandbox message) =>
+        Of(message.Id, message.Metadata, message.State, message.CreatedAt);
+
+    public static RuntimeSandbox Of(PodSandboxStatus message)
+    {
+        string main = message.Network?.Ip ?? "";
+        return Of(message.Id, message.Metadata, message.State, message.CreatedAt) with
+        {
+            Addresses = main.Length == 0 ? []
+                : [main, .. message.Network!.AdditionalIps.Select(static one => one.Ip)],
+        };
+    }
+
+    public static RuntimeContainer Of(Container message) => new()
+    {
+        Id = message.Id,
+        SandboxId = message.PodSandboxId,
+        PodUid = LabelOf(message.Labels, ContainerLabels.PodUid),
+        Name = message.Metadata.Name,
+        Attempt = (int)message.Metadata.Attempt,
+        State = Of(message.State),
+        CreatedAt = TimeOf(message.CreatedAt),
+        ImageRef = message.ImageRef,
+        SpecImage = LabelOf(message.Labels, ContainerLabels.Image),
+    };
+
+    /// <param name="message">The image.</param>
+    /// <param name="sandbox">The name of the image that all sandboxes have; empty if it does not matter.</param>
+    public static RuntimeImage Of(Image message, string sandbox) =>
+        new(message.Id, message.Uid?.Value, message.Username)
+        {
+            Size = (long)message.Size,
+            Names = [.. message.RepoDigests, .. message.RepoTags],
+            // containerd 1.6 does not mark the sandbox image as pinned.
+            IsPinned = message.Pinned || message.RepoTags.Contains(sandbox),
+        };
+
+    public static ContainerUsage Of(ContainerStats message) => new(
+        LabelOf(message.Attributes.Labels, ContainerLabels.PodUid),
+        message.Attributes.Metadata.Name,
+        NumberOf(message.Memory?.WorkingSetBytes),
+        NumberOf(message.WritableLayer?.UsedBytes))
+    {
+        Id = message.Attributes.Id,
+        CpuTime = TimeSpan.FromTicks(NumberOf(message.Cpu?.UsageCoreNanoSeconds) / TimeSpan.NanosecondsPerTick),
+        MemoryWithCaches = NumberOf(message.Memory?.UsageBytes),
+        ResidentMemory = NumberOf(message.Memory?.RssBytes),
+        Swap = NumberOf(message.Swap?.SwapUsageBytes),
+        SwapAvailable = NumberOf(message.Swap?.SwapAvailableBytes),
+    };
+
+    /// <param name="status">With its details.</param>
+    /// <param name="driver">Null if the runtime has no call that tells, as containerd before 2.0.</param>
+    public static RuntimeSupport Of(StatusResponse status, CgroupDriver? driver) => new()
+    {
+        Handlers =
+        [
+            .. status.RuntimeHandlers.Select(static one => new HandlerSupport(one.Name)
+            {
+                HasRecursiveReadOnlyMounts = one.Features?.RecursiveReadOnlyMounts == true,
+                HasUserNamespaces = one.Features?.UserNamespaces == true,
+            }),
+        ],
+        HasStrictGroups = status.Features?.SupplementalGroupsPolicy == true,
+        UsesSystemd = driver is null ? UsesSystemd(status.Info) : driver == CgroupDriver.Systemd,
+    };
+
+    /// <summary>Empty if the runtime does not say.</summary>
+    public static string SandboxImageIn(IDictionary<string, string> info)
+    {
+        if (!info.TryGetValue("config", out string? text))
+        {
+            return "";
+        }
+
+        using var config = JsonDocument.Parse(text);
+        return config.RootElement.TryGetProperty("sandboxImage", out JsonElement name) ? name.GetString() ?? "" : "";
+    }
+
+    /// <summary>containerd 1.6 to 2.1 report their CNI settings in the same format.</summary>
+    public static CniFolders CniFoldersOf(StatusResponse status)
+    {
+        JsonNode? settings = status.Info.TryGetValue("cniconfig", out string? text) ? JsonNode.Parse(text) : null;
+        return new CniFolders(
+            $"{settings?["PluginConfDir"]}" is [_, ..] folder ? folder : CniFolders.Default.Configuration,
+            (settings?["PluginDirs"] as JsonArray)?.Select(static one => $"{one}")
+                .FirstOrDefault(static one => one.Length > 0) ?? CniFolders.Default.Programs);
+    }
+
+    /// <param name="message">The status.</param>
+    /// <param name="listed">The same container from a list, which alone names the sandbox.</param>
+    /// <param name="note">The container's termination message; may be empty.</param>
+    public static RuntimeContainer Of(ContainerStatus message, RuntimeContainer listed, string note) => listed with
+    {
+        State = Of(message.State),
+        StartedAt = message.StartedAt > 0 ? TimeOf(message.StartedAt) : null,
+        FinishedAt = message.FinishedAt > 0 ? TimeOf(message.FinishedAt) : null,
+        ExitCode = message.ExitCode,
+        Reason = ReasonOf(message),
+        Message = message.Message.Length > 0 && note.Length > 0 ? $"{message.Message}: {note}" : message.Message + note,
+        Image = message.Image?.Image ?? "",
+        LogPath = message.LogPath,
+        ImageRef = message.ImageRef,
+    };
+
+    private static RuntimeSandbox Of(
+        string id, PodSandboxMetadata metadata, PodSandboxState state, long created) => new()
+        {
+            Id = id,
+            Pod = new PodIdentity(metadata.Namespace, metadata.Name, metadata.Uid),
+            Attempt = (int)metadata.Attempt,
+            IsReady = state == PodSandboxState.SandboxReady,
+            CreatedAt = TimeOf(created),
+        };
+
+    /// <summary>
+    /// containerd 1.6 and 1.7 also report OOMKilled for containers that keep running after only a child process was
+    /// killed, and for other containers in their pod.
+    /// </summary>
+    private static string ReasonOf(ContainerStatus message) =>
+        message.Reason != OutOfMemory || message.ExitCode == KilledExitCode ? message.Reason
+        : message.ExitCode == 0 ? "Completed"
+        : "Error";
+
+    private static ContainerRunState Of(ContainerState state) => state switch
+    {
+        ContainerState.ContainerCreated => ContainerRunState.Created,
+        ContainerState.ContainerRunning => ContainerRunState.Running,
+        ContainerState.ContainerExited => ContainerRunState.Exited,
+        _ => ContainerRunState.Unknown,
+    };
+
+    /// <summary>By the options of containerd's default handler.</summary>
+    private static bool UsesSystemd(Google.Protobuf.Collections.MapField<string, string> info)
+    {
+        JsonNode? settings = info.TryGetValue("config", out string? text) ? JsonNode.Parse(text)?["containerd"] : null;
+        string handler = settings?["defaultRuntimeName"]?.ToString() ?? "";
+        return settings?["runtimes"]?[handler]?["options"]?["SystemdCgroup"]?.GetValueKind() == JsonValueKind.True;
+    }
+
+    private static long NumberOf(UInt64Value? number) => long.CreateSaturating(number?.Value ?? 0);
+
+    private static DateTimeOffset TimeOf(long nanoseconds) => DateTimeOffset.UnixEpoch.AddTicks(nanoseconds / 100);
+
+    private static string LabelOf(Google.Protobuf.Collections.MapField<string, string> labels, string name) =>
+        labels.TryGetValue(name, out string? value) ? value : "";
+}

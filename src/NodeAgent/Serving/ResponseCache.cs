@@ -1,0 +1,29 @@
+using System.Collections.Concurrent;
+using Keelson.NodeAgent.Clocks;
+
+namespace Keelson.NodeAgent.Serving;
+
+/// <summary>Remembers the API server's answers for a while, so that not every request needs one.</summary>
+internal sealed class ResponseCache<T>(SteadyClock clock)
+{
+    private const int CountMax = 1000;
+
+    private readonly ConcurrentDictionary<string, (T Answer, DateTimeOffset End)> _known = new(StringComparer.Ordinal);
+
+    public async Task<T> GetAsync(string key, Func<Task<T>> fetch, Func<T, TimeSpan> ttlOf)
+    {
+        if (_known.TryGetValue(key, out (T Answer, DateTimeOffset End) known) && clock.Now < known.End)
+        {
+            return known.Answer;
+        }
+
+        T answer = await fetch();
+        if (_known.Count >= CountMax)
+        {
+            _known.Clear();
+        }
+
+        _known[key] = (answer, clock.Now + ttlOf(answer));
+        return answer;
+    }
+}

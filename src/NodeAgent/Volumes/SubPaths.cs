@@ -1,0 +1,59 @@
+using Keelson.NodeAgent.Files;
+
+namespace Keelson.NodeAgent.Volumes;
+
+/// <summary>
+/// Mounts with a subPath. In most volumes, containers can at any moment create links that lead outside. So the subPath
+/// is opened without following links, and bind-mounted where containers cannot change it (kubernetes,
+/// pkg/volume/util/subpath/subpath_linux.go).
+/// </summary>
+internal static class SubPaths
+{
+    /// <summary>Bind-mounts the subPath, creating missing folders.</summary>
+    /// <exception cref="IOException">The part is outside of the volume, or cannot be made.</exception>
+    public static void Bind(string volume, string subPath, string target)
+    {
+        string root = NativeFiles.Resolve(volume) ?? throw new IOException($"{volume} does not exist");
+        int file = NativeFiles.OpenBelow(root, NamesOf(root, subPath));
+        try
+        {
+            string source = NativeFiles.PathOf(file);
+            if (!NativeFiles.AreSame(source, target))
+            {
+                MakeMountPoint(target, Directory.Exists(source));
+                NativeFiles.MountBind(source, target);
+            }
+        }
+        finally
+        {
+            _ = NativeFiles.Close(file);
+        }
+    }
+
+    /// <summary>The components of the subPath, after resolving links that stay within the volume.</summary>
+    private static string[] NamesOf(string root, string subPath)
+    {
+        string relative = Path.GetRelativePath(root, Resolve(Path.Join(root, subPath).TrimEnd('/')));
+        string[] names = relative.Split('/');
+        return names.Contains("..") ? throw new IOException($"{subPath} leads out of its volume") : names;
+    }
+
+    /// <summary>Resolves as much of a path as exists.</summary>
+    private static string Resolve(string path) =>
+        NativeFiles.Resolve(path) ?? Path.Join(Resolve(Path.GetDirectoryName(path)!), Path.GetFileName(path));
+
+    /// <summary>What an earlier attempt of the container had there may be gone, or be something else now.</summary>
+    private static void MakeMountPoint(string target, bool isFolder)
+    {
+        NativeFiles.Unmount(target);
+        Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+        if (isFolder)
+        {
+            Directory.CreateDirectory(target);
+        }
+        else if (!File.Exists(target))
+        {
+            File.WriteAllBytes(target, []);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Filters;
+using Keelson.Scheduler.Pods;
+
+namespace Keelson.Scheduler.Scores;
+
+/// <summary>
+/// The preferred terms of upstream's InterPodAffinity: the weights of the pod's terms for each pod nearby that matches,
+/// and of the terms of pods nearby that the pod matches.
+/// </summary>
+internal sealed class PodAffinityScore : NodeScore
+{
+    /// <summary>What a requirement of an existing pod counts (InterPodAffinityArgs: hardPodAffinityWeight).</summary>
+    private const int RequirementWeight = 1;
+
+    private readonly List<(Topology Topology, int[] Counts, int Weight)> _terms = [];
+
+    public PodAffinityScore(PodNeeds needs, ClusterState cluster)
+    {
+        PodCounts counts = cluster.Counts;
+        foreach (AffinityTerm term in needs.PodAffinity.Preferred)
+        {
+            Add(counts.Of(term.Group), term, term.Weight);
+        }
+
+        foreach (TermTally tally in counts.Terms)
+        {
+            if (tally.Kind != TermKind.AntiAffinity && counts.Has(tally.Term.Group, needs))
+            {
+                Add(tally, tally.Term, tally.Kind == TermKind.Affinity ? RequirementWeight : tally.Term.Weight);
+            }
+        }
+
+        void Add(PodTally tally, AffinityTerm term, int weight)
+        {
+            if (tally.Total > 0)
+            {
+                Topology topology = cluster.TopologyOf(term.TopologyKey);
+                _terms.Add((topology, DomainCounts.Sum(tally, topology, cluster.Nodes), weight));
+            }
+        }
+    }
+
+    /// <summary>No pod anywhere makes a difference.</summary>
+    public bool IsEmpty => _terms.Count == 0;
+
+    public override int Weight => 2;
+
+    public override void Score(ReadOnlySpan<int> nodes, Span<long> scores)
+    {
+        long lowest = 0;
+        long highest = 0;
+        for (int index = 0; index < nodes.Length; index++)
+        {
+            scores[index] = Sum(nodes[index]);
+            (lowest, highest) = (Math.Min(lowest, scores[index]), Math.Max(highest, scores[index]));
+        }
+
+        for (int index = 0; index < nodes.Length; index++)
+        {
+            scores[index] = highest == lowest
+                ? 0
+                : (long)(ScoreMax * ((double)(scores[index] - lowest) / (highest - lowest)));
+        }
+    }
+
+    private long Sum(int node)
+    {
+        long sum = 0;
+        foreach ((Topology topology, int[] counts, int weight) in _terms)
+        {
+            int domain = topology.DomainOf[node];
+            sum += domain == Topology.None ? 0 : (long)weight * Math.Max(counts[domain], 0);
+        }
+
+        return sum;
+    }
+}

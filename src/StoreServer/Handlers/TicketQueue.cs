@@ -1,0 +1,123 @@
+using System.Text;
+using Keelson.Base.Identity;
+using Keelson.Etcd;
+using Keelson.Rpc;
+
+namespace Keelson.StoreServer.Handlers;
+
+/// <summary>
+/// The queues behind locks and elections, with the keys of etcd's client library (client/v3/concurrency), so that both
+/// can wait in the same queue. Everyone who waits has a key <c>name/lease</c>. The oldest key has its turn until it is
+/// deleted or its lease expires.
+/// </summary>
+internal sealed class TicketQueue(IKeyValueStore store)
+{
+    /// <summary>The time to live of the lease for callers that bring none (client/v3/concurrency/session.go).</summary>
+    private const int SessionSeconds = 60;
+
+    /// <summary>All keys of a queue.</summary>
+    public static KeyBounds KeysOf(ReadOnlySpan<byte> name) => KeyBounds.Prefix(Join(name, ""));
+
+    /// <summary>The given lease, or a new one for 0.</summary>
+    public async ValueTask<(RpcStatus Status, LeaseId Lease)> GetLeaseAsync(long given, CancellationToken cancellation)
+    {
+        if (given != 0)
+        {
+            return (RpcStatus.OK, new LeaseId(given));
+        }
+
+        RpcResult<LeaseReply> granted = await store.LeaseGrantAsync(default, SessionSeconds, cancellation);
+        return (granted.Status, granted.Value?.Lease ?? default);
+    }
+
+    /// <summary>Takes a place, or returns the one that this lease has already, with its present value.</summary>
+    public async ValueTask<RpcResult<TicketEntry>> EnterAsync(
+        ReadOnlyMemory<byte> name, ReadOnlyMemory<byte> value, LeaseId lease, CancellationToken cancellation)
+    {
+        byte[] key = Join(name.Span, lease.Value.ToString("x", CultureInfo.InvariantCulture));
+        RpcResult<TxnReply> entered = await store.TxnAsync(
+            new TxnCommand
+            {
+                Compares = [TxnCompare.CreateRevisionIs(key, default)],
+                Success = [new TxnOperation.Put(new PutCommand(key, value) { Lease = lease })],
+                Failure = [new TxnOperation.Range(new RangeCommand(KeyBounds.Single(key)))],
+            },
+            cancellation);
+        if (!entered.IsOK)
+        {
+            return entered.Status;
+        }
+
+        AnswerHeader header = entered.Value.Header;
+        if (entered.Value.Succeeded)
+        {
+            return new TicketEntry(header, new QueueTicket(key, header.Revision, lease), value);
+        }
+
+        StoredValue present = ((TxnOutcome.Range)entered.Value.Outcomes[0]).Result.Values[0];
+        return new TicketEntry(header, new QueueTicket(key, present.CreateRevision, lease), present.Value);
+    }
+
+    /// <summary>Waits until all earlier places are given up.</summary>
+    public async ValueTask<RpcStatus> WaitAsync(
+        ReadOnlyMemory<byte> name, Revision created, CancellationToken cancellation)
+    {
+        var before = new RangeCommand(KeysOf(name.Span))
+        {
+            Limit = 1,
+            KeysOnly = true,
+            SortOrder = RangeRequest.Types.SortOrder.Descend,
+            SortTarget = RangeRequest.Types.SortTarget.Create,
+            CreateRevisionMax = new Revision(created.Value - 1),
+        };
+        while (true)
+        {
+            RpcResult<RangeReply> next = await store.RangeAsync(before, cancellation);
+            using RangeReply? reply = next.Value;
+            if (reply is null || reply.Values.Count == 0)
+            {
+                return next.Status;
+            }
+
+            RpcStatus deleted = await WaitForDeletionAsync(
+                reply.Values[0].Key.ToArray(), reply.Header.Revision, cancellation);
+            if (!deleted.IsOK)
+            {
+                return deleted;
+            }
+        }
+    }
+
+    /// <summary>Gives up a place, unless its key was deleted and created again meanwhile.</summary>
+    public ValueTask<RpcResult<TxnReply>> LeaveAsync(QueueTicket ticket, CancellationToken cancellation) =>
+        store.TxnAsync(
+            new TxnCommand
+            {
+                Compares = [TxnCompare.CreateRevisionIs(ticket.Key, ticket.Created)],
+                Success = [new TxnOperation.DeleteRange(new DeleteRangeCommand(KeyBounds.Single(ticket.Key)))],
+            },
+            cancellation);
+
+    private async ValueTask<RpcStatus> WaitForDeletionAsync(
+        byte[] key, Revision revision, CancellationToken cancellation)
+    {
+        var command = new WatchCommand(KeyBounds.Single(key)) { Start = revision };
+        await foreach (WatchReply reply in store.WatchAsync(command, cancellation))
+        {
+            if (reply.Events.Any(static change => change.IsDelete))
+            {
+                break;
+            }
+
+            if (reply.End is { } end)
+            {
+                return end;
+            }
+        }
+
+        return RpcStatus.OK;
+    }
+
+    private static byte[] Join(ReadOnlySpan<byte> name, string last) =>
+        [.. name, (byte)'/', .. Encoding.ASCII.GetBytes(last)];
+}

@@ -1,0 +1,56 @@
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Validation.Core;
+
+/// <summary>
+/// The status of a volume expansion (kubernetes, pkg/apis/core/validation: ValidatePersistentVolumeClaimStatusUpdate).
+/// </summary>
+internal static class ClaimResizeRules
+{
+    private const string Storage = "storage";
+
+    public static void Check(PersistentVolumeClaimStatus status, FieldFaults faults)
+    {
+        FieldPath states = FieldPath.Of("status", "allocatedResourceStatuses");
+        foreach ((string name, string state) in status.AllocatedResourceStatuses ?? [])
+        {
+            _ = CheckName(name, states, faults);
+            if (state is not ("ControllerResizeInProgress" or "ControllerResizeInfeasible" or "NodeResizeInProgress"
+                or "NodeResizeInfeasible" or "NodeResizePending"))
+            {
+                // Upstream shows the resource name instead of the status.
+                faults.NotSupported(
+                    states,
+                    name,
+                    "ControllerResizeInProgress",
+                    "ControllerResizeInfeasible",
+                    "NodeResizeInProgress",
+                    "NodeResizeInfeasible",
+                    "NodeResizePending");
+            }
+        }
+
+        FieldPath amounts = FieldPath.Of("status", "allocatedResources");
+        foreach ((string name, Quantity amount) in status.AllocatedResources ?? [])
+        {
+            if (CheckName(name, amounts, faults))
+            {
+                ResourceRules.CheckBasic(amount, amounts.Key(name), faults);
+            }
+        }
+    }
+
+    /// <summary>"storage" is the only built-in resource of a volume.</summary>
+    private static bool CheckName(string name, FieldPath field, FieldFaults faults)
+    {
+        IReadOnlyList<string> found = Names.FaultsOfQualifiedName(name);
+        faults.InvalidIf(field, name, found);
+        if (found.Count == 0 && name != Storage && ResourceRules.IsNative(name))
+        {
+            faults.NotSupported(field, name, Storage);
+            return false;
+        }
+
+        return found.Count == 0;
+    }
+}
