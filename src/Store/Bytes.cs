@@ -30,7 +30,7 @@ public readonly struct Bytes : IEquatable<Bytes>
     public bool IsEmpty => Memory.IsEmpty;
 
     /// <summary>Text as UTF-8.</summary>
-    /// <exception cref="ArgumentException">It has half of a surrogate pair, for which UTF-8 has no bytes.</exception>
+    /// <exception cref="ArgumentException">It has a lone surrogate, for which UTF-8 has no bytes.</exception>
     public static Bytes FromString(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

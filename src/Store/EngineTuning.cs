@@ -65,7 +65,9 @@ internal sealed record EngineTuning
     /// </summary>
     public int TreePieceBytes { get; init; } = 1 << 20;
 
-    /// <summary>The minimum size of a tree segment with much garbage whose live pages are worth moving.</summary>
+    /// <summary>
+    /// The minimum size of a sparse tree segment (one with much garbage) for its live pages to be worth moving.
+    /// </summary>
     public long SparseTreeSegmentBytesMin { get; init; } = 4L << 20;
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace Keelson.Store;
 /// <summary>Serializes JSON with compile-time type information.</summary>
 internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueSerializer<T>
 {
-    /// <exception cref="ArgumentException">A string in the value has an unpaired surrogate.</exception>
+    /// <exception cref="ArgumentException">A string in the value has a lone surrogate.</exception>
     public Bytes Serialize(T value)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(value, typeInfo);
@@ -24,7 +24,7 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueS
     public T Deserialize(Bytes bytes) => JsonSerializer.Deserialize(bytes.Span, typeInfo)!;
 
     /// <summary>
-    /// The serializer writes an unpaired surrogate as an escaped U+FFFD. Only the relaxed encoder leaves a real U+FFFD
+    /// The serializer writes a lone surrogate as an escaped U+FFFD. Only the relaxed encoder leaves a real U+FFFD
     /// unescaped, and so tells the two apart.
     /// </summary>
     private bool HasLoneSurrogate(T value)

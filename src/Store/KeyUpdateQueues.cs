@@ -6,7 +6,7 @@ namespace Keelson.Store;
 
 /// <summary>
 /// A queue for each key that callers of this program are updating. Of concurrent compare-and-swap attempts only one
-/// succeeds, and each costs a write, so they take turns instead.
+/// succeeds, and each costs a write, so they run one at a time instead.
 /// </summary>
 internal static class KeyUpdateQueues
 {

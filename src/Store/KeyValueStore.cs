@@ -24,7 +24,7 @@ namespace Keelson.Store;
 /// <see cref="OperationCanceledException"/> the write may still take place, unless it was cancelled before it began.
 /// </para>
 /// <para>
-/// Any number of writes may be started at once. Those for which there is no room wait until there is.
+/// Any number of writes may be started at once. Those that find the queue full wait until it has capacity.
 /// </para>
 /// <para>
 /// A refused request ends with a <see cref="StoreException"/> and has no effect. With a full disk, writes are refused
@@ -283,7 +283,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// EmptyKey, DuplicateKey, TooManyOperations, LeaseNotFound, Compacted, FutureRevision, RequestTooLarge: nothing
     /// was changed. AnswerTooLarge: the transaction took place.
     /// </exception>
-    /// <exception cref="StoreDiskException">The transaction took place, and its answer cannot be read.</exception>
+    /// <exception cref="StoreDiskException">The transaction took place, and its response cannot be read.</exception>
     public ValueTask<TransactionResult> TransactAsync(
         Transaction transaction, CancellationToken cancellationToken = default) =>
         TransactForAsync(new StoreCaller(cancellationToken), transaction);
@@ -451,7 +451,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
 
         try
         {
-            // Done only once, however long the call waits for its turn, because it may take many reads.
+            // Done only once, however long the call waits in the overflow queue, because it may take many reads.
             ReadOnlyMemory<byte> message = kind == RequestKind.Txn
                 ? engine.Readers.CompareEarly(request.WrittenMemory)
                 : request.WrittenMemory;

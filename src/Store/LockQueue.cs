@@ -4,9 +4,9 @@ using Keelson.Base.Identity;
 namespace Keelson.Store;
 
 /// <summary>
-/// One place in the queue for a lock. Each candidate creates a key below the lock's name, and has the lock when all
-/// keys that were created before are gone. Keys are named as in etcd's clients (client/v3/concurrency/mutex.go and
-/// election.go), so that programs in other languages can join the same queue.
+/// One candidate's entry in the queue for a lock. Each candidate creates a key below the lock's name, and has the lock
+/// when all keys that were created before are gone. Keys are named as in etcd's clients (client/v3/concurrency/mutex.go
+/// and election.go), so that programs in other languages can join the same queue.
 /// </summary>
 internal sealed class LockQueue
 {
@@ -27,7 +27,7 @@ internal sealed class LockQueue
     /// <summary>The revision that created the key; 0 if the key does not exist.</summary>
     public Revision CreateRevision { get; private set; }
 
-    /// <summary>Whether all earlier candidates have left. Meaningless while <c>Turn</c> is 0.</summary>
+    /// <summary>Whether all earlier candidates have left. Meaningless while <c>CreateRevision</c> is 0.</summary>
     public bool IsFirst => _ahead.Count == 0;
 
     /// <summary>The keys below a name, without those of locks whose names begin with this one and a slash.</summary>

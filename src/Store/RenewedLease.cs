@@ -10,7 +10,7 @@ public sealed class RenewedLease : IAsyncDisposable
 {
     private const int RenewalsPerTtl = 3;
 
-    /// <summary>The time after which a renewal that failed is tried again, as in etcd's clients.</summary>
+    /// <summary>The delay before a failed renewal is retried, as in etcd's clients.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Timers run for some weeks at most.</summary>

@@ -15,7 +15,7 @@ internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, Tim
     private const int ChecksPerPeriod = 8;
 
     /// <summary>Starts on a pool thread, so that nothing of the caller's context is captured.</summary>
-    /// <returns>Cancelled by whoever closes the store.</returns>
+    /// <returns>Cancelled when the store is closed.</returns>
     public static CancellationTokenSource Start(IKeelsonStore store, TimeSpan retention, StoreLogger? logger)
     {
         var stopping = new CancellationTokenSource();

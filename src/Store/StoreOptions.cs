@@ -36,7 +36,7 @@ public sealed record StoreOptions
 
     /// <summary>
     /// The maximum number of bytes in requests that wait for the log. A server refuses further ones; the calls of a
-    /// program wait until there is room.
+    /// program wait until there is capacity.
     /// </summary>
     public long WaitingBytesMax { get; init; } = 64L << 20;
 

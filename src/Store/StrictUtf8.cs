@@ -3,15 +3,15 @@ using System.Text;
 namespace Keelson.Store;
 
 /// <summary>
-/// Refuses text with half of a surrogate pair. .NET writes U+FFFD for each such half, so that different keys would
-/// become the same one.
+/// Refuses text with a lone surrogate. .NET writes U+FFFD for each one, so that different keys would become the same
+/// one.
 /// </summary>
 internal static class StrictUtf8
 {
     private static readonly UTF8Encoding Strict =
         new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <exception cref="ArgumentException">The text has an unpaired surrogate.</exception>
+    /// <exception cref="ArgumentException">The text has a lone surrogate.</exception>
     public static byte[] Encode(string text)
     {
         try

@@ -8,7 +8,7 @@ internal static class HistoryDamage
     public static StoreDamageException Missing(HistorySegment segment, int offset, ChangeRevision revision) =>
         new(segment.FileName, offset, $"a frame of revision {revision} from here on", "none");
 
-    /// <summary>The frame is undamaged, but has another length than the tree says.</summary>
+    /// <summary>The frame is undamaged, but its length differs from the one in the tree.</summary>
     public static StoreDamageException WrongLength(ChangeRevision revision, int expected, int found) =>
         new("history", 0, $"{expected} bytes at revision {revision}, as the tree says", $"{found} bytes");
 

@@ -20,7 +20,7 @@ internal ref struct HistoryReader
     public HistoryReader(HistoryStore history)
     {
         _history = history;
-        // Load in this order: a frame that has left Ahead is then in the view.
+        // Load in this order: a frame that has left the pending history is then in the view.
         _ahead = history.Pending.Chunks;
         _view = history.View;
         _segment = -1;

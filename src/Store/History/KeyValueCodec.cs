@@ -42,7 +42,7 @@ internal static class KeyValueCodec
     public static int TombstoneSize(int keyLength, Revision modRevision) =>
         ProtoSize.Bytes(KeyField, keyLength) + ProtoSize.Int64(ModRevisionField, modRevision.Value);
 
-    /// <summary>Writes all of a tombstone but the key, and returns the place for that.</summary>
+    /// <summary>Writes all of a tombstone but the key, and returns the span for the key.</summary>
     public static Span<byte> WriteTombstone(int keyLength, Revision modRevision, Span<byte> destination)
     {
         var writer = new ProtoWriter(destination);

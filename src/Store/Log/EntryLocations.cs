@@ -20,7 +20,7 @@ internal sealed class EntryLocations
     public EntryLocation this[LogIndex index] => _locations.Of(index);
 
     /// <summary>
-    /// Adds the location of an entry, in place of all locations from its index on. The first entry of an empty list may
+    /// Adds the location of an entry, replacing all locations from its index on. The first entry of an empty list may
     /// have any index.
     /// </summary>
     public void Add(LogIndex index, EntryLocation location)

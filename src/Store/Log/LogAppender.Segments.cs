@@ -168,7 +168,7 @@ internal sealed partial class LogAppender
     }
 
     /// <summary>
-    /// Called when the disk has no room for a prewritten segment. Recycles one that was freed meanwhile, or else
+    /// Called when the disk has no space for a prewritten segment. Recycles one that was freed meanwhile, or else
     /// prepares the smallest sufficient one, using the disk reserve if there is no other segment to write to.
     /// </summary>
     public LogSegmentWork RecycleInstead(LogSegmentWork prewrite)

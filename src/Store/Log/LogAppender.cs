@@ -102,7 +102,7 @@ internal sealed partial class LogAppender : IDisposable
     public bool CanTakeWrite => _staged is not null && _inFlight.Count < LogOptions.WritesInFlightMax;
 
     /// <summary>
-    /// Whether the log is idle, its last records are not yet proven durable, and there is room for a watermark. The
+    /// Whether the log is idle, its last records are not yet proven durable, and there is space for a watermark. The
     /// caller then stages one, so that later damage to them is not taken for a torn write.
     /// </summary>
     public bool NeedsWatermark =>

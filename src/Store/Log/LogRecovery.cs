@@ -160,9 +160,9 @@ internal sealed class LogRecovery
     }
 
     /// <summary>
-    /// Whether the last segment is begun again in place of a new one. It holds only its start, there is nothing after
-    /// it, and an earlier segment holds all that the start repeats. A torn rewrite of that one block therefore leaves
-    /// the chain as it is.
+    /// Whether the last segment is restarted instead of beginning a new one. It holds only its start, there is nothing
+    /// after it, and an earlier segment holds all that the start repeats. A torn rewrite of that one block therefore
+    /// leaves the chain as it is.
     /// </summary>
     private bool ReusesLastSegment =>
         _scan.Chain.Count > 1

@@ -142,7 +142,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
     }
 
     /// <summary>
-    /// Follows the chain through a segment; true if it reaches a place where the next segment may continue it.
+    /// Follows the chain through a segment; true if it reaches a position where the next segment may continue it.
     /// </summary>
     private bool FollowSegment(LogReader reader, long number, LogRecordHeader? nextStart)
     {

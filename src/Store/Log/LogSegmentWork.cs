@@ -25,7 +25,7 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
 
     /// <summary>
     /// Returns when the result is durable. It may be interrupted anywhere and run again after a restart, and also after
-    /// a prewritten segment found no room on the disk.
+    /// a prewritten segment found no space on the disk.
     /// </summary>
     public void Run(IDisk disk)
     {

@@ -11,9 +11,9 @@ namespace Keelson.Store.Mvcc;
 /// it is applied. The results go with the transaction, and apply looks only at keys that have changed since.
 /// </summary>
 /// <remarks>
-/// Example: a transaction puts a key if a million others have the value "ready". The member that the client has asked
-/// finds that all have it at revision 500. When it is the transaction's turn, at revision 510, each member looks only
-/// at the keys of the ten revisions in between.
+/// Example: a transaction puts a key if a million others have the value "ready". The member that received it finds that
+/// all have it at revision 500. When the transaction is applied, at revision 510, each member looks only at the keys of
+/// the ten revisions in between.
 /// </remarks>
 internal sealed class EarlyCompares(PageStore pages, HistoryStore history)
 {

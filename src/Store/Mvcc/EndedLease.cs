@@ -10,8 +10,8 @@ namespace Keelson.Store.Mvcc;
 /// between batches, or when such a key is changed. Until then readers consult <see cref="EndedLeases"/>.
 /// </summary>
 /// <remarks>
-/// A key is identified by its place, its index among the lease's keys in key order. The revision of each deletion is
-/// therefore known before it is written.
+/// A key is identified by its index among the lease's keys in key order. The revision of each deletion is therefore
+/// known before it is written.
 /// </remarks>
 internal sealed class EndedLease : ILiveSelection
 {
@@ -137,7 +137,7 @@ internal sealed class EndedLease : ILiveSelection
         return (from, to - from);
     }
 
-    /// <summary>The place of the first key that is not before this one.</summary>
+    /// <summary>The index of the first key that is not before this one.</summary>
     private int IndexFrom(ReadOnlySpan<byte> key) => (int)(CountAttachments([.. _prefix, .. key]) - _othersBefore);
 
     private long CountAttachments(ReadOnlySpan<byte> end) =>

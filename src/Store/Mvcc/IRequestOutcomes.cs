@@ -13,7 +13,7 @@ internal interface IRequestOutcomes
     ProtoBuffer? ResponseOf(int index);
 
     /// <summary>Reports the outcome of a request. The client may learn it once the batch is published.</summary>
-    /// <param name="index">The request's place in the batch.</param>
+    /// <param name="index">The request's index in the batch.</param>
     /// <param name="error">Why it was refused, or None.</param>
     /// <param name="revision">The revision after it.</param>
     /// <param name="late">

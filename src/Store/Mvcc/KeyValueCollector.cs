@@ -15,7 +15,7 @@ internal sealed class KeyValueCollector(HistoryStore history)
     private int _count;
     private bool _isAscending = true;
 
-    /// <summary>Adds a result to the list; its place is filled when the chunk is full.</summary>
+    /// <summary>Reserves an item in the list for a result, which is filled in when the chunk is full.</summary>
     public void Add(VersionEntry entry, int keyLength, List<KeyValue> results)
     {
         if (_count == _items.Length)
@@ -35,7 +35,7 @@ internal sealed class KeyValueCollector(HistoryStore history)
         }
     }
 
-    /// <summary>Fills the places of the results that were added since the last chunk.</summary>
+    /// <summary>Fills in the pending results that were added since the last chunk.</summary>
     /// <exception cref="StoreDamageException">
     /// A frame is missing, damaged or not the one that the tree expects.
     /// </exception>

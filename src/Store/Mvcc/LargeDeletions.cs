@@ -13,15 +13,15 @@ namespace Keelson.Store.Mvcc;
 /// <para>
 /// Until then the tree has no old versions of these keys, and the history ends before the deletion. Reads of earlier
 /// revisions use the state before it (<see cref="StoreState.Before"/>), and later changes wait in
-/// <see cref="PendingHistory"/> for their place. In the end, tree and history are the same as after a deletion in one
-/// step, so each member decides by itself what it postpones, and a replay of the log postpones nothing.
+/// <see cref="PendingHistory"/> until the history reaches them. In the end, tree and history are the same as after a
+/// deletion in one step, so each member decides by itself what it postpones, and a replay of the log postpones nothing.
 /// </para>
 /// <para>
 /// The keys of a lease may lie between others, which stay. There the tree keeps them, and readers know that the lease
 /// has ended (<see cref="EndedLease"/>).
 /// </para>
 /// <para>
-/// Example: revision 100 deletes a million keys, and revision 101 puts one of them again. Both are answered within
+/// Example: revision 100 deletes a million keys, and revision 101 puts one of them again. Both complete within
 /// milliseconds. A read at revision 99 finds the million keys, one at revision 101 finds one. A second later the
 /// history has a million changes with revision 100, then the put. Only now watches get both.
 /// </para>
@@ -47,7 +47,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     /// <summary>Whether something is left to write. The owner then calls <see cref="Step"/> between batches.</summary>
     public bool AreOpen => state.Before is not null;
 
-    /// <summary>The memory of the changes that wait behind the deletions.</summary>
+    /// <summary>The memory of the pending changes behind the deletions.</summary>
     public long AheadBytes => state.History.Pending.Bytes;
 
     /// <summary>

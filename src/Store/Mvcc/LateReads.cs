@@ -7,7 +7,7 @@ namespace Keelson.Store.Mvcc;
 
 /// <summary>
 /// Postpones the long reads of writing requests, which would block all other requests. The request is applied at once.
-/// Afterwards another thread completes its response, from the trees as they were at the read's place in the request.
+/// Afterwards another thread completes its response, from the trees as they were at the read's position in the request.
 /// </summary>
 /// <remarks>
 /// Example: a transaction puts a key, lists a million keys and deletes them. Others wait for the put and the deletion.

@@ -16,7 +16,7 @@ namespace Keelson.Store.Mvcc;
 /// </remarks>
 internal sealed class RemainingCountCache
 {
-    /// <summary>The number of pages that are remembered.</summary>
+    /// <summary>The number of result pages whose remaining count is cached.</summary>
     public const int SlotsMax = 256;
 
     /// <summary>The maximum length of the last key and the range end together.</summary>

@@ -214,8 +214,8 @@ internal sealed class WorkingState
     }
 
     /// <summary>
-    /// Like <see cref="Record"/>, for the key that <see cref="TryFindNewest"/> has just found, so its place in the tree
-    /// is known.
+    /// Like <see cref="Record"/>, for the key that <see cref="TryFindNewest"/> has just found, so its position in the
+    /// tree is known.
     /// </summary>
     public void RecordFound(ReadOnlySpan<byte> key, VersionEntry entry, ReadOnlySpan<byte> value)
     {
@@ -270,8 +270,8 @@ internal sealed class WorkingState
     }
 
     /// <summary>
-    /// From here on, changes wait for their place in the history. Keeps the published and the present trees readable
-    /// until the returned pin is disposed.
+    /// From here on, changes are pending until the history reaches them. Keeps the published and the current trees
+    /// readable until the returned pin is disposed.
     /// </summary>
     public PagePin BeginAhead()
     {
@@ -283,7 +283,7 @@ internal sealed class WorkingState
     }
 
     /// <summary>
-    /// Freezes the present trees. Keeps them and the published ones readable until the returned pin is disposed.
+    /// Freezes the current trees. Keeps them and the published ones readable until the returned pin is disposed.
     /// </summary>
     public PagePin PinCurrent(out StoreState current)
     {
@@ -294,7 +294,7 @@ internal sealed class WorkingState
             published.Keys, published.Leases, published.LeaseKeys, published.LeaseDeadlines, published.Settings);
     }
 
-    /// <summary>Adds the deletion of a key to the history, before the changes that wait.</summary>
+    /// <summary>Adds the deletion of a key to the history, before the pending changes.</summary>
     public void EnterTombstone(ChangeRevision change, KeyView key)
     {
         int bytes = KeyValueCodec.TombstoneSize(key.Length, change.Revision);
@@ -303,7 +303,7 @@ internal sealed class WorkingState
             key.Length, change.Revision, History.Append(change, HistoryFlags.Tombstone, bytes)));
     }
 
-    /// <summary>Moves a change or a batch end that has waited into the history.</summary>
+    /// <summary>Moves a pending change or batch end into the history.</summary>
     public void EnterHistory(HistoryFrame frame)
     {
         if (HistoryBatchEnd.TryRead(frame, out HistoryBatchEnd end))
@@ -315,7 +315,7 @@ internal sealed class WorkingState
         History.Copy(frame);
     }
 
-    /// <summary>Nothing waits any more: history and tree are whole.</summary>
+    /// <summary>Called when nothing is pending any more: history and tree are complete.</summary>
     public void EndAhead()
     {
         Before = null;

@@ -48,7 +48,7 @@ internal sealed partial class EditableTree
     private void Rebuild(LeafSequence entries, bool sequential) =>
         Rebuild(entries, sequential, _pages.Options.SplitBytes);
 
-    // The new leaves are not larger than the limit, which may be below the usual one to leave room.
+    // The new leaves are not larger than the limit, which may be below the usual one to leave free space.
     private void Rebuild(LeafSequence entries, bool sequential, int bodyBytesMax)
     {
         new LeafPartition(entries, bodyBytesMax, _ends).Cut(sequential);
@@ -63,7 +63,7 @@ internal sealed partial class EditableTree
         ReplaceLeaf();
     }
 
-    // Puts the parts in the place of the leaf. The counts on the path already include all of their entries.
+    // Replaces the leaf with the parts. The counts on the path already include all of their entries.
     private void ReplaceLeaf()
     {
         long live = 0;

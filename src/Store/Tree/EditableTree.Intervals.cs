@@ -40,7 +40,7 @@ internal sealed partial class EditableTree
                 default, new ChangeRevision(first.Main, first.Sub + added + live), payload, live: false);
             if (live > 0 && !HasSpace(leaf, live, entry))
             {
-                // The halves have room; the next descent finds the first one.
+                // The halves have free space; the next descent finds the first one.
                 Halve(LeafEditor.VersionBytes(leaf, entry), selection);
                 continue;
             }
@@ -71,7 +71,7 @@ internal sealed partial class EditableTree
         return leaf.Count == 1 || bytes <= _pages.Options.SplitBytes;
     }
 
-    // The parts get room for the versions that will be added.
+    // The parts get space for the versions that will be added.
     private void Halve(int versionBytes, ILiveSelection? selection)
     {
         MakePathEditable();

@@ -11,8 +11,8 @@ namespace Keelson.Store.Tree;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Pages of earlier batches are immutable, because readers may use them. An edit first finds its place. Then it copies
-/// each such page on the path from the root to the leaf, at most once per batch, and changes only the copies.
+/// Pages of earlier batches are immutable, because readers may use them. An edit first finds its position. Then it
+/// copies each such page on the path from the root to the leaf, at most once per batch, and changes only the copies.
 /// </para>
 /// <para>
 /// Example: root R has the leaves A and B. The first insertion into B in a batch copies R and B to R' and B'; R' refers
@@ -108,8 +108,8 @@ internal sealed partial class EditableTree
     }
 
     /// <summary>
-    /// Like <see cref="InsertVersion"/>, at the place that <see cref="TryFindNewest"/> has just found. The new version
-    /// must be newer than all others of the key.
+    /// Like <see cref="InsertVersion"/>, at the position that <see cref="TryFindNewest"/> has just found. The new
+    /// version must be newer than all others of the key.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void InsertFound(ReadOnlySpan<byte> key, ChangeRevision revision, ReadOnlySpan<byte> payload, bool live)
@@ -206,7 +206,7 @@ internal sealed partial class EditableTree
         return true;
     }
 
-    /// <summary>The place where a key was searched for; valid until the tree changes.</summary>
+    /// <summary>The position at which the search for a key ended; valid until the tree changes.</summary>
     private readonly record struct FoundPosition(TreeRoot Root, int Slot, int KeyOffset);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace Keelson.Store.Tree;
 
-/// <summary>Changes an inner page in place. The caller has made the page editable and made room.</summary>
+/// <summary>
+/// Changes an inner page in place. The caller has made the page editable and ensured enough free space.
+/// </summary>
 internal static class InnerEditor
 {
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -4,7 +4,7 @@ using Keelson.Base.Identity;
 
 namespace Keelson.Store.Tree;
 
-/// <summary>Changes a leaf in place. The caller has made the page editable and made room.</summary>
+/// <summary>Changes a leaf in place. The caller has made the page editable and ensured enough free space.</summary>
 internal static class LeafEditor
 {
     /// <summary>Bytes that <see cref="Insert"/> takes from the gap.</summary>
@@ -47,7 +47,7 @@ internal static class LeafEditor
     /// Adds a version above each live one of some slots, and clears the live bits of those. All cells stay where they
     /// are.
     /// </summary>
-    /// <param name="page">The leaf, with enough room.</param>
+    /// <param name="page">The leaf, with enough free space.</param>
     /// <param name="slots">The slots to look at.</param>
     /// <param name="live">How many of them are live.</param>
     /// <param name="next">
@@ -62,7 +62,7 @@ internal static class LeafEditor
         int count = PageLayout.Count(page);
         int target = count + live;
         int sub = next.Revision.Sub;
-        // From the last slot to the first, so that each moves to a place that is already vacated.
+        // From the last slot to the first, so that each moves to a slot that is already vacant.
         for (int slot = count - 1; target > slot + 1; slot--)
         {
             Slot(page, slot).CopyTo(Slot(page, --target));

@@ -35,9 +35,9 @@ internal readonly ref struct LeafPartition
         Cut(0, _entries.Count, preferred);
     }
 
-    // The default is to cut behind the new entry: the next entries of a descending run then go to the left part. The
-    // cut is before it if it is the last entry, or the newest version of a key that follows other keys. Later versions
-    // of that key would otherwise copy those keys as well.
+    // The default is to cut after the new entry: the next entries of a descending run then go to the left part. The cut
+    // is before it if it is the last entry, or the newest version of a key that follows other keys. Later versions of
+    // that key would otherwise copy those keys as well.
     private bool CutBefore(int added) => added == _entries.Count - 1
         || (added > 0 && !_entries.SameKeyAsBefore(added) && _entries.SameKeyAsBefore(added + 1));
 

@@ -207,7 +207,8 @@ internal sealed partial class WatchHub
     }
 
     /// <summary>
-    /// Adds all lagging watches with room at or after the starter's position; the starter is served first.
+    /// Adds all lagging watches whose streams have capacity and that are at or after the starter's position; the
+    /// starter is served first.
     /// </summary>
     private void Join(Watcher starter)
     {

@@ -21,7 +21,7 @@ namespace Keelson.Store.Watch;
 /// </para>
 /// <para>
 /// A live <see cref="Watcher"/> has everything queued that was published. A lagging one is in the list of its stream,
-/// which waits for a turn if it has room. A future one waits in a queue for its start revision.
+/// which waits for a turn if it has capacity. A future one waits in a queue for its start revision.
 /// </para>
 /// </remarks>
 internal sealed partial class WatchHub
@@ -218,7 +218,7 @@ internal sealed partial class WatchHub
     }
 
     /// <summary>
-    /// Takes the next item of a stream. If this makes room, the stream's lagging watches get turns again.
+    /// Takes the next item of a stream. If this frees capacity, the stream's lagging watches get turns again.
     /// </summary>
     public bool TryTake(WatchStreamId id, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out WatchItem? item)
     {

@@ -11,6 +11,6 @@ internal enum WatcherState
     /// <summary>Waits for a future start revision.</summary>
     Future,
 
-    /// <summary>Canceled.</summary>
+    /// <summary>Ended; receives no more events.</summary>
     Canceled,
 }

@@ -11,7 +11,7 @@ internal static class EarlierWrites
     /// <summary>The index that stands for a backup's compacted entries, in both roots of a restored store.</summary>
     private static readonly LogIndex Restored = new(1);
 
-    /// <summary>Whether a store has written there. One that was restored and never used has not.</summary>
+    /// <summary>Whether a store has written to this disk. One that was restored and never used has not.</summary>
     /// <exception cref="DiskException">The disk failed.</exception>
     /// <exception cref="StoreVersionException">A newer program wrote the store.</exception>
     public static bool ExistIn(IDisk disk)

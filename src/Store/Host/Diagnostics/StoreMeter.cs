@@ -24,7 +24,7 @@ internal sealed class StoreMeter : IDisposable
 
     /// <param name="current">Returns the engine to measure.</param>
     /// <param name="directory">Tells the stores of one program apart.</param>
-    /// <param name="isMeasuring">Whether anybody in this process may listen.</param>
+    /// <param name="isMeasuring">Whether this process may have a listener.</param>
     public StoreMeter(Func<StoreEngine> current, string directory, Func<bool> isMeasuring)
     {
         _current = current;
@@ -55,7 +55,7 @@ internal sealed class StoreMeter : IDisposable
         }
     }
 
-    /// <summary>Null while nobody in this process measures anything.</summary>
+    /// <summary>Null while this process has no listener.</summary>
     private StoreInstruments? Instruments =>
         _instruments ?? (Environment.TickCount64 < Volatile.Read(ref _nextCheckAt) ? null : FindInstruments());
 

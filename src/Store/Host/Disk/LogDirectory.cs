@@ -34,7 +34,7 @@ internal static class LogDirectory
             : flag;
 
     /// <summary>
-    /// Whether the log will have its own directory after it is moved to the wanted place. Changes nothing.
+    /// Whether the log will have its own directory after it is moved to the requested location. Changes nothing.
     /// </summary>
     /// <param name="directory">The data directory.</param>
     /// <param name="wanted">The log's directory; empty to leave it where it is.</param>
@@ -56,7 +56,7 @@ internal static class LogDirectory
         return Full(wanted) != Full(directory);
     }
 
-    /// <summary>Puts the log where it is wanted. Safe to interrupt and repeat; no store may be open.</summary>
+    /// <summary>Puts the log at the requested location. Safe to interrupt and repeat; no store may be open.</summary>
     /// <returns>Whether it was somewhere else.</returns>
     /// <exception cref="IOException">The log cannot be there.</exception>
     public static bool Move(string directory, string wanted)

@@ -19,7 +19,8 @@ internal sealed class RealDisk : IOwnedDisk
 
     private const int SectorBytesMin = 512;
     /// <summary>
-    /// One second longer than callers wait by default, so that a shorter shortage only causes timeouts.
+    /// The retries last one second longer than callers wait by default, so that running out of file descriptors for a
+    /// shorter time only causes timeouts.
     /// </summary>
     private const int OpenRetriesMax = 800;
 

@@ -168,7 +168,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <summary>The cluster time now: exact on the leader, approximate elsewhere.</summary>
     public long ClusterMilliseconds => _clock.Now;
 
-    /// <summary>Free disk space above the reserve; negative when the reserve is in use.</summary>
+    /// <summary>Available disk space above the reserve; negative when the reserve is in use.</summary>
     public long DiskAvailableBytes => _reserve.AvailableBytes;
 
     /// <summary>Slows writes down while checkpoints cannot keep up.</summary>

@@ -13,7 +13,7 @@ namespace Keelson.Store.Host.Engine;
 /// </summary>
 internal sealed class WatchService
 {
-    /// <summary>How many turns lagging watches get before the lock is released.</summary>
+    /// <summary>How many turns (history scans) lagging watches get before the lock is released.</summary>
     private const int TurnsPerStep = 1;
 
     private readonly Lock _lock = new();
@@ -185,8 +185,8 @@ internal sealed class WatchService
     }
 
     /// <summary>
-    /// Takes the stream's next item. Its lagging watches may then continue: it has room again, or had none only because
-    /// of what other streams had queued.
+    /// Takes the stream's next item. Its lagging watches may then continue: the stream has capacity again, or was full
+    /// only because of what other streams had queued.
     /// </summary>
     internal bool TryTake(
         WatchStreamId id, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out WatchItem? item)

@@ -29,7 +29,7 @@ internal sealed class WatchSubscription(WatchService service, WatchStreamId id) 
         return watch;
     }
 
-    /// <summary>Answers the creation of a watch with a refusal.</summary>
+    /// <summary>Responds to a watch creation request with a refusal.</summary>
     public void Refuse(string reason) => service.Call(id, hub =>
     {
         hub.Refuse(id, reason);

@@ -11,11 +11,11 @@ namespace Keelson.Store.Host.Maintenance;
 /// <summary>The store's background work: checkpoints, log segments, space reclaim and cache eviction.</summary>
 internal sealed class MaintenanceLoop
 {
-    /// <summary>The apply thread answers a requested checkpoint within a batch.</summary>
+    /// <summary>The apply thread handles a checkpoint request within a batch.</summary>
     private static readonly TimeSpan CheckpointPoll = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
-    /// The pause between checkpoints that free space. Trimming, which a pass waits for, does not wake this loop.
+    /// The interval between checkpoints that free space. Trimming, which a pass waits for, does not wake this loop.
     /// </summary>
     private static readonly TimeSpan RecoveryInterval = TimeSpan.FromMilliseconds(50);
 

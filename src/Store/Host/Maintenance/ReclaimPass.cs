@@ -24,16 +24,16 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
     private int _checkpointsLeft;
     private long _began;
 
-    /// <summary>Whether a pass is running.</summary>
+    /// <summary>True from the start of a pass until its last round has ended.</summary>
     public bool IsRunning => _roundsLeft > 0;
 
     /// <summary>The pass needs a checkpoint, whether or not one is due.</summary>
     public bool WantsCheckpoint => _checkpointsLeft > 0;
 
-    /// <summary>Asks for a pass.</summary>
+    /// <summary>Requests a pass, which <c>BeginIfRequested</c> starts once no other is running.</summary>
     public void Request() => Volatile.Write(ref _requested, 1);
 
-    /// <summary>Begins the pass that was asked for, if any.</summary>
+    /// <summary>Begins the requested pass, unless one is still running.</summary>
     public void BeginIfRequested()
     {
         if (!IsRunning && Interlocked.Exchange(ref _requested, 0) != 0)

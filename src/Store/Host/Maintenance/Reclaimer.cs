@@ -24,10 +24,12 @@ namespace Keelson.Store.Host.Maintenance;
 /// </remarks>
 internal sealed class Reclaimer
 {
-    /// <summary>A tree segment with a smaller live fraction than 1 in this many is rewritten.</summary>
+    /// <summary>A tree segment is sparse, and is rewritten, if its live fraction is less than 1 in this many.</summary>
     private const int SparseDivisor = 2;
 
-    /// <summary>In a thorough pass a segment with a larger garbage fraction than 1 in this many is rewritten.</summary>
+    /// <summary>
+    /// In a thorough pass a segment is rewritten if its garbage fraction is more than 1 in this many.
+    /// </summary>
     private const int SparseDivisorThorough = 8;
 
     private const int RootSlotCount = 2;
@@ -43,7 +45,7 @@ internal sealed class Reclaimer
 
     /// <param name="parts">The store.</param>
     /// <param name="published">The published root.</param>
-    /// <param name="reserve">Whether there is room for a copy.</param>
+    /// <param name="reserve">Whether the disk has space for a copy.</param>
     /// <param name="betweenPieces">Called between pieces, for work that must not wait for a whole pass.</param>
     public Reclaimer(StoreParts parts, Func<StoreState> published, DiskReserve reserve, Action betweenPieces)
     {

@@ -9,7 +9,7 @@ namespace Keelson.Store.Host.Order;
 /// <param name="Pages">For reading the trees.</param>
 /// <param name="Published">Called with each new state, before its callers are completed.</param>
 /// <param name="CommitIsAwaited">
-/// Wakes the commit loop: a lease expires earlier than it expects, or there is room for more batches.
+/// Wakes the commit loop: a lease expires earlier than it expects, or there is capacity for more batches.
 /// </param>
 /// <param name="OldestReader">The oldest revision pinned by a backup or another long read; trimming keeps it.</param>
 internal sealed record ApplyEvents(

@@ -30,8 +30,8 @@ internal sealed class CommitLoop(
     private const long SettleMilliseconds = 100;
 
     /// <summary>
-    /// A store that sleeps when idle records cluster time after this fraction of the first lease's remaining time. A
-    /// crash extends the lease by at most that much, and an idle disk is rarely written to.
+    /// A store that sleeps when idle records cluster time after the first lease's remaining time divided by this. A
+    /// crash extends the lease by at most that lag, and an idle disk is rarely written to.
     /// </summary>
     private const int TimeLagDivisor = 16;
 

@@ -8,15 +8,15 @@ namespace Keelson.Store.Host.Order;
 /// </summary>
 /// <remarks>
 /// The unit is the amount of log that makes a checkpoint due. Up to 2 units there is no delay. From 2 to 4 units the
-/// pause between batches grows from 0 to 100 ms; at 3 units it is 25 ms. At 4 units no batch is proposed until a
+/// delay between batches grows from 0 to 100 ms; at 3 units it is 25 ms. At 4 units no batch is proposed until a
 /// checkpoint is complete. Up to 64 batches that are already in flight come on top.
 /// </remarks>
 internal sealed class ProposalThrottle(ReplayBacklog tail)
 {
-    /// <summary>The backlog at which pauses begin.</summary>
+    /// <summary>The backlog at which delays begin.</summary>
     private const double SlowTails = 2;
 
-    /// <summary>The longest pause.</summary>
+    /// <summary>The longest delay between batches.</summary>
     private const double DelayMillisecondsMax = 100;
 
     /// <summary>A checkpoint wakes the loop; this only bounds how late a missed one is noticed.</summary>
@@ -46,7 +46,7 @@ internal sealed class ProposalThrottle(ReplayBacklog tail)
     public void Proposed(long nowMilliseconds)
     {
         double zone = Math.Clamp((tail.Checkpoints - SlowTails) / (ReplayBacklog.TailsMax - SlowTails), 0, 1);
-        // Squared, so that the pause is short at first and grows fast near the limit.
+        // Squared, so that the delay is short at first and grows fast near the limit.
         _nextMilliseconds = nowMilliseconds + (long)(zone * zone * DelayMillisecondsMax);
     }
 }

@@ -10,7 +10,7 @@ namespace Keelson.Store.Host.Order;
 /// block on the disk.
 /// </summary>
 /// <param name="disk">Where the segments are.</param>
-/// <param name="fits">Whether the disk has room for this many more bytes.</param>
+/// <param name="fits">Whether the disk has space for this many more bytes.</param>
 internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
 {
     /// <summary>With less free disk space, no log is retained for lagging members.</summary>
@@ -82,7 +82,9 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
 
     /// <summary>Returns completed work to the log and collects new work. Commit loop.</summary>
     /// <param name="log">The log.</param>
-    /// <param name="hold">The log to retain for other members, if the disk had room at the last checkpoint.</param>
+    /// <param name="hold">
+    /// The log to retain for other members, if the disk had enough space at the last checkpoint.
+    /// </param>
     public void Exchange(LogAppender log, LogRetention hold)
     {
         while (_done.TryDequeue(out LogSegmentWork? work))
@@ -94,7 +96,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
         int freed = log.Reclaim(needed, Volatile.Read(ref _mayRetain) ? hold : LogRetention.None);
         if (freed > 0)
         {
-            // Spare segments are kept only if the disk has room for as much again.
+            // Spare segments are kept only if the disk has space for as much again.
             log.KeepSpare(fits(freed * (long)log.SegmentBytes) ? freed : 0);
         }
 
@@ -107,7 +109,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
         }
     }
 
-    /// <summary>What to do instead of the work that waits for space; null if there is nothing better.</summary>
+    /// <summary>What to do instead of the work that waits for space; null if there is no alternative.</summary>
     private LogSegmentWork? FindAlternative(LogAppender log)
     {
         // Under the lock: if maintenance found no waiting work meanwhile, it would sleep and nobody would retry.

@@ -125,7 +125,7 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
     }
 
     /// <summary>
-    /// Completes the callers, each on the thread it asked for. <paramref name="answered"/> then gets the batch back.
+    /// Completes the callers, each on the thread it requested. <paramref name="answered"/> then gets the batch back.
     /// </summary>
     public void Answer(IEngineThreads threads, Action<Batch> answered)
     {

@@ -10,7 +10,7 @@ internal sealed class ClusterClock
 {
     /// <summary>
     /// While leases exist, a batch records cluster time at least this often. An embedded store, which sleeps when idle,
-    /// records it less often if the first lease has long to live.
+    /// records it less often if the first lease has a long remaining TTL.
     /// </summary>
     public const long LagMillisecondsMax = 5000;
 
@@ -29,7 +29,7 @@ internal sealed class ClusterClock
     /// <summary>This member's monotonic clock, for local timeouts.</summary>
     public long LocalMilliseconds => _clock.MonotonicMilliseconds;
 
-    /// <summary>Continues from the time in the last log entry.</summary>
+    /// <summary>Resumes from the time in the last log entry.</summary>
     public void ResumeFrom(long milliseconds) =>
         Volatile.Write(ref _offsetMilliseconds, milliseconds - LocalMilliseconds);
 }

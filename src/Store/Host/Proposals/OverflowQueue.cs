@@ -3,14 +3,14 @@ using Keelson.Store.Host.Threads;
 namespace Keelson.Store.Host.Proposals;
 
 /// <summary>
-/// Embedded calls that find the queue full. A server refuses such calls, and its clients slow down. Here they wait
-/// their turn, as in other embedded stores: the waiting requests are the program's own memory, and a program that puts
-/// ten thousand keys at once should not have to throttle itself.
+/// Holds embedded calls that find the proposal queue full. A server refuses such calls, and its clients slow down. Here
+/// they wait in order, as in other embedded stores: the waiting requests are the program's own memory, and a program
+/// that puts ten thousand keys at once should not have to throttle itself.
 /// </summary>
 /// <param name="timeoutMilliseconds">A call that has waited this long is refused after all.</param>
 internal sealed class OverflowQueue(long timeoutMilliseconds)
 {
-    /// <summary>A batch takes about as long, and then there is room for thousands.</summary>
+    /// <summary>A batch takes about this long, and then frees capacity for thousands of requests.</summary>
     private const int RetryMilliseconds = 1;
 
     private static readonly RequestOutcome Refused = new(StoreError.TooManyRequests, default, default);
@@ -24,7 +24,7 @@ internal sealed class OverflowQueue(long timeoutMilliseconds)
     /// <summary>Whether no call waits. Otherwise a new call queues behind the waiting ones.</summary>
     public bool IsEmpty => _waiters.IsEmpty;
 
-    /// <summary>Proposes until there is room, and then lets the next one in.</summary>
+    /// <summary>Retries until the proposal queue has capacity, and then admits the next waiting call.</summary>
     /// <exception cref="OperationCanceledException">Nothing was proposed.</exception>
     public ValueTask<RequestOutcome> ProposeAsync(Func<ValueTask<RequestOutcome>> propose, StoreCaller caller) =>
         caller.Waits ? ValueTask.FromResult(Propose(propose)) : ProposeAsync(propose, caller.Cancellation);
@@ -53,9 +53,7 @@ internal sealed class OverflowQueue(long timeoutMilliseconds)
         return await proposed;
     }
 
-    /// <summary>
-    /// A blocking caller does not join the line: its turn would be signalled on a pool thread, and none may be free.
-    /// </summary>
+    /// <summary>A blocking caller does not queue: it would be woken on a pool thread, and none may be free.</summary>
     private RequestOutcome Propose(Func<ValueTask<RequestOutcome>> propose)
     {
         long began = Environment.TickCount64;

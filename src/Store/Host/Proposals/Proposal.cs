@@ -52,7 +52,7 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
 
     /// <param name="kind">What it is.</param>
     /// <param name="request">Its message.</param>
-    /// <param name="response">Where the answer goes.</param>
+    /// <param name="response">Where the response goes.</param>
     /// <param name="continuesOn">Where the caller continues.</param>
     /// <param name="timeout">How long the caller waits.</param>
     public void Begin(

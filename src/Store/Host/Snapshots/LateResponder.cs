@@ -81,7 +81,7 @@ internal sealed class LateResponder(
     private void Read(Answer answer)
     {
         Proposal proposal = answer.Proposal;
-        // A caller that timed out or cancelled will not look at the response.
+        // A caller that timed out or cancelled will not read the response.
         if (!proposal.IsAbandoned && proposal.Response is { } response)
         {
             using EpochPin pin = readers.Enter();

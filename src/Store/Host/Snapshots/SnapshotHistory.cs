@@ -30,7 +30,7 @@ internal sealed class SnapshotHistory : IBackupVersions
     private int _next;
 
     /// <param name="snapshot">What is read.</param>
-    /// <param name="through">The last revision that is looked at.</param>
+    /// <param name="through">The last revision that is read.</param>
     /// <param name="filter">Which versions; <see cref="KeptByCompaction(Snapshot)"/> for a backup.</param>
     public SnapshotHistory(Snapshot snapshot, Revision through, VersionFilter filter)
         : this(snapshot, through, filter, new HistoryCursor(snapshot.History))

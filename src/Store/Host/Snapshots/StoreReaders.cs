@@ -56,7 +56,7 @@ internal sealed class StoreReaders(
         return found;
     }
 
-    /// <summary>Answers a RangeRequest; <paramref name="current"/> is what the response header carries.</summary>
+    /// <summary>Serves a RangeRequest; <paramref name="current"/> is what the response header carries.</summary>
     public StoreError Range(scoped in RangeRequest request, ProtoBuffer response, out Revision current)
     {
         using EpochPin pin = Enter();
@@ -97,7 +97,7 @@ internal sealed class StoreReaders(
         return error;
     }
 
-    /// <summary>How many bytes the answer to a RangeRequest has at most; reads the tree only.</summary>
+    /// <summary>An upper bound for the size of the response to a RangeRequest; reads the tree only.</summary>
     public StoreError Measure(scoped in RangeRequest request, out ResponseSize size)
     {
         using EpochPin pin = Enter();
@@ -155,7 +155,7 @@ internal sealed class StoreReaders(
     }
 
     /// <summary>
-    /// Answers a read-only transaction; <paramref name="ranges"/> is the number of ranges that it read.
+    /// Serves a read-only transaction; <paramref name="ranges"/> is the number of ranges that it read.
     /// </summary>
     public StoreError Txn(TxnRequest request, ProtoBuffer response, out Revision current, out int ranges)
     {
@@ -191,7 +191,7 @@ internal sealed class StoreReaders(
         return result;
     }
 
-    /// <summary>The lease and, when asked for, the keys attached to it; false when it is unknown.</summary>
+    /// <summary>The lease and, if requested, the keys attached to it; false when it is unknown.</summary>
     public bool TryGetLease(LeaseId id, ICollection<byte[]>? keys, out LeaseEntry lease)
     {
         using EpochPin pin = Enter();

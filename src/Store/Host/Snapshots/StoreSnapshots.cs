@@ -29,7 +29,7 @@ internal sealed class StoreSnapshots(
 
     /// <summary>etcd's HashKV; reads the history through the revision.</summary>
     /// <param name="revision">0 for the newest.</param>
-    /// <param name="hash">The answer; null when it was refused.</param>
+    /// <param name="hash">The result; null when it was refused.</param>
     /// <exception cref="StoreException">Compacted: a step took too long. Stopped.</exception>
     public StoreError Hash(long revision, out HistoryHash? hash)
     {

@@ -8,22 +8,22 @@ namespace Keelson.Store.Host.Threads;
 /// </summary>
 /// <remarks>
 /// The engine is a set of loops. A loop is a step function that never runs twice at a time, and is called again when
-/// the loop is woken or the sleep that it returned is over. A write passes them like this:
+/// the loop is woken or the sleep that it returned is over. A write passes through them like this:
 /// <code>
 ///  caller ──► commit ──► log writers ──► commit ──► apply ──┬─► the caller's continuation
-///             makes a    up to four      passes on  changes ├─► answers   long reads for responses
-///             batch      writes at once  the batch  state   └─► watch     events for streams
+///             makes a    up to four      passes on  changes ├─► responses  long reads for late responses
+///             batch      writes at once  the batch  state   └─► watch      events for streams
 ///
 ///  beside them:  sweep (timeouts, cancellations)    maintenance (checkpoints, log segments, reclaim)
 /// </code>
 /// Which thread runs a step depends on where the store lives:
 /// <code>
-///                     a server (Serving)            inside a program (Resting)
-///  a loop is          a LoopThread                  a OnDemandLoop
+///                     a server (Serving)            embedded (OnDemand)
+///  a loop is          a LoopThread                  an OnDemandLoop
 ///  short steps        the loop's own thread, or     the thread pool, through PooledSteps
 ///                     the one that read a socket
 ///  long steps         the loop's own thread         LoopWorkers, shared by all stores of the process
-///   (answers, maintenance)
+///   (responses, maintenance)
 ///  log writes         LogWriterPool, on threads of LoopWorkers
 ///  an idle store      keeps its loops' threads      has no thread
 /// </code>

@@ -3,20 +3,20 @@ namespace Keelson.Store.Host.Threads;
 /// <summary>An asynchronous lock that admits callers in order of arrival.</summary>
 internal sealed class FifoLock
 {
-    /// <summary>Completes when the last one in the line has left it.</summary>
+    /// <summary>Completes when the last caller in the queue has released its ticket.</summary>
     private Task _last = Task.CompletedTask;
 
-    /// <summary>Whether nobody is in it.</summary>
+    /// <summary>Whether no caller holds the lock or waits for it.</summary>
     public bool IsEmpty => Volatile.Read(ref _last).IsCompleted;
 
-    /// <summary>Joins the end of the line. Disposing the place admits the next caller.</summary>
+    /// <summary>Joins the end of the queue. Disposing the ticket admits the next caller.</summary>
     public LockTicket Join()
     {
         var left = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         return new LockTicket(Interlocked.Exchange(ref _last, left.Task), left);
     }
 
-    /// <param name="turn">Completes when all who came before have left.</param>
+    /// <param name="turn">Completes when all earlier callers have released their tickets.</param>
     /// <param name="left">Completed to admit the next caller.</param>
     internal sealed class LockTicket(Task turn, TaskCompletionSource left) : IDisposable
     {
@@ -30,7 +30,7 @@ internal sealed class FifoLock
             }
             else
             {
-                // This caller gave up before its turn. The next one must still wait for those in front.
+                // This caller stopped waiting before it got the lock. The next one must still wait for earlier ones.
                 turn.GetAwaiter().OnCompleted(left.SetResult);
             }
         }

@@ -27,7 +27,7 @@ internal interface IEngineThreads
     ILogWriters CreateLogWriters(IDisk disk, Action<LogWrite, Exception?> completed, IStoreObserver? observer);
 
     /// <summary>
-    /// Whether the thread pool is exhausted, because callers block its threads. Each caller is then completed by a
+    /// Whether the thread pool is starved because callers block its threads. Each caller is then completed by a
     /// <see cref="QueueNext"/> of its own.
     /// </summary>
     bool IsPoolStarved => false;

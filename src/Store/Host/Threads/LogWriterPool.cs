@@ -42,7 +42,7 @@ internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
     /// <param name="completed">Called on the thread that wrote; must be quick and not throw.</param>
     /// <param name="threads">Writes at a time.</param>
     /// <param name="observer">Notified of each write; optional.</param>
-    /// <param name="lingering">A thread ends after this long without a write; null for ten seconds.</param>
+    /// <param name="lingering">The idle timeout, after which a thread ends; null for ten seconds.</param>
     public LogWriterPool(
         IDisk disk,
         Action<LogWrite, Exception?> completed,

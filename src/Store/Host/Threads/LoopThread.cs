@@ -8,8 +8,8 @@ namespace Keelson.Store.Host.Threads;
 /// (<see cref="StepInline"/>), and so may the simulator.
 /// </summary>
 /// <remarks>
-/// The thread that finds the loop resting when it wakes it is responsible for the next step: it runs the step itself,
-/// or signals the loop's thread.
+/// The thread that finds the loop idle when it wakes it is responsible for the next step: it runs the step itself, or
+/// signals the loop's thread.
 /// </remarks>
 internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
 {

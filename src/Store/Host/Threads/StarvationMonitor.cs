@@ -25,7 +25,7 @@ internal sealed class StarvationMonitor : IThreadPoolWorkItem
     {
     }
 
-    /// <summary>Whether the pool is starved: queued work does not start.</summary>
+    /// <summary>True while work queued to the pool does not start.</summary>
     public static bool IsStarved => _isStarved;
 
     /// <summary>Called when a step waits for the pool.</summary>
