@@ -97,7 +97,9 @@ internal static class NodeGauges
         }
     }
 
-    /// <summary>What one member waits for of another; etcd 3.5, etcdserver/metrics.go.</summary>
+    /// <summary>
+    /// Counters of late heartbeats, and of failed or slow read index requests (etcd 3.5, etcdserver/metrics.go).
+    /// </summary>
     private static void AddWaiting(Meter meter, ServedStore store)
     {
         meter.CreateObservableCounter(

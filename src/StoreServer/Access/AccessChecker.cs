@@ -4,7 +4,9 @@ using Keelson.Store.Requests;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>Decides what a caller may do, by one state of the users (etcd 3.5, auth/store.go).</summary>
+/// <summary>
+/// Decides what a caller may do, based on one state of the users and roles (etcd 3.5, auth/store.go).
+/// </summary>
 internal readonly record struct AccessChecker(AccessState State, Caller Caller, ILeaseKeys Leases)
 {
     /// <summary>The caller's key permissions; null if unrestricted.</summary>

@@ -25,7 +25,7 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
 
     private volatile KnownState _known = new(null, new AccessState(0, []));
 
-    /// <summary>Whether authentication is enabled.</summary>
+    /// <summary>Whether authentication is enabled in this member's published state.</summary>
     public bool IsEnabled => member.Engine.State.IsProtected;
 
     /// <summary>See <see cref="StoreState.AuthIndex"/>.</summary>
@@ -75,7 +75,7 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
                 return status;
             }
 
-            // Other members may know a user, a role or a token that this one has not heard of yet.
+            // Other members may know a user, a role or a token that this one has not applied yet.
             RpcStatus catchUp = await CatchUpAsync();
             return catchUp.IsOK ? await AuthorizeNowAsync(call, rule, request, isCurrent: true) : catchUp;
         }

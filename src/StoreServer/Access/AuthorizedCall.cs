@@ -58,7 +58,7 @@ internal sealed class AuthorizedCall(RpcCall call) : RpcCall, IPermittedCall
 
     /// <summary>Records the limits of the user for whom the call was authorized.</summary>
     /// <param name="limits">The user's key permissions; null if unrestricted.</param>
-    /// <param name="leases">The leases that the authorization looked at.</param>
+    /// <param name="leases">The leases that the authorization checked.</param>
     public void Limit(KeyPermissions? limits, LeaseKeys leases)
     {
         Limits = limits;

@@ -2,12 +2,12 @@ using Keelson.Etcd;
 
 namespace Keelson.StoreServer.Access;
 
-/// <summary>What a user may do with keys, by all roles together.</summary>
+/// <summary>A user's key permissions: the union of those of all its roles.</summary>
 internal sealed record KeyPermissions(KeyRanges Readable, KeyRanges Writable)
 {
     public static KeyPermissions Of(IEnumerable<Role> roles)
     {
-        // etcd takes an empty key for the end of all keys, so that such a permission permits nothing.
+        // etcd sorts an empty key after all others, so a permission that starts with one covers no key.
         List<Permission> all =
             [.. roles.SelectMany(static role => role.KeyPermission).Where(static each => !each.Key.IsEmpty)];
         return new KeyPermissions(

@@ -48,7 +48,7 @@ internal static class KeyRules
     public static RpcStatus LeaseRevoke(AccessChecker access, ReadOnlySpan<byte> message) =>
         Lease(access, message, writes: true);
 
-    /// <summary>The keys of a lease are shown only on demand.</summary>
+    /// <summary>Needs a permission only if the request asks for the lease's keys.</summary>
     public static RpcStatus LeaseTimeToLive(AccessChecker access, ReadOnlySpan<byte> message)
     {
         const int KeysField = 2;

@@ -6,7 +6,7 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Access;
 
 /// <summary>
-/// The leases of a store, as of its published state. Remembers which of them one request's authorization looked at.
+/// The leases of a store, as of its published state. Remembers which of them one request's authorization checked.
 /// </summary>
 internal sealed class LeaseKeys(StoreEngine engine) : ILeaseKeys
 {

@@ -8,6 +8,6 @@ namespace Keelson.StoreServer.Access;
 /// <param name="Permit">The log index at which the permissions were checked.</param>
 internal sealed record WatchPermit(RpcStatus Status, byte[]? Keys, long Permit)
 {
-    /// <summary>As etcd puts it into the answer: the text of Go's error.</summary>
+    /// <summary>As in etcd's response: the text of Go's error.</summary>
     public string Reason => $"rpc error: code = {Status.Code} desc = {Status.Message}";
 }

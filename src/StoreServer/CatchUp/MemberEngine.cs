@@ -70,7 +70,7 @@ internal sealed class MemberEngine : IMemberEngine, IAsyncDisposable
     {
         if (session.Receiver.IsReceiving)
         {
-            // The requests in flight could be answered only from the snapshot, which has not arrived yet.
+            // The requests in flight could be completed only from the snapshot, which has not arrived yet.
             session.Engine.SkipDrain();
         }
 

@@ -15,11 +15,12 @@ namespace Keelson.StoreServer.CatchUp;
 /// <param name="send">Sends a message to its receiver.</param>
 internal sealed class StateSender(StoreEngine engine, IClock clock, Action<StateMessage> send) : IDisposable
 {
-    /// <summary>A receiver that is silent for this long has finished or is gone.</summary>
+    /// <summary>A receiver that sends no request for this long has finished or is gone.</summary>
     public const long IdleMilliseconds = 30_000;
 
     /// <summary>
-    /// A receiver that is silent for this long yields to another one, which the quorum may need. It can continue later.
+    /// A receiver that sends no request for this long yields to another one, which the quorum may need. It can continue
+    /// later.
     /// </summary>
     public const long YieldMilliseconds = 3000;
 
@@ -30,7 +31,7 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
     private long _neededAfter = long.MaxValue;
     private bool _isClosed;
 
-    /// <summary>Called when this member cannot read its state, and so cannot give it to anybody.</summary>
+    /// <summary>Called when this member cannot read its state, and so cannot send it to any member.</summary>
     public Action CannotRead { get; init; } = static () => { };
 
     /// <summary>Answers a request for a piece, and reads the disk while doing so.</summary>
@@ -41,7 +42,7 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
         StateMessage? answer;
         lock (_lock)
         {
-            // After the stop nothing may be started, since it would not be closed any more.
+            // Once closed, start no transfer: nothing would release it.
             answer = _isClosed ? null : Read(request);
         }
 

@@ -13,7 +13,9 @@ internal sealed record RegisteredCluster(int Size, IReadOnlyList<RegisteredMembe
     /// <summary>The text of --initial-cluster.</summary>
     public string Text => string.Join(',', Members.Take(Size).Select(static member => member.Urls));
 
-    /// <summary>Whether a member with this key is in it, or would be if it came now.</summary>
+    /// <summary>
+    /// Whether a member with this key is registered within the cluster's size, or would be if it registered now.
+    /// </summary>
     public bool HasSlotFor(string key) => Members.TakeWhile(member => member.Key != key).Count() < Size;
 
     /// <summary>Leaves out entries that are not registrations.</summary>

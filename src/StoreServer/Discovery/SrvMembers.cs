@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Discovery;
 
-/// <summary>Asks the DNS for the members: --discovery-srv.</summary>
+/// <summary>Queries the DNS for the members: --discovery-srv.</summary>
 internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
 {
     private const int DnsPort = 53;
@@ -46,8 +46,8 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
     }
 
     /// <summary>
-    /// The library finds no server where loopback is the only network. Go's resolver, and so etcd, then asks port 53 of
-    /// the machine itself.
+    /// The library finds no server where loopback is the only network. Go's resolver, and so etcd, then queries port 53
+    /// on loopback.
     /// </summary>
     internal static NameServer[] OrLoopback(IEnumerable<NameServer> found) =>
         [.. found.DefaultIfEmpty(new IPEndPoint(IPAddress.Loopback, DnsPort))];

@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Gateway;
 /// <summary>The JSON objects in the body of a request as encoded messages.</summary>
 internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int messageBytesMax) : IMessageReader
 {
-    /// <summary>Base64 takes a third more than the bytes, and names and spaces take room too.</summary>
+    /// <summary>Base64 takes a third more than the bytes, and names and spaces take space too.</summary>
     private readonly long _jsonBytesMax = 2L * messageBytesMax;
 
     private readonly ProtoBuffer _message = new();

@@ -15,7 +15,7 @@ internal static class WebSocketUpgrade
 
     public static bool IsRequested(HttpContext context) => WebSocketHandshake.IsRequested(context);
 
-    /// <summary>Runs a call whose messages and answers are those of the WebSocket, and closes it.</summary>
+    /// <summary>Runs a call whose requests and responses are those of the WebSocket, and closes it.</summary>
     public static async Task RunAsync(HttpContext context, Func<Task> call)
     {
         string? protocol = null;
@@ -26,7 +26,7 @@ internal static class WebSocketUpgrade
         }
 
         using WebSocket socket = await WebSocketHandshake.AcceptAsync(context, protocol);
-        // An HTTP client that has sent everything still wants the answers. One that closes a WebSocket does not.
+        // An HTTP client that has sent everything still wants the responses. One that closes a WebSocket does not.
         using var closed = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         context.RequestAborted = closed.Token;
         await using var body = new WebSocketBody(socket, closed.Cancel);

@@ -94,7 +94,7 @@ internal sealed class AccessAdministration(ServedStore store, Passwords password
             : EtcdErrors.TooManyRequests;
     }
 
-    /// <summary>The caller may have lost the right meanwhile.</summary>
+    /// <summary>The caller may have lost the permission meanwhile.</summary>
     private async ValueTask<RpcStatus> AuthorizeAsync(RpcCall call, AccessState state)
     {
         if (!state.IsEnabled || call is LocalCall { Permit: AccessPermit.Owner })

@@ -15,7 +15,7 @@ internal static class AccessQueries
     private static readonly Permission Everything =
         new() { PermType = Permission.Types.Type.Readwrite, RangeEnd = ByteString.CopyFrom(0) };
 
-    /// <summary>Reads the users and roles for an answer.</summary>
+    /// <summary>Reads the users and roles for a response.</summary>
     public static async ValueTask<RpcResult<T>> AnswerAsync<T>(
         ServedStore store, Func<AccessState, ResponseHeader, RpcResult<T>> answer)
         where T : class

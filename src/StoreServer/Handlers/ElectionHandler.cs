@@ -155,7 +155,7 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
 
         await foreach (WatchReply change in store.WatchAsync(new WatchCommand(keys) { Start = from }, cancellation))
         {
-            // Without a leader any change in the queue is a reason to look again.
+            // Without a leader any change in the queue is a reason to check again.
             bool isOver = change.Events.Count > 0 && !keys.RangeEnd.IsEmpty;
             foreach (WatchEvent each in isOver ? [] : change.Events)
             {

@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
 /// Transfers leadership to another voter. Only the leader accepts the request, and responds when the other member leads
-/// (etcd 3.5, v3_server.go: MoveLeader; server.go: moveLeader). As in etcd the answer has no header.
+/// (etcd 3.5, v3_server.go: MoveLeader; server.go: moveLeader). As in etcd the response has no header.
 /// </summary>
 internal static class MoveLeaderHandler
 {

@@ -85,7 +85,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         }
         catch (StoreException)
         {
-            // The store has stopped, which the read itself will answer.
+            // The store has stopped, which the read itself will report.
             return keys;
         }
     }

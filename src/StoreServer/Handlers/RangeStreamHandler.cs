@@ -10,7 +10,7 @@ namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
 /// A range in chunks of one revision, sent as fast as the client takes them (etcd 3.7). Merging the chunks gives the
-/// unary answer; header, more and count come with the last one.
+/// unary response; header, more and count come with the last one.
 /// </summary>
 internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics, ReadGates gates) : IStreamHandler
 {

@@ -25,7 +25,7 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
     /// <summary>How much is read from the disk at a time; sent in etcd's blobs of 32 KiB.</summary>
     private const int PieceBytes = 1 << 20;
 
-    /// <summary>As long as compaction waits for a backup.</summary>
+    /// <summary>The same time that compaction waits for a stalled backup.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(10);
 
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)

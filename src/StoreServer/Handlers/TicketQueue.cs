@@ -7,8 +7,8 @@ namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
 /// The queues behind locks and elections, with the keys of etcd's client library (client/v3/concurrency), so that both
-/// can wait in the same queue. Everyone who waits has a key <c>name/lease</c>. The oldest key has its turn until it is
-/// deleted or its lease expires.
+/// can wait in the same queue. Everyone who waits has a key <c>name/lease</c>. The oldest key holds the lock or leads
+/// until it is deleted or its lease expires.
 /// </summary>
 internal sealed class TicketQueue(IKeyValueStore store)
 {
@@ -30,7 +30,7 @@ internal sealed class TicketQueue(IKeyValueStore store)
         return (granted.Status, granted.Value?.Lease ?? default);
     }
 
-    /// <summary>Takes a place, or returns the one that this lease has already, with its present value.</summary>
+    /// <summary>Takes a ticket, or returns the one that this lease has already, with its current value.</summary>
     public async ValueTask<RpcResult<TicketEntry>> EnterAsync(
         ReadOnlyMemory<byte> name, ReadOnlyMemory<byte> value, LeaseId lease, CancellationToken cancellation)
     {
@@ -58,7 +58,7 @@ internal sealed class TicketQueue(IKeyValueStore store)
         return new TicketEntry(header, new QueueTicket(key, present.CreateRevision, lease), present.Value);
     }
 
-    /// <summary>Waits until all earlier places are given up.</summary>
+    /// <summary>Waits until all earlier tickets are released.</summary>
     public async ValueTask<RpcStatus> WaitAsync(
         ReadOnlyMemory<byte> name, Revision created, CancellationToken cancellation)
     {
@@ -88,7 +88,7 @@ internal sealed class TicketQueue(IKeyValueStore store)
         }
     }
 
-    /// <summary>Gives up a place, unless its key was deleted and created again meanwhile.</summary>
+    /// <summary>Releases a ticket, unless its key was deleted and created again meanwhile.</summary>
     public ValueTask<RpcResult<TxnReply>> LeaveAsync(QueueTicket ticket, CancellationToken cancellation) =>
         store.TxnAsync(
             new TxnCommand

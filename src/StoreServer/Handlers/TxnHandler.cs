@@ -73,7 +73,7 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
     {
         try
         {
-            // What was compared to measure the answer need not be compared again to write it.
+            // What was compared to measure the response need not be compared again to write it.
             request = store.Engine.Readers.CompareEarly(request);
             ResponseSize size = store.Engine.Readers.Measure(new Store.Requests.TxnRequest(request.Span));
             return (size.IsTooLarge ? RpcStatus.MessageTooLarge(size.Bytes) : RpcStatus.OK, size);

@@ -19,7 +19,7 @@ internal sealed class WaitingCall : IDisposable
 
     public CancellationToken Token => _ending.Token;
 
-    /// <summary>Whether the client has left, so that its place in the queue must be removed.</summary>
+    /// <summary>Whether the client has left, so that its ticket must be removed.</summary>
     public bool IsAbandoned => _call.CancellationToken.IsCancellationRequested;
 
     /// <summary>Runs the wait; a cancellation becomes its status.</summary>

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Keelson.StoreServer.Http;
 
-/// <summary>Writes whole answers.</summary>
+/// <summary>Writes complete responses.</summary>
 internal static class HttpResponseWriter
 {
     private const string PlainText = "text/plain; charset=utf-8";

@@ -6,7 +6,7 @@ using Keelson.StoreServer.KeysV2.Nodes;
 namespace Keelson.StoreServer.KeysV2;
 
 /// <summary>
-/// Writes answers as Go's encoding/json does, field by field and with its escapes: scripts that read them with text
+/// Writes responses as Go's encoding/json does, field by field and with its escapes: scripts that read them with text
 /// tools find what they expect.
 /// </summary>
 internal static class KeysJson

@@ -2,7 +2,7 @@ using Keelson.StoreServer.KeysV2.Nodes;
 
 namespace Keelson.StoreServer.KeysV2;
 
-/// <summary>A write that waits for its turn.</summary>
+/// <summary>A write that is queued for the writer.</summary>
 internal sealed class PendingWrite(KeysRequest request, KeysPermission permission)
 {
     /// <summary>What a write needs beside its value: the node, its event and their names.</summary>
@@ -16,7 +16,7 @@ internal sealed class PendingWrite(KeysRequest request, KeysPermission permissio
     /// <summary>About how many bytes it adds to the proposal.</summary>
     public long Bytes => request.Value.Length + request.Path.Length + EnvelopeBytes;
 
-    /// <summary>What the quota has to have room for: nothing for a deletion.</summary>
+    /// <summary>The bytes that count against the quota: none for a deletion.</summary>
     public long StoredBytes => request.Method is KeysMethod.Put or KeysMethod.Post ? Bytes : 0;
 
     public KeysPermission Permission => permission;

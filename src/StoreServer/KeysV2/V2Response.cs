@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Keelson.StoreServer.KeysV2;
 
-/// <summary>Writes the answers of the v2 API.</summary>
+/// <summary>Writes the responses of the v2 API.</summary>
 internal static class V2Response
 {
     public const string Json = "application/json";
@@ -58,7 +58,9 @@ internal static class V2Response
         }
     }
 
-    /// <summary>Whether the method is one of these; else answers (etcd 3.5, v2http/http.go: allowMethod).</summary>
+    /// <summary>
+    /// Whether the method is one of these; otherwise sends the error response (etcd 3.5, v2http/http.go: allowMethod).
+    /// </summary>
     public static async ValueTask<bool> AllowsAsync(HttpContext context, params string[] methods)
     {
         if (methods.Contains(context.Request.Method))

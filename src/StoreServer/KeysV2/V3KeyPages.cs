@@ -33,7 +33,7 @@ internal sealed class V3KeyPages(StoreEngine engine, bool readsAll, long permit)
         return index < _page.Count ? _page[index] : null;
     }
 
-    /// <summary>The place of the first key at or after this one; the page's length when there is none.</summary>
+    /// <summary>The index of the first key at or after this one; the page's length when there is none.</summary>
     private int FindInPage(ReadOnlySpan<byte> from)
     {
         int low = 0;

@@ -37,7 +37,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         }
     }
 
-    /// <summary>Ends all waits, so that their clients ask again: they may have lost their permission.</summary>
+    /// <summary>Ends all waits, so that their clients send them again: they may have lost their permission.</summary>
     private void EndAll()
     {
         lock (_lock)
@@ -150,7 +150,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         {
             if (change.Index > _seen + 1)
             {
-                // This member was away for longer than changes are kept.
+                // This member was disconnected for longer than changes are kept.
                 Each(_waiters.Values, static waiter => waiter.End());
             }
 

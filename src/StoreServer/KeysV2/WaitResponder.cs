@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.StoreServer.KeysV2;
 
 /// <summary>
-/// Answers <c>wait=true</c>: first from the changes that are kept, then as they come. It ends after one of them, or
+/// Responds to <c>wait=true</c>: first from the changes that are kept, then as they come. It ends after one of them, or
 /// with the client or the server (etcd 3.5, v2http/client.go: handleKeyWatch).
 /// </summary>
 internal sealed class WaitResponder(ServedStore store, KeysStore keys, WaitHub hub)
@@ -70,7 +70,7 @@ internal sealed class WaitResponder(ServedStore store, KeysStore keys, WaitHub h
         }
         catch (OperationCanceledException)
         {
-            // The answer ends without a change.
+            // The response ends without a change.
         }
     }
 

@@ -16,7 +16,7 @@ public sealed class JsonLineLogger : ILogger, IDisposable
     private const string TemplateKey = "{OriginalFormat}";
     private const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'";
 
-    /// <summary>A longer text is cut: what clients send may end up in a line.</summary>
+    /// <summary>Longer text is truncated: what clients send may end up in a line.</summary>
     private const int TextCharactersMax = 4096;
 
     private readonly Lock _lock = new();

@@ -21,7 +21,7 @@ public sealed class LogFile : IDisposable
 
     /// <param name="path">Appended to if it exists.</param>
     /// <param name="rotation">Null to let it grow.</param>
-    /// <param name="time">For the names of former files.</param>
+    /// <param name="time">For the names of rotated files.</param>
     /// <param name="isPrivate">Only the owner may read the files that are made.</param>
     /// <exception cref="IOException">It cannot be written.</exception>
     public LogFile(string path, LogRotation? rotation, TimeProvider time, bool isPrivate = false)

@@ -4,8 +4,8 @@ namespace Keelson.StoreServer.Logging;
 
 /// <summary>--log-rotation-config-json: when a log file is rotated, and which old ones are kept.</summary>
 /// <param name="Megabytes">The size of a file.</param>
-/// <param name="Days">How long former files stay; 0 for ever.</param>
-/// <param name="Backups">How many former files stay; 0 for all.</param>
+/// <param name="Days">How long rotated files stay; 0 for ever.</param>
+/// <param name="Backups">How many rotated files stay; 0 for all.</param>
 /// <param name="HasLocalTime">Whether their names have the local time.</param>
 /// <param name="IsCompressed">Whether they are compressed.</param>
 public sealed record LogRotation(int Megabytes, int Days, int Backups, bool HasLocalTime, bool IsCompressed)

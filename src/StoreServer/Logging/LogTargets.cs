@@ -29,7 +29,7 @@ public sealed class LogTargets : Stream
 
     /// <param name="outputs">default, stderr, stdout or paths.</param>
     /// <param name="rotation">When a file is replaced, as --log-rotation-config-json has it; null: never.</param>
-    /// <param name="time">For the names of former files.</param>
+    /// <param name="time">For the names of rotated files.</param>
     /// <exception cref="IOException">A file cannot be written.</exception>
     public static LogTargets Open(IEnumerable<string> outputs, string? rotation, TimeProvider time)
     {
@@ -71,7 +71,7 @@ public sealed class LogTargets : Stream
             }
             catch (IOException)
             {
-                // It leads to a file on a full disk, or to a terminal that was closed.
+                // The output is redirected to a file on a full disk, or to a terminal that was closed.
             }
         }
 
@@ -83,7 +83,7 @@ public sealed class LogTargets : Stream
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                // The disk may have room again for the next line.
+                // The disk may have space again for the next line.
             }
         }
     }

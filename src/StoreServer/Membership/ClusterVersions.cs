@@ -3,8 +3,8 @@ using Keelson.StoreServer.Options;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// The version that a cluster agrees on: the lowest minor version of its members, so that none is asked for what it
-/// cannot do (etcd 3.6, etcdserver/version/monitor.go: decideClusterVersion).
+/// The version that a cluster agrees on: the lowest minor version of its members, so that none is sent a request that
+/// it does not support (etcd 3.6, etcdserver/version/monitor.go: decideClusterVersion).
 /// </summary>
 internal static class ClusterVersions
 {

@@ -8,8 +8,8 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal static class HistoryVerdict
 {
-    /// <param name="reports">The first is that of the member that asks.</param>
-    /// <param name="members">The number of members, including those that did not answer.</param>
+    /// <param name="reports">The first is that of the member that started the comparison.</param>
+    /// <param name="members">The number of members, including those that did not respond.</param>
     public static IReadOnlyList<MemberId> FindCorrupt(IReadOnlyList<HistoryReport> reports, int members)
     {
         HistoryReport[] readable = [.. reports.Where(static report => report.Hash is not null)];

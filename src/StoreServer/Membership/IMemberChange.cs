@@ -13,7 +13,7 @@ internal interface IMemberChange
     /// <summary>The resulting changes of Raft's configuration; empty if there are none.</summary>
     IReadOnlyList<MemberChange> Steps { get; }
 
-    /// <summary>Why it is refused, in etcd's words.</summary>
+    /// <summary>OK, or etcd's error for why the change is refused.</summary>
     RpcStatus Validate(MembershipView view);
 
     /// <summary>Adds the resulting member records to a Settings request.</summary>

@@ -14,7 +14,7 @@ internal sealed class LogPlacement
     private readonly bool _isSeparate;
 
     /// <summary>Changes nothing yet.</summary>
-    /// <exception cref="IOException">The log is missing, or another one is in its place.</exception>
+    /// <exception cref="IOException">The log is missing, or another one is at its location.</exception>
     public LogPlacement(string directory, string wanted)
     {
         _directory = directory;

@@ -33,7 +33,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
             }
 
             logger.PublishFailed(identity.Member.ToString(), error.ToString());
-            // Pause, because everything is refused at once while a received snapshot is installed.
+            // Wait, because everything is refused at once while a received snapshot is installed.
             await Task.Delay(RetryDelays.UntilReady, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -32,7 +32,7 @@ internal sealed record MemberRoster(
     /// </summary>
     public RequestFeatures SupportedFeatures { get; init; }
 
-    /// <summary>Those that vote, or will once they have the log.</summary>
+    /// <summary>The members that vote, or will once they have the log.</summary>
     public IEnumerable<Member> Voters => Members.Where(member => !member.IsLearner);
 
     public Member? Find(MemberId id) => Members.FirstOrDefault(member => member.ID == id.Value);
@@ -52,7 +52,7 @@ internal sealed record MemberRoster(
     /// </summary>
     public bool IsGone(MemberId id) => WasRemoved(id) && !IsInConfiguration(id);
 
-    /// <summary>All that this member may have to talk to.</summary>
+    /// <summary>All members that this member may have to talk to.</summary>
     public IEnumerable<Member> Connected =>
         Members.Concat(Removed.Where(member => IsInConfiguration(new MemberId(member.ID))));
 

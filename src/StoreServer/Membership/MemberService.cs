@@ -66,7 +66,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     /// <summary>The members, as this one knows them.</summary>
     public IReadOnlyList<Member> List() => MemberRoster.Read(member.Engine).Members;
 
-    /// <summary>Answers another member, or a stranger that wants to become one.</summary>
+    /// <summary>Responds to another member, or to an unknown peer that wants to become one.</summary>
     public async Task<PeerResponse> RespondAsync(
         PeerHello hello, PeerRequest request, CancellationToken cancellationToken)
     {

@@ -11,7 +11,9 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal static class QuorumRules
 {
-    /// <summary>A member counts as healthy after so long (etcd 3.5, server.go: HealthInterval).</summary>
+    /// <summary>
+    /// A member counts as healthy after being connected for this long (etcd 3.5, server.go: HealthInterval).
+    /// </summary>
     private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(5);
 
     public static RpcStatus ValidateAddition(MembershipView view, bool isLearner)

@@ -17,7 +17,7 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
 {
-    /// <summary>Members count as healthy only after five seconds, and an election may come between.</summary>
+    /// <summary>Members count as healthy only after five seconds, and an election may happen meanwhile.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
@@ -58,7 +58,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
         : status == EtcdErrors.NotLeader ? "it has no leader: most of its members must run"
         : $"{status.Message}";
 
-    /// <summary>A member that is added and cannot start would be in the way of the next one.</summary>
+    /// <summary>A member that is added and cannot start would block the next addition.</summary>
     private void RequireFreePorts()
     {
         foreach (IPEndPoint address in options.ListenPeerUrls.Select(url => url.ToIPEndPoint()).OfType<IPEndPoint>())

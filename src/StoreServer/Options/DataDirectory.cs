@@ -4,7 +4,7 @@ namespace Keelson.StoreServer.Options;
 /// <summary>Where the node's data is.</summary>
 internal static class DataDirectory
 {
-    /// <summary>What etcd's folder "member" has in it.</summary>
+    /// <summary>The subfolders of etcd's folder "member".</summary>
     private static readonly string[] EtcdFolders = ["snap", "wal"];
 
     /// <summary>Creates the directory for its owner alone, as etcd does, and returns its full path.</summary>

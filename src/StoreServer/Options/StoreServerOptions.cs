@@ -77,8 +77,8 @@ public sealed record StoreServerOptions
     public bool ForceNewCluster { get; init; }
 
     /// <summary>
-    /// Peer URLs of a running cluster. With an empty directory this member asks them to add it, in the place of a lost
-    /// one at its address if there is one.
+    /// Peer URLs of a running cluster. With an empty directory this member asks them to add it, replacing a lost one at
+    /// its address if there is one.
     /// </summary>
     public IReadOnlyList<EndpointUrl> Introducers { get; init; } = [];
 

@@ -26,7 +26,7 @@ internal interface IPeerEvents
     /// </summary>
     bool Admits(PeerHello hello);
 
-    /// <summary>That member says that this one was removed from the cluster.</summary>
+    /// <summary>The given member reports that this one was removed from the cluster.</summary>
     void RemovedBy(MemberId by);
 
     /// <summary>Responds to a request; <paramref name="hello"/> identifies the sender.</summary>

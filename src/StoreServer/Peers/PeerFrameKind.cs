@@ -30,6 +30,6 @@ internal enum PeerFrameKind
     /// <summary>The request on a single-request connection.</summary>
     Request = 8,
 
-    /// <summary>The answer, and the last frame.</summary>
+    /// <summary>The response, and the last frame.</summary>
     Response = 9,
 }

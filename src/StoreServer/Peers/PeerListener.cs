@@ -211,7 +211,7 @@ internal sealed class PeerListener : IAsyncDisposable
         bool isKept = refusal == PeerRefusal.None && receiver.Hello.Lane != PeerLane.Request;
         if (isKept)
         {
-            // Before the answer: the member may lose this connection right after it and open the next one.
+            // Before the response: the member may lose this connection right after it and open the next one.
             Add(receiver);
         }
 

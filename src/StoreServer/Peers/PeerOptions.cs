@@ -35,7 +35,7 @@ internal sealed record PeerOptions
     /// <summary>The time limit for connecting, TLS and the hello together.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The first pause after a connection was lost; it doubles up to <see cref="RetryMax"/>.</summary>
+    /// <summary>The first retry delay after a connection was lost; it doubles up to <see cref="RetryMax"/>.</summary>
     public TimeSpan RetryMin { get; init; } = TimeSpan.FromMilliseconds(50);
 
     public TimeSpan RetryMax { get; init; } = TimeSpan.FromSeconds(1);

@@ -6,7 +6,7 @@ using Keelson.Rpc;
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>
-/// The answer to a <see cref="PeerRequest"/>: a status as gRPC has it, and a message when that is OK.
+/// The response to a <see cref="PeerRequest"/>: a status as gRPC has it, and a message when that is OK.
 /// </summary>
 /// <param name="Status">How it went.</param>
 /// <param name="Index">A state that has applied the log up to this index reflects the response.</param>

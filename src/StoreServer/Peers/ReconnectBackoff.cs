@@ -6,8 +6,8 @@ internal sealed class ReconnectBackoff(PeerOptions options)
     private readonly Lock _lock = new();
 
     /// <summary>
-    /// Doubles the previous pause within the limits and returns between half and all of it. After a rejection the
-    /// longest pause applies.
+    /// Doubles the previous delay within the limits and returns between half and all of it. After a rejection the
+    /// longest delay applies.
     /// </summary>
     public TimeSpan Next(TimeSpan before, bool isRefused)
     {

@@ -12,7 +12,7 @@ namespace Keelson.StoreServer.Peers;
 /// </summary>
 internal sealed class TransferSeries
 {
-    /// <summary>After such a pause the transfer is over: the receiver would have asked again.</summary>
+    /// <summary>A transfer that is idle for this long is over: the receiver would have repeated its request.</summary>
     private const long IdleMilliseconds = StateSender.IdleMilliseconds;
 
     private readonly Lock _lock = new();

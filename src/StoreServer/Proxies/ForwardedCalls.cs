@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Proxies;
 
-/// <summary>Passes a call on to a member, and its answers back.</summary>
+/// <summary>Passes a call on to a member, and its responses back.</summary>
 internal sealed class ForwardedCalls(
     Upstream upstream, KeyNamespace keys, GrpcProxyOptions options, ILogger logger, CancellationToken stopping)
     : IUnaryHandler, IStreamHandler

@@ -27,10 +27,10 @@ public sealed record GrpcProxyOptions
     /// <summary>How long a registration outlives its proxy.</summary>
     public long ResolverSeconds { get; init; }
 
-    /// <summary>The largest answer that is passed on.</summary>
+    /// <summary>The largest response that is passed on.</summary>
     public int ResponseBytesMax { get; init; } = int.MaxValue;
 
-    /// <summary>Whether a serializable read is never older than an answer before it.</summary>
+    /// <summary>Whether a serializable read is never older than an earlier response.</summary>
     public bool OrdersReads { get; init; }
 
     /// <summary>Whether each call gets a line in the log.</summary>

@@ -9,7 +9,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Proxies;
 
-/// <summary>Asks the DNS where the members serve clients: the records _etcd-client-ssl and _etcd-client.</summary>
+/// <summary>
+/// Queries the DNS for where the members serve clients: the records _etcd-client-ssl and _etcd-client.
+/// </summary>
 /// <param name="Domain">--discovery-srv.</param>
 /// <param name="Name">--discovery-srv-name; may be empty.</param>
 public sealed record ProxyDiscovery(string Domain, string Name)

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Proxies;
 
 /// <summary>
-/// Lists proxies in the place of the members, so that clients which ask for addresses stay with them. Proxies find each
+/// Lists proxies instead of the members, so that clients which ask for addresses stay with them. Proxies find each
 /// other by keys with leases, in the format of etcd's (3.6, proxy/grpcproxy/register.go).
 /// </summary>
 internal sealed class ProxyMembers(Upstream upstream, GrpcProxyOptions options, ILogger logger)

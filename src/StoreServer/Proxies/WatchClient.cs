@@ -57,7 +57,7 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
         }
     }
 
-    /// <summary>Passes a member's answer on to a watch; completes when it is its turn to be sent.</summary>
+    /// <summary>Passes a member's response on to a watch; completes when the response is next to be sent.</summary>
     public Task Take(long id, WatchResponse answer, byte[] bytes)
     {
         if (answer is { WatchId: WatchFeed.NoWatch, Created: false, Canceled: false })

@@ -6,7 +6,7 @@ using Keelson.Rpc;
 
 namespace Keelson.StoreServer.Proxies;
 
-/// <summary>One watch at a member, and the watches of clients that get its answers.</summary>
+/// <summary>One watch at a member, and the watches of clients that get its responses.</summary>
 /// <param name="feeds">Its lock guards everything but <see cref="RunAsync"/>.</param>
 /// <param name="name">The key under which others can share it; null if it serves only one watch.</param>
 /// <param name="member">The stream that has only this watch.</param>
@@ -29,7 +29,7 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
     /// <summary>Completes when the member has answered the watch's creation, or cannot any more.</summary>
     public Task Created => _created.Task;
 
-    /// <summary>Its revision is the last one whose changes were passed on; null before the first answer.</summary>
+    /// <summary>Its revision is the last one whose changes were passed on; null before the first response.</summary>
     public ResponseHeader? Header { get; private set; }
 
     public void Add(WatchClient client, long id)

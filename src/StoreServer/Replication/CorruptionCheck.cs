@@ -57,7 +57,7 @@ internal sealed class CorruptionCheck(MemberId self, AppliedHashes applied, Acti
         }
     }
 
-    /// <summary>Responds to the leader's question once this member has applied the entry.</summary>
+    /// <summary>Responds to the leader's request once this member has applied the entry.</summary>
     public void Answer()
     {
         if (_request is not { } request || applied.Last < request.Index)

@@ -6,14 +6,14 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Replication;
 
 /// <summary>
-/// The batches proposed here that are not committed yet: those that wait for a leader, and those that were given to
-/// one. A batch gets a new number each time it is given, so that the outcome of an earlier attempt is never mistaken
-/// for that of the current one.
+/// The batches proposed here that are not committed yet: those that wait for a leader, and those that were sent to one.
+/// A batch gets a new number each time it is sent, so that the outcome of an earlier attempt is never mistaken for that
+/// of the current one.
 /// </summary>
 /// <remarks>
-/// A batch given to the leader of a term becomes an entry of that term or none at all. So once an entry of a later term
-/// is committed, a batch that has not been committed never will be, and may be given to the next leader. A leader
-/// change therefore loses nothing and repeats nothing (Raft, section 8, leaves that to clients).
+/// A batch sent to the leader of a term becomes an entry of that term or none at all. So once an entry of a later term
+/// is committed, a batch that has not been committed never will be, and may be sent to the next leader. A leader change
+/// therefore loses nothing and repeats nothing (Raft, section 8, leaves that to clients).
 /// </remarks>
 internal sealed class LocalBatches(ulong incarnation)
 {
@@ -24,23 +24,23 @@ internal sealed class LocalBatches(ulong incarnation)
 
     public ulong Incarnation => incarnation;
 
-    /// <summary>How many wait to be given to a leader.</summary>
+    /// <summary>How many wait to be sent to a leader.</summary>
     public int Waiting => _waiting.Count;
 
-    /// <summary>How many were given to one.</summary>
+    /// <summary>How many were sent to a leader and are not committed yet.</summary>
     public int Sent => _sent.Count;
 
     /// <summary>The one that has waited longest.</summary>
     public Batch First => _waiting.First().Value;
 
-    /// <summary>The id that the next batch gets when it is given to a leader.</summary>
+    /// <summary>The id that the next batch gets when it is sent to a leader.</summary>
     public BatchOrigin NextOrigin => new(incarnation, _numbers + 1);
 
     /// <summary>Takes a batch over.</summary>
     public void Add(Batch batch) => _waiting.Add(++_arrivals, batch);
 
     /// <summary>
-    /// Records that the first waiting batch was given to that term's leader as <see cref="NextOrigin"/>.
+    /// Records that the first waiting batch was sent to that term's leader as <see cref="NextOrigin"/>.
     /// </summary>
     /// <param name="term">The leader's.</param>
     /// <param name="now">This member's time.</param>
@@ -93,7 +93,7 @@ internal sealed class LocalBatches(ulong incarnation)
     }
 
     /// <summary>
-    /// An entry of this term is committed: uncommitted batches given to earlier leaders are lost, and wait again.
+    /// An entry of this term is committed: uncommitted batches sent to earlier leaders are lost, and wait again.
     /// </summary>
     public void TermBegan(Term term)
     {

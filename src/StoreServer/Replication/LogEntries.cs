@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Replication;
 /// <summary>Converts log records to Raft entries.</summary>
 internal static class LogEntries
 {
-    /// <summary>The entries from <paramref name="first"/> on that are at these places.</summary>
+    /// <summary>The entries from <paramref name="first"/> on that are at these locations.</summary>
     /// <param name="disk">Where the log is.</param>
     /// <param name="first">The first one's index.</param>
     /// <param name="locations">One for each entry.</param>

@@ -16,13 +16,13 @@ internal sealed class MessageInbox
     private readonly Queue<Message> _messages = new();
     private long _bytes;
 
-    /// <summary>False when there is no room for it. Any thread.</summary>
+    /// <summary>False when the inbox is full. Any thread.</summary>
     public bool TryAdd(Message message)
     {
         long bytes = BytesOf(message);
         lock (_lock)
         {
-            // An append of the largest size must pass even if it is larger than all the room there is.
+            // An append of the largest size must pass even if it is larger than the inbox's capacity.
             if (_messages.Count >= CountMax || (_messages.Count > 0 && _bytes + bytes > BytesMax))
             {
                 return false;

@@ -52,7 +52,7 @@ internal sealed class ReadBarrier
         init => _lastToken = value;
     }
 
-    /// <summary>How long to wait for the read index before asking again: a message may be lost.</summary>
+    /// <summary>How long to wait for the read index before repeating the request: a message may be lost.</summary>
     public required long RetryMilliseconds { get; init; }
 
     /// <summary>How long a read waits at most.</summary>
@@ -93,7 +93,7 @@ internal sealed class ReadBarrier
         return done;
     }
 
-    /// <summary>Collects the tokens for which to ask the leader now. Commit loop.</summary>
+    /// <summary>Collects the tokens of the read index requests to send now. Commit loop.</summary>
     public void TakeRequests(List<long> tokens)
     {
         // Usually no read is waiting.
@@ -126,7 +126,7 @@ internal sealed class ReadBarrier
     }
 
     /// <summary>
-    /// Records the leader's read index; null if the leader could not confirm it, and the question must be repeated
+    /// Records the leader's read index; null if the leader could not confirm it, and the request must be repeated
     /// later. Commit loop.
     /// </summary>
     public void Permit(long token, LogIndex? index)
@@ -146,8 +146,7 @@ internal sealed class ReadBarrier
             CompleteLocked();
             if (_arriving is not null)
             {
-                // The commit loop has already collected this round's questions and would sleep until the next
-                // heartbeat.
+                // The commit loop has already collected this round's requests and would sleep until the next heartbeat.
                 _wake();
             }
         }
@@ -166,7 +165,7 @@ internal sealed class ReadBarrier
         }
     }
 
-    /// <summary>Fails all waiting reads; no more questions are sent.</summary>
+    /// <summary>Fails all waiting reads; no more read index requests are sent.</summary>
     public void Close()
     {
         lock (_lock)

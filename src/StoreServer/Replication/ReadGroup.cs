@@ -18,7 +18,7 @@ internal sealed record ReadGroup(long Token) : IThreadPoolWorkItem
     /// <summary>This member's time at which the first read of the group came.</summary>
     public required long SinceMilliseconds { get; init; }
 
-    /// <summary>When the leader was last asked.</summary>
+    /// <summary>When its read index request was last sent.</summary>
     public long SentMilliseconds { get; set; }
 
     /// <summary>The read index, once it is known: the reads wait until it is applied.</summary>

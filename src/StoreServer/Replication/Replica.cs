@@ -82,7 +82,8 @@ internal sealed class Replica
     }
 
     /// <summary>
-    /// A majority contradicts this member's state: it does not vote or serve requests until it has received theirs.
+    /// A majority contradicts this member's state: it is quarantined, and does not vote or serve requests until it has
+    /// received theirs.
     /// </summary>
     public bool IsOutvoted => _isOutvoted;
 

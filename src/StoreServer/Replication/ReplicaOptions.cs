@@ -45,7 +45,7 @@ internal sealed record ReplicaOptions
     public Action CaughtUp { get; init; } = static () => { };
 
     /// <summary>
-    /// Called when a majority has a different state from this member, which then stays silent; on the commit loop.
+    /// Called when a majority has a different state from this member, which is then quarantined; on the commit loop.
     /// </summary>
     public Action<LogIndex> Outvoted { get; init; } = static _ => { };
 

@@ -23,8 +23,8 @@ internal sealed class ReplicaOrder : IBatchOrder
     private const long SettleMilliseconds = 100;
 
     /// <summary>
-    /// How long followers may not know the commit index when no further entry carries it: the maximum delay of a watch
-    /// on a follower.
+    /// How long the commit index may stay unsent to followers when no further entry carries it: the maximum delay of a
+    /// watch on a follower.
     /// </summary>
     private const long CommitDelayMilliseconds = 2;
 

@@ -13,7 +13,7 @@ internal sealed record TransferRequest(MemberId Target)
 
     private readonly TaskCompletionSource<bool> _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Whether handing over has begun.</summary>
+    /// <summary>Whether the transfer has begun.</summary>
     public Task<bool> Begun => _begun.Task;
 
     public void Answer(bool begun) => _begun.TrySetResult(begun);

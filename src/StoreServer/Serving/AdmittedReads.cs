@@ -5,15 +5,15 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Reads that may have large responses. Each is measured, waits for memory for its response, and then waits for its
-/// turn to run.
+/// Reads that may have large responses. Each is measured, waits for memory for its response, and then waits for a slot
+/// to run in.
 /// </summary>
 internal sealed class AdmittedReads(ReadGates gates)
 {
     /// <param name="call">Ends the wait.</param>
     /// <param name="keys">How many keys the read visits, as far as is known.</param>
-    /// <param name="measure">The size of the answer, or why there will be none.</param>
-    /// <param name="read">Writes the answer.</param>
+    /// <param name="measure">The size of the response, or why there will be none.</param>
+    /// <param name="read">Writes the response.</param>
     public async ValueTask<RpcStatus> ReadAsync(
         RpcCall call, long keys, Func<(RpcStatus Status, ResponseSize Size)> measure, Func<RpcStatus> read)
     {

@@ -12,7 +12,7 @@ namespace Keelson.StoreServer.Serving;
 /// </summary>
 internal sealed class AdmittedWrites(ServedStore store, ReadGates gates)
 {
-    /// <summary>Sends a validated request through the log when there is memory for its answer.</summary>
+    /// <summary>Sends a validated request through the log when there is memory for its response.</summary>
     public async ValueTask<RpcStatus> ProposeAsync(
         RpcCall call, RequestKind kind, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
     {

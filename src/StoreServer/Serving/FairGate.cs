@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.Serving;
 /// </summary>
 /// <param name="capacity">How many run.</param>
 /// <param name="waitingMax">
-/// How many may wait. A client may hold only as many places as are still free, so there is always one for another
+/// How many may wait. A client may hold only as many queue slots as are still free, so there is always one for another
 /// client (Choudhury and Hahne, "Dynamic queue length thresholds", 1998).
 /// </param>
 internal sealed class FairGate(int capacity, int waitingMax)
@@ -19,7 +19,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
     private int _free = capacity;
     private int _waiting;
 
-    /// <summary>The number of waiting requests. Cancelled ones count until their turn comes.</summary>
+    /// <summary>The number of waiting requests. Cancelled ones count until they reach the front.</summary>
     public int Waiting
     {
         get
@@ -31,7 +31,9 @@ internal sealed class FairGate(int capacity, int waitingMax)
         }
     }
 
-    /// <summary>Waits for a turn, which ends when it is disposed; null if too many wait already.</summary>
+    /// <summary>
+    /// Waits for a slot, which is released when the result is disposed; null if too many wait already.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     public async ValueTask<IDisposable?> EnterAsync(string client, CancellationToken cancellation)
     {
@@ -111,7 +113,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
         return next;
     }
 
-    /// <summary>A waiting request, and its turn afterwards.</summary>
+    /// <summary>A waiting request, and its slot once it is admitted.</summary>
     private sealed class Waiter(FairGate gate) : IDisposable
     {
         private int _left;

@@ -5,8 +5,8 @@ using Keelson.StoreServer.Metrics;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// How a learner refuses a call, so that the client asks another member. Clients recognise the refusal by its code too,
-/// and 3.6 changed it (etcd, client/v3/retry_interceptor.go).
+/// How a learner refuses a call, so that the client tries another member. Clients recognise the refusal by its code
+/// too, and 3.6 changed it (etcd, client/v3/retry_interceptor.go).
 /// </summary>
 internal static class LearnerRefusal
 {

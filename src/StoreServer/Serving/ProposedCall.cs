@@ -34,10 +34,10 @@ internal sealed class ProposedCall : IValueTaskSource<RpcStatus>
         _end = End;
     }
 
-    /// <summary>Where apply writes the answer's body.</summary>
+    /// <summary>Where apply writes the response's body.</summary>
     public ProtoBuffer Body { get; private set; } = new();
 
-    /// <summary>Proposes an admitted request; completes when header and body of its answer are written.</summary>
+    /// <summary>Proposes an admitted request; completes when header and body of its response are written.</summary>
     [SuppressMessage("Reliability", "CA2012", Justification = "The outcome's awaiter is kept for its one end.")]
     public ValueTask<RpcStatus> Begin(
         RpcCall call, RequestKind kind, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)

@@ -5,8 +5,8 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Admits answers that cost much memory and whole passes over the history: a hundred clients that list everything at
-/// once, and perhaps never read it, must not take the server down (etcd issues 12342, 18175).
+/// Admission control for responses that need much memory and for full scans of the history: a hundred clients that list
+/// everything at once, and perhaps never read it, must not take the server down (etcd issues 12342, 18175).
 /// </summary>
 internal sealed class ReadGates(AdmissionGate answers)
 {
@@ -22,7 +22,7 @@ internal sealed class ReadGates(AdmissionGate answers)
     /// <summary>A response up to this size never waits: a key, a Kubernetes object or a short list of them.</summary>
     private const long SmallBytesMax = 64 << 10;
 
-    /// <summary>The answer, its copy while it grows, and its copy in the connection's buffers.</summary>
+    /// <summary>The response, its copy while it grows, and its copy in the connection's buffers.</summary>
     private const int CopiesOfResponse = 3;
 
     /// <summary>The maximum number of waiting requests. Further ones are refused with "too many requests".</summary>
@@ -33,20 +33,20 @@ internal sealed class ReadGates(AdmissionGate answers)
 
     private readonly AdmissionGate _whole = new(WholeReadsMax, WaitingMax);
 
-    // One core is left for everybody else: a request passes through the thread pool several times, and would otherwise
+    // One core is left for all other work: a request passes through the thread pool several times, and would otherwise
     // wait behind all long reads each time.
     private readonly FairGate _long = new(Math.Max(1, Environment.ProcessorCount - 1), WaitingMax);
 
-    /// <summary>Answers that are not sent yet, in bytes.</summary>
+    /// <summary>Responses that are not sent yet, in bytes.</summary>
     public AdmissionGate Answers => answers;
 
     /// <summary>Long reads that wait for a processor.</summary>
     public int LongWaiting => _long.Waiting;
 
-    /// <summary>Requests with wide answers that wait.</summary>
+    /// <summary>Waiting requests with large responses.</summary>
     public int WideWaiting => answers.Waiting;
 
-    /// <summary>Reads of everything that wait.</summary>
+    /// <summary>Waiting full scans of the history (backups and hashes).</summary>
     public int WholeWaiting => _whole.Waiting;
 
     /// <summary>
@@ -78,12 +78,12 @@ internal sealed class ReadGates(AdmissionGate answers)
     }
 
     /// <summary>
-    /// A turn to measure or read this many keys, to be released right afterwards; null when too many wait already.
+    /// A slot to measure or read this many keys, to be released right afterwards; null when too many wait already.
     /// </summary>
     public ValueTask<IDisposable?> EnterLongAsync(string client, long keys, CancellationToken cancellation) =>
         keys > NarrowKeysMax ? _long.EnterAsync(client, cancellation) : new ValueTask<IDisposable?>(NoTurn.Instance);
 
-    /// <summary>A turn for a read of everything; null when too many wait already.</summary>
+    /// <summary>A slot for a full scan of the history; null when too many wait already.</summary>
     public ValueTask<IDisposable?> EnterWholeAsync(CancellationToken cancellation) =>
         _whole.EnterAsync(1, cancellation);
 

@@ -3,7 +3,9 @@ using Keelson.Base.Codec;
 
 namespace Keelson.StoreServer.Serving;
 
-/// <summary>Buffers in which the store writes answers, kept for reuse. A buffer that grew large is not kept.</summary>
+/// <summary>
+/// Buffers in which the store writes responses, kept for reuse. A buffer that grew large is not kept.
+/// </summary>
 internal sealed class ResponseBuffers
 {
     private const int KeptMax = 1024;

@@ -54,10 +54,10 @@ internal sealed class ServedStore
     /// <summary>This member's Raft replica. Like the engine, it may change, so do not store it.</summary>
     public Replica Replica => _member.Replica;
 
-    /// <summary>Says who may do what.</summary>
+    /// <summary>Authorizes calls.</summary>
     public required AccessGuard Access { get; init; }
 
-    /// <summary>Turns exceptions of reads into answers.</summary>
+    /// <summary>Turns exceptions of reads into statuses.</summary>
     public required ReadFaults Faults { get; init; }
 
     /// <summary>Records calls; null unless traces are sent.</summary>
@@ -78,12 +78,12 @@ internal sealed class ServedStore
 
     public ResponseBuffers Buffers { get; } = new();
 
-    /// <summary>The header of an answer that was read from the published root.</summary>
+    /// <summary>The header of a response that was read from the published root.</summary>
     public AnswerHeader Header(Revision revision) => Header(revision, Replica.Status.Term);
 
     public AnswerHeader Header(Revision revision, Term term) => new(Identity.Cluster, Identity.Member, revision, term);
 
-    /// <summary>The header of an answer about the node rather than its data.</summary>
+    /// <summary>The header of a response about the node rather than its data.</summary>
     public AnswerHeader HeaderNow() => Header(Engine.State.Revision);
 
     /// <summary>
@@ -122,7 +122,7 @@ internal sealed class ServedStore
         };
     }
 
-    /// <summary>The header of answers about the members: etcd's have no revision.</summary>
+    /// <summary>The header of responses about the members: etcd's have no revision.</summary>
     public ResponseHeader ClusterHeader()
     {
         ResponseHeader header = MessageHeader();
@@ -150,7 +150,7 @@ internal sealed class ServedStore
         return AlarmResponse.Parser.ParseFrom(body.Written).Alarms;
     }
 
-    /// <summary>Sends a validated request through the log and writes header and body of its answer.</summary>
+    /// <summary>Sends a validated request through the log and writes header and body of its response.</summary>
     public ValueTask<RpcStatus> ProposeAsync(
         RpcCall call, RequestKind kind, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) =>
         IsTooLarge(request)
@@ -197,7 +197,7 @@ internal sealed class ServedStore
         return EndOf(new ValueTask<RequestOutcome>(proposed).GetAwaiter(), kind);
     }
 
-    /// <summary>Whether this many bytes may be stored outside the key space; NoSpace if there is no room.</summary>
+    /// <summary>Whether this many bytes may be stored outside the key space; NoSpace if they do not fit.</summary>
     /// <param name="bytes">0 for a deletion, which is always possible.</param>
     public async ValueTask<StoreError> AdmitAsync(long bytes)
     {

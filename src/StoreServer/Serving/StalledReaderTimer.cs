@@ -16,7 +16,7 @@ internal sealed class StalledReaderTimer : IAsyncDisposable
         _timer = new Timer(_ => call.Cancel(stalled), null, timeout, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>The client has read something.</summary>
+    /// <summary>Restarts the timeout; called when the client has read something.</summary>
     public void Reset() => _timer.Change(_timeout, Timeout.InfiniteTimeSpan);
 
     /// <summary>Completes when the timer can no longer cancel the call, whose object may then be reused.</summary>

@@ -90,7 +90,7 @@ public sealed class EtcdDirectory : IDisposable
     internal static string DatabaseIn(string directory) => Path.Combine(directory, Folder, "snap", "db");
 
     /// <summary>False if there is none.</summary>
-    /// <param name="walDirectory">Where it is looked for before the usual place; may be empty.</param>
+    /// <param name="walDirectory">Searched before the default location; may be empty.</param>
     internal bool ReadLog(string walDirectory)
     {
         string? logDirectory =

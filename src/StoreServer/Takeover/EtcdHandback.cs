@@ -82,7 +82,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         disk.Delete(TakeoverMark.FileName);
     }
 
-    /// <summary>Moves etcd's earlier files aside; only their owner may delete them.</summary>
+    /// <summary>Moves etcd's old files aside; only their owner may delete them.</summary>
     private void MoveOldFilesAside()
     {
         string aside = $"{Folder}.before-{DateTime.UtcNow:yyyyMMdd-HHmmss}";

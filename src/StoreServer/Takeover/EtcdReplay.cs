@@ -9,8 +9,8 @@ using Keelson.StoreServer.Access;
 namespace Keelson.StoreServer.Takeover;
 
 /// <summary>
-/// Applies requests of etcd's log (InternalRaftRequest). etcd logs a request before it looks at its user, so those that
-/// it refused are there too, and are refused again (etcd 3.6, etcdserver/apply/apply_auth.go).
+/// Applies requests of etcd's log (InternalRaftRequest). etcd logs a request before it authorizes it, so those that it
+/// refused are there too, and are refused again (etcd 3.6, etcdserver/apply/apply_auth.go).
 /// </summary>
 internal sealed class EtcdReplay(IRestoredState state) : ILeaseKeys
 {

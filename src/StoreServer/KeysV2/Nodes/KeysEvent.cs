@@ -1,6 +1,6 @@
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
-/// <summary>The answer to a request that succeeded, and what those who wait for a change receive.</summary>
+/// <summary>The response to a request that succeeded, and what waiters for a change receive.</summary>
 /// <param name="Action">What was done.</param>
 /// <param name="Node">The node afterwards; of a deleted one only its key and indexes.</param>
 internal sealed record KeysEvent(KeysAction Action, NodeView Node)
@@ -14,7 +14,7 @@ internal sealed record KeysEvent(KeysAction Action, NodeView Node)
     /// <summary>The index of the tree when the request was answered.</summary>
     public long TreeIndex { get; init; }
 
-    /// <summary>The event's place in the sequence of changes.</summary>
+    /// <summary>The event's position in the sequence of changes.</summary>
     public long Index => Node.Modified;
 
     /// <summary>Answered with 201 instead of 200.</summary>

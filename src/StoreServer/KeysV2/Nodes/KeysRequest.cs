@@ -38,7 +38,7 @@ internal sealed record KeysRequest(KeysMethod Method, string Path)
     /// <summary>Go on after the first event.</summary>
     public bool IsStream { get; init; }
 
-    /// <summary>Leave the nodes out of the answer to a write.</summary>
+    /// <summary>Leave the nodes out of the response to a write.</summary>
     public bool HidesValue { get; init; }
 
     public bool IsCompared => PreviousIndex > 0 || !PreviousValue.IsEmpty;

@@ -44,7 +44,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
         return _head.LastDirectory;
     }
 
-    /// <summary>Puts a node into its place, instead of the one that is there.</summary>
+    /// <summary>Stores a node at its location, replacing the one that is there.</summary>
     public void Put(LocatedNode located, Node? previous)
     {
         Forget(located, previous);
@@ -62,7 +62,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
         }
     }
 
-    /// <summary>Takes a node out, with everything below it.</summary>
+    /// <summary>Removes a node and everything below it.</summary>
     public void Remove(LocatedNode located)
     {
         Unlink(located);

@@ -3,7 +3,7 @@ using Keelson.Store.Mvcc;
 
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
-/// <summary>The changes for some requests and their answers, valid if the tree is still as it was read.</summary>
+/// <summary>The changes for some requests and their responses, valid if the tree is still as it was read.</summary>
 /// <param name="Expected">The setting <see cref="TreeSettings.Head"/> at that time; null when there was none.</param>
 /// <param name="Changes">All that changes.</param>
 /// <param name="Results">One for each request, in their order.</param>
