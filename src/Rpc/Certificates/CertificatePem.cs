@@ -8,7 +8,7 @@ namespace Keelson.Rpc.Certificates;
 /// <summary>Reads certificates and keys in PEM.</summary>
 public static class CertificatePem
 {
-    /// <summary>A certificate with its key. Intermediate certificates behind it in the file are sent with it.</summary>
+    /// <summary>A certificate with its key. Intermediate certificates after it in the file are sent with it.</summary>
     /// <param name="files">The certificates, and the key of the first one; one file can have both.</param>
     /// <exception cref="CryptographicException">They are invalid, or the key is another certificate's.</exception>
     public static SslStreamCertificateContext ReadPair(IReadOnlyList<byte[]> files)

@@ -8,8 +8,7 @@ namespace Keelson.Rpc.Certificates;
 
 /// <summary>
 /// A certificate with an Ed25519 key, for TLS. OpenSSL does every handshake and knows such keys, but .NET has no class
-/// for them. So the context is made for a stand-in, and then given the real certificate and key
-/// (decision 11).
+/// for them. So the context is made for a placeholder, and then given the real certificate and key (decision 11).
 /// </summary>
 internal static partial class Ed25519Certificate
 {

@@ -13,7 +13,7 @@ public interface IRpcObserver
 
     void Handled(RpcRoute route, StatusCode code, TimeSpan elapsed);
 
-    /// <summary>The status for an exception of a handler that is no bug; null for all others.</summary>
+    /// <summary>The status for an expected exception of a handler; null for all others.</summary>
     RpcStatus? StatusOf(Exception exception) => null;
 
     /// <summary>A handler threw an exception, which is a bug. The client gets the status Internal.</summary>

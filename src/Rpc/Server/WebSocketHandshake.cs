@@ -20,7 +20,7 @@ public static class WebSocketHandshake
         && context.Request.Headers.Upgrade.ToString().Equals("websocket", StringComparison.OrdinalIgnoreCase)
         && context.Request.Headers.SecWebSocketKey.Count == 1;
 
-    /// <summary>The protocols that the client offers, its favourite first.</summary>
+    /// <summary>The protocols that the client offers, in order of preference.</summary>
     public static string[] ProtocolsOf(HttpContext context) => context.Request.Headers.SecWebSocketProtocol.ToString()
         .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 

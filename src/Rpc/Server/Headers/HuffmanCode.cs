@@ -14,7 +14,7 @@ internal static class HuffmanCode
     /// <summary>For each length, the first value of the next 32 bits that belongs to a longer code.</summary>
     private static readonly ulong[] Limits = new ulong[LengthMax + 1];
 
-    /// <summary>For each length, what is added to a code to get its place in <see cref="Sorted"/>.</summary>
+    /// <summary>For each length, what is added to a code to get its index in <see cref="Sorted"/>.</summary>
     private static readonly int[] Offsets = new int[LengthMax + 1];
 
     /// <summary>The symbols by length, then by value.</summary>

@@ -52,7 +52,7 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
     /// <summary>Whether the call is brief, and so continues on the connection's thread when data arrives.</summary>
     public bool IsReadInline { get; set; }
 
-    // The following belong to the sender, under its lock.
+    // The following properties belong to <c>FrameSender</c>, and are guarded by its lock.
 
     /// <summary>Whether the call is brief and its response has not begun.</summary>
     public bool IsResponseExpected { get; set; }
@@ -60,7 +60,7 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
     /// <summary>How many bytes the client accepts on this stream.</summary>
     public long Window { get; set; }
 
-    /// <summary>Whether a part of the response waits for a window or for its turn.</summary>
+    /// <summary>Whether a part of the response waits for a window or behind other streams.</summary>
     public bool IsDelayed { get; set; }
 
     public bool IsQueued { get; set; }
@@ -107,7 +107,9 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
         CancelAborted();
     }
 
-    /// <summary>The same on the connection's thread. A brief call that waits for data ends at once.</summary>
+    /// <summary>
+    /// Like <c>Abort</c>, but on the connection's thread. A brief call that waits for data ends at once.
+    /// </summary>
     public void AbortInline()
     {
         Body.Abort(IsReadInline);

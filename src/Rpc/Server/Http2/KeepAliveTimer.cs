@@ -1,7 +1,7 @@
 namespace Keelson.Rpc.Server.Http2;
 
 /// <summary>
-/// Pings a client that has been silent for long, and disconnects it if it does not answer. Also closes a connection
+/// Pings a client that has sent nothing for long, and disconnects it if it does not answer. Also closes a connection
 /// that has had no requests for the idle timeout.
 /// </summary>
 internal sealed class KeepAliveTimer : IAsyncDisposable

@@ -229,7 +229,9 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
         }
     }
 
-    /// <summary>Makes room. Bytes that a reader still uses stay where they are, and the others move.</summary>
+    /// <summary>
+    /// Makes space in the buffer. Bytes that a reader still uses stay where they are, and the others move.
+    /// </summary>
     private void Reserve(int count)
     {
         if (_bytes.Length - _end >= count)
