@@ -4,10 +4,10 @@ namespace Keelson.Raft;
 
 /// <summary>Terms, elections and role changes.</summary>
 /// <remarks>
-/// A member that hears no leader first sends pre-votes: it asks whether it could win, and keeps its term. It enters the
-/// next term and requests real votes only after a majority agreed (dissertation, section 9.6). Example: member 3 of
-/// three loses its network for an hour. Without pre-votes it would enter a new term at every timeout, and depose the
-/// leader when it returns. With them it is still in the old term and follows the leader's next heartbeat.
+/// A member that hears from no leader first sends pre-votes: it asks whether it could win, and keeps its term. It
+/// enters the next term and requests real votes only after a majority agreed (dissertation, section 9.6). Example:
+/// member 3 of three loses its network for an hour. Without pre-votes it would enter a new term at every timeout, and
+/// depose the leader when it returns. With them it is still in the old term and follows the leader's next heartbeat.
 /// </remarks>
 public sealed partial class RaftCore
 {
@@ -23,8 +23,8 @@ public sealed partial class RaftCore
 
     /// <summary>
     /// Reports that the member's process seems to have ended. Its followers then campaign within half an election
-    /// timeout. A wrong report does no harm: members that still hear the leader reject the pre-vote, and the leader's
-    /// next message restores it here.
+    /// timeout. A wrong report does no harm: members that still hear from the leader reject the pre-vote, and the
+    /// leader's next message restores it here.
     /// </summary>
     public void ReportEnded(MemberId member)
     {
@@ -138,7 +138,8 @@ public sealed partial class RaftCore
         bool asksForVote = message.Kind is MessageKind.PreVote or MessageKind.Vote;
         if (asksForVote && !message.Forced && Leader.Value != 0 && _elapsed < _options.ElectionTicks)
         {
-            // This member hears a leader, so the candidate was partitioned or removed (dissertation, section 4.2.3).
+            // This member hears from a leader, so the candidate was partitioned or removed (dissertation, section
+            // 4.2.3).
             return false;
         }
 

@@ -96,7 +96,7 @@ public sealed partial class RaftCore
     private bool MayRefuse(ForwardedProposal proposal) => (Role != RaftRole.Candidate || proposal.MadeIn != _term)
         && _forwards.IsRefusable(proposal);
 
-    // A rejection for lack of room is recorded too, since the sender may repeat the message when there is room.
+    // A rejection for lack of capacity is recorded too, since the sender may repeat the message when there is capacity.
     private void TakeForwarded(ForwardedProposal proposal, int bytes)
     {
         ExpectCommitSoon(proposal.From);

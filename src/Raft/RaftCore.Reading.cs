@@ -87,9 +87,9 @@ public sealed partial class RaftCore
         GrantReads();
     }
 
-    // Each member that is asked costs two messages and wakes a process, so a round goes to no more of them than a
-    // majority needs: those that answered the last round first. If one is slow or gone, the next regular heartbeat
-    // repeats the round to all, and whoever answers that one first is asked from then on.
+    // Each recipient costs two messages and wakes a process, so a round goes to no more of them than a quorum needs:
+    // those that answered the last round first. If one is slow or gone, the next regular heartbeat repeats the round to
+    // all, and those that respond to it first get the later rounds.
     private void SendRoundToQuorum()
     {
         var asked = new List<MemberId> { Self };

@@ -52,7 +52,8 @@ public sealed record Message
     public ulong Incarnation { get; init; }
 
     /// <summary>
-    /// Votes: the leader has transferred its leadership, so the receiver may vote although it still hears that leader.
+    /// Votes: the leader has transferred its leadership, so the receiver may vote although it still hears from that
+    /// leader.
     /// </summary>
     public bool Forced { get; init; }
 

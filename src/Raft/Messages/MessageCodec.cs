@@ -35,7 +35,7 @@ public static class MessageCodec
         return size;
     }
 
-    /// <summary>Writes the message and returns its size. The destination must have enough room.</summary>
+    /// <summary>Writes the message and returns its size. The destination must be large enough.</summary>
     public static int Write(Message message, Span<byte> destination)
     {
         Span<long> numbers = stackalloc long[MessageLayout.NumberFields];
