@@ -17,7 +17,7 @@ public interface IDiskFile : IDisposable
     void Write(long offset, ReadOnlySpan<byte> source);
 
     /// <summary>
-    /// <see cref="Write"/> for bytes that nobody will read soon: they need no room in the system's cache.
+    /// <see cref="Write"/> for bytes that nobody will read soon: they need no space in the system's cache.
     /// </summary>
     void WriteUncached(long offset, ReadOnlySpan<byte> source) => Write(offset, source);
 

@@ -155,7 +155,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
 
         public IDiskFile Handle { get; }
 
-        /// <summary>Its place in the list of idle files while it is not being read.</summary>
+        /// <summary>Its node in the list of idle files while it is not being read.</summary>
         public LinkedListNode<OpenFile> Place { get; }
 
         public int Users { get; set; }
