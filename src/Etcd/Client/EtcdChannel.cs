@@ -3,8 +3,8 @@ using Grpc.Core;
 namespace Keelson.Etcd.Client;
 
 /// <summary>
-/// Distributes gRPC calls over several servers in turn. If a connection to a server fails, the server is skipped for a
-/// while. This class is thread-safe.
+/// Distributes gRPC calls over several servers round robin. If a connection to a server fails, the server is skipped
+/// for a while. This class is thread-safe.
 /// </summary>
 public sealed class EtcdChannel : CallInvoker, IDisposable
 {
@@ -99,7 +99,7 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
 
     public void Dispose() => Array.ForEach(_endpoints, static endpoint => endpoint.Dispose());
 
-    /// <summary>Pauses between two attempts; false if the caller cancelled.</summary>
+    /// <summary>Waits between two attempts; false if the caller cancelled.</summary>
     private async ValueTask<bool> BackOffAsync(int tries, CancellationToken cancellationToken)
     {
         try

@@ -23,7 +23,7 @@ public sealed record EtcdChannelOptions
     /// <summary>TLS settings for https and unixs endpoints; null for the platform's defaults.</summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 
-    /// <summary>Returns such settings for each new connection; takes the place of <see cref="Tls"/>.</summary>
+    /// <summary>Returns such settings for each new connection; overrides <see cref="Tls"/>.</summary>
     public Func<SslClientAuthenticationOptions>? TlsPerConnection { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

@@ -13,7 +13,9 @@ namespace Keelson.Etcd.Client;
 internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChannelOptions options)
     : DelegatingHandler(transport)
 {
-    /// <summary>A server may need as long for its first answer while others are asked as well.</summary>
+    /// <summary>
+    /// Long enough for a healthy server's first response, which may be slow while other servers are called too.
+    /// </summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(1);

@@ -1,7 +1,7 @@
 namespace Keelson.Etcd.Client;
 
 /// <summary>
-/// The limits of etcd's clientv3: at most 100 attempts, with a pause of 25 ms ± 10 % whenever all endpoints were
+/// The limits of etcd's clientv3: at most 100 attempts, with a backoff of 25 ms ± 10 % whenever all endpoints were
 /// tried.
 /// </summary>
 internal static class RetryPolicy
@@ -21,14 +21,17 @@ internal static class RetryPolicy
             _ => false,
         };
 
-    /// <summary>Whether another server would do what a learner refuses. The code differs between releases.</summary>
+    /// <summary>
+    /// Whether to retry on another server a call that a learner refused. The status code of the refusal differs between
+    /// releases.
+    /// </summary>
     public static bool MayTryAnother(RetryRule rule, RpcStatus status, int tries, int endpoints) =>
         endpoints > 1
         && tries < TriesMax
         && rule != RetryRule.Never
         && status.Message == EtcdErrors.NotSupportedForLearner.Message;
 
-    /// <summary>The pause before the next attempt; zero until all endpoints were tried.</summary>
+    /// <summary>The delay before the next attempt; zero until all endpoints were tried.</summary>
     public static TimeSpan Delay(int tries, int endpoints, double random) =>
         tries % endpoints != 0 ? TimeSpan.Zero : Backoff * (1 + (JitterShare * ((2 * random) - 1)));
 }

@@ -9,7 +9,7 @@ internal static class LeaseTimes
     /// <summary>Longer than a deletion takes from the source to the target.</summary>
     public const long MarginSeconds = 5;
 
-    /// <summary>The time to live to ask for.</summary>
+    /// <summary>The time to live to request.</summary>
     /// <param name="granted">What the source granted.</param>
     /// <param name="remaining">What is left of it; −1 if the lease has ended since.</param>
     /// <remarks>
@@ -23,7 +23,7 @@ internal static class LeaseTimes
     public static bool IsRenewed(long remainingAtSource, long remainingAtTarget) =>
         remainingAtSource > remainingAtTarget;
 
-    /// <summary>When to compare both again: early enough to renew the target's.</summary>
+    /// <summary>The time until the next check of both leases: early enough to renew the target's.</summary>
     public static TimeSpan UntilNextCheck(long remainingAtTarget) =>
         TimeSpan.FromSeconds(Math.Max(remainingAtTarget, 1) / 2.0);
 }

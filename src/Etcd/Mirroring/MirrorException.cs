@@ -22,7 +22,7 @@ public sealed class MirrorException : IOException
 
     /// <summary>Reports a failed call.</summary>
     /// <param name="server">Which side it is.</param>
-    /// <param name="status">The answer.</param>
+    /// <param name="status">The status of the call.</param>
     internal static MirrorException Of(string server, RpcStatus status) =>
         new($"{server}: {status.Message ?? status.Code.ToString()}{Advise(status)}")
         {

@@ -16,7 +16,7 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
     /// <summary>Null if no mirror has begun.</summary>
     public MirrorPosition? Position { get; private set; }
 
-    /// <summary>The revision of the last answer.</summary>
+    /// <summary>The revision of the last response.</summary>
     public Revision Revision { get; private set; }
 
     public long Written { get; private set; }
