@@ -33,7 +33,7 @@ public sealed record ApiRequest(ApiVerb Verb, KindDescription Kind)
     /// <summary>A server-side apply takes over the fields of other managers instead of failing.</summary>
     public bool Force { get; init; }
 
-    /// <summary>The kind of the answer, if it is not that of the path: a Scale, for example.</summary>
+    /// <summary>The kind of the response, if it is not that of the path: a Scale, for example.</summary>
     public KindDescription? Answer { get; init; }
 
     /// <summary>The server checks the write and answers, but stores nothing.</summary>

@@ -5,7 +5,7 @@ namespace Keelson.Client;
 
 /// <summary>
 /// Exponential backoff from 0.8 to 30 seconds, with jitter of up to as much again, so that clients do not all retry at
-/// once. It is reset after two minutes without a pause (client-go, tools/cache/reflector.go).
+/// once. It is reset after two minutes without a backoff (client-go, tools/cache/reflector.go).
 /// </summary>
 /// <param name="time">Also seeds the jitter, so that a run in virtual time is repeatable.</param>
 /// <param name="name">Gives different jitter to backoffs that start at the same time.</param>

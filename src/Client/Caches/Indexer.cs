@@ -1,6 +1,6 @@
 namespace Keelson.Client.Caches;
 
-/// <summary>Objects by name, and by the values of indexes. Each answer shows the objects of one moment.</summary>
+/// <summary>Objects by name, and by the values of indexes. Each result is a consistent snapshot.</summary>
 public sealed class Indexer<T> : ILister<T>
     where T : KubernetesObject
 {

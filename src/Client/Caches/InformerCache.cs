@@ -18,7 +18,7 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     /// <summary>The version that the objects have; -1 before the first list.</summary>
     public VersionWatermark Version { get; } = new();
 
-    /// <summary>Adds a handler, which is told of the existing objects first.</summary>
+    /// <summary>Adds a handler, which is notified of the existing objects first.</summary>
     public HandlerFeed<T> AddHandler(IObjectHandler<T> handler)
     {
         var feed = new HandlerFeed<T>(handler, Objects.Detector, logger);

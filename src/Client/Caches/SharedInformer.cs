@@ -59,7 +59,7 @@ public sealed class SharedInformer<T> : IInformer
     /// <exception cref="ArgumentException">The name belongs to another function.</exception>
     public void AddIndex(string name, Func<T, IEnumerable<string>> valuesOf) => _cache.Objects.AddIndex(name, valuesOf);
 
-    /// <summary>Adds a handler. If the cache has objects already, the handler is told that they were added.</summary>
+    /// <summary>Adds a handler. If the cache has objects already, the handler is notified of them as added.</summary>
     public void AddHandler(IObjectHandler<T> handler)
     {
         HandlerFeed<T> feed = _cache.AddHandler(handler);

@@ -1,6 +1,6 @@
 namespace Keelson.Client.Caches;
 
-/// <summary>A version watermark that callers can wait for.</summary>
+/// <summary>The highest resourceVersion reached so far. Callers can wait until it reaches a given version.</summary>
 internal sealed class VersionWatermark
 {
     private readonly Lock _lock = new();

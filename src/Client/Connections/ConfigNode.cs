@@ -44,7 +44,7 @@ internal sealed class ConfigNode
     /// <exception cref="FormatException">It has another form; the message says where.</exception>
     public bool IsTrue => !IsMissing && (AsBoolean ?? throw Mismatch("true or false"));
 
-    /// <summary>With the words of YAML 1.1, which kubectl reads.</summary>
+    /// <summary>Accepts the boolean words of YAML 1.1, which kubectl reads.</summary>
     private bool? AsBoolean => _scalar?.Value.ToUpperInvariant() switch
     {
         "TRUE" or "YES" or "Y" or "ON" => true,

@@ -15,6 +15,6 @@ internal sealed record CredentialPlugin(string Command, string ApiVersion)
     /// <summary>Whether it gets the terminal: "Never", "IfAvailable" or "Always".</summary>
     public string InteractiveMode { get; init; } = "IfAvailable";
 
-    /// <summary>What it is told of the cluster, as JSON; empty if it does not ask for that.</summary>
+    /// <summary>The cluster information passed to the plugin, as JSON; empty if it does not ask for that.</summary>
     public string Cluster { get; init; } = "";
 }

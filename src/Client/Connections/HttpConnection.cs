@@ -21,7 +21,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
     /// <param name="handler">Sends requests, with the user's credentials.</param>
     /// <param name="address">The server's. A path in it comes before that of each request.</param>
     /// <param name="userAgent">Names the program in the server's logs and in managed fields.</param>
-    /// <param name="time">For the pauses.</param>
+    /// <param name="time">For retry delays.</param>
     public static HttpConnection Over(
         HttpMessageHandler handler, Uri address, string userAgent, TimeProvider time) =>
         new(new HttpMessageInvoker(new RetryAfterHandler(time, handler)), address, userAgent);
@@ -134,7 +134,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
     private static ApiDocument Decode(KindDescription expected, ReadOnlySpan<byte> body) =>
         ObjectJson.Read(TypeMeta.Read(body).Kind == Status.Definition.Name ? Status.Definition : expected, body);
 
-    /// <summary>Reads the whole answer.</summary>
+    /// <summary>Reads the whole response.</summary>
     /// <exception cref="ApiException">It is an error.</exception>
     private static async Task ReadAsync(HttpResponseMessage response, PooledBuffer body, CancellationToken cancellation)
     {

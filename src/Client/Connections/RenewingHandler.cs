@@ -22,7 +22,7 @@ internal sealed class RenewingHandler : HttpMessageHandler
 
     /// <param name="access">Has the certificates, and the files that they came from.</param>
     /// <param name="plugin">Its certificate is taken instead; null for none.</param>
-    /// <param name="time">Says when to read the files again.</param>
+    /// <param name="time">Times the reloading of the files.</param>
     /// <param name="connect">Makes a pool of connections.</param>
     /// <exception cref="FormatException">A certificate or the key is not what it should be.</exception>
     public RenewingHandler(

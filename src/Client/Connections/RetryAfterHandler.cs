@@ -26,7 +26,7 @@ internal sealed class RetryAfterHandler(TimeProvider time, HttpMessageHandler in
         }
     }
 
-    /// <summary>Null if the answer is one to give to the caller.</summary>
+    /// <summary>Null if the response is not retried, but returned to the caller.</summary>
     private static TimeSpan? FindDelay(HttpResponseMessage response) =>
         response.StatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError
             ? response.Headers.RetryAfter?.Delta

@@ -7,7 +7,7 @@ namespace Keelson.Client.Connections;
 /// minute (client-go, transport/token_source.go).
 /// </summary>
 /// <param name="path">The file.</param>
-/// <param name="time">Says when the minute is over.</param>
+/// <param name="time">Measures the minute.</param>
 /// <param name="fallback">Used until the file can be read; empty for none.</param>
 internal sealed class RotatingToken(string path, TimeProvider time, string fallback = "") : IUserCredentials
 {

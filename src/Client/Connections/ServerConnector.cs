@@ -7,13 +7,17 @@ namespace Keelson.Client.Connections;
 /// <summary>Makes connections from what a configuration says.</summary>
 internal static class ServerConnector
 {
-    /// <summary>How long a connection may be silent (apimachinery, pkg/util/net/http.go).</summary>
+    /// <summary>
+    /// How long a connection may receive nothing before it is pinged (apimachinery, pkg/util/net/http.go).
+    /// </summary>
     private static readonly TimeSpan DefaultKeepAlive = TimeSpan.FromSeconds(30);
 
     /// <param name="access">Where to, and as whom.</param>
     /// <param name="userAgent">Names the program.</param>
-    /// <param name="time">Says when credentials are old.</param>
-    /// <param name="keepAlive">After this much silence the server is pinged, and has half as long to answer.</param>
+    /// <param name="time">For the expiry of credentials.</param>
+    /// <param name="keepAlive">
+    /// A server that sends nothing for this long is pinged, and has half as long to respond.
+    /// </param>
     /// <exception cref="FormatException">A certificate, a key or a token is not what it should be.</exception>
     public static HttpConnection Connect(
         ServerAccess access, string userAgent, TimeProvider time, TimeSpan? keepAlive = null) =>

@@ -22,7 +22,7 @@ public sealed record LeaderElectionOptions
     /// <summary>A leader that cannot renew its lease for this long gives up, before others take over.</summary>
     public TimeSpan RenewDeadline { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Pause between two attempts to get or renew the lease.</summary>
+    /// <summary>The interval between two attempts to get or renew the lease.</summary>
     public TimeSpan RetryPeriod { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Records changes of leader as events on the lease; null for no events.</summary>

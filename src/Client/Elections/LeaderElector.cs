@@ -17,7 +17,7 @@ public sealed class LeaderElector
 
     /// <summary>
     /// When <see cref="_seen"/> was first seen in this state. After our own write this is when the request began,
-    /// because others may have seen the lease before we had the answer.
+    /// because others may have seen the lease before we had the response.
     /// </summary>
     private long _seenAt;
 
@@ -164,7 +164,7 @@ public sealed class LeaderElector
                 ? await _client.CreateAsync(lease, cancellation)
                 : await _client.UpdateAsync(lease, cancellation);
             Observe(lease, start);
-            // The answer may have come so late that others have taken over.
+            // The response may have come so late that others have taken over.
             return !IsExpired();
         }
         catch (ApiException exception) when (exception.IsConflict || exception.IsAlreadyExists || exception.IsNotFound)

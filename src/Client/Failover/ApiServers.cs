@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Keelson.Client.Failover;
 
-/// <summary>The API servers of one cluster: those that somebody named, and those that were learned since.</summary>
+/// <summary>The API servers of one cluster: those that were configured, and those that were learned since.</summary>
 public sealed class ApiServers
 {
     private const int DefaultPort = 6443;

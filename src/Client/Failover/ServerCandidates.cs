@@ -6,7 +6,7 @@ namespace Keelson.Client.Failover;
 
 /// <summary>The addresses at which a client may find an API server.</summary>
 /// <param name="access">What the kubeconfig says.</param>
-/// <param name="servers">Take the place of the kubeconfig's server.</param>
+/// <param name="servers">Override the kubeconfig's server.</param>
 internal sealed class ServerCandidates(ServerAccess access, ApiServers servers)
 {
     public ServerAccess First => Listed.First();

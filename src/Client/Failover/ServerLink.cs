@@ -7,7 +7,7 @@ namespace Keelson.Client.Failover;
 /// <param name="server">Its address.</param>
 /// <param name="connection">For requests.</param>
 /// <param name="isReady">Asks whether it can serve.</param>
-/// <param name="time">For the time that writes are given.</param>
+/// <param name="time">For the grace period of writes.</param>
 internal sealed class ServerLink(
     Uri server, IApiConnection connection, Func<CancellationToken, Task<bool>> isReady, TimeProvider time) : IDisposable
 {
@@ -24,12 +24,12 @@ internal sealed class ServerLink(
     /// <summary>Cancelled when the client has switched to another server.</summary>
     public CancellationToken Left => _left.Token;
 
-    /// <summary>Cancelled a little later, when the client stops waiting for answers.</summary>
+    /// <summary>Cancelled a little later, when the client stops waiting for responses.</summary>
     public CancellationToken Closed => _closed.Token;
 
     /// <param name="server">Its address.</param>
     /// <param name="handler">Sends requests, with the user's credentials. It ends with the link.</param>
-    /// <param name="time">For pauses.</param>
+    /// <param name="time">For delays.</param>
     public static ServerLink Over(Uri server, HttpMessageHandler handler, TimeProvider time)
     {
         var plain = new HttpMessageInvoker(handler);
@@ -54,7 +54,7 @@ internal sealed class ServerLink(
         }
     }
 
-    /// <summary>The sources stay usable, since requests that are on their way still look at their tokens.</summary>
+    /// <summary>The sources stay usable, since requests in flight still use their tokens.</summary>
     public void Dispose()
     {
         _closed.CancelAfter(WritesGrace);

@@ -3,7 +3,7 @@ using Keelson.Client.Connections;
 
 namespace Keelson.Client.Failover;
 
-/// <summary>Asks all servers at once, and takes the first that is ready.</summary>
+/// <summary>Probes all servers at once, and takes the first that is ready.</summary>
 /// <param name="current">The server in use. It takes part with the connections that it has.</param>
 /// <param name="connect">Makes connections to another one.</param>
 internal sealed class ServerSearch(ServerLink current, Func<ServerAccess, ServerLink> connect)

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Client.Queues;
 
 /// <summary>Takes keys from a queue and processes each; keys that fail are retried with backoff.</summary>
-/// <param name="queue">Says what there is to do.</param>
+/// <param name="queue">Supplies the keys.</param>
 /// <param name="work">Called with one key at a time by each worker, and never twice at once with the same.</param>
 /// <param name="logger">Logs failures.</param>
 public sealed class Workers<TKey>(Workqueue<TKey> queue, Func<TKey, CancellationToken, Task> work, ILogger logger)

@@ -1,7 +1,7 @@
 namespace Keelson.Client.Queues;
 
 /// <summary>
-/// Keys of objects that have to be looked at. A key is handed to one worker at a time; however often it is added before
+/// Keys of objects that have to be processed. A key is handed to one worker at a time; however often it is added before
 /// a worker takes it, it is taken once; and one that is added while a worker has it comes again when the worker is done
 /// (client-go, util/workqueue).
 /// </summary>
