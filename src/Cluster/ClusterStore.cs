@@ -144,7 +144,7 @@ public sealed class ClusterStore : IAsyncDisposable
         await ChangeAsync(PeerRequestKind.MemberRemove, new MemberRemoveRequest { ID = member.ID }, cancellationToken);
     }
 
-    /// <summary>Stops this member. A leader hands over first, so that the others do not notice.</summary>
+    /// <summary>Stops this member. A leader transfers its leadership first, so that the others do not notice.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
