@@ -26,7 +26,7 @@ internal sealed class SharedLease
     }
 
     /// <summary>
-    /// A blocking caller asks for a lease itself. It does not wait for a shared grant, which may need its thread, and
+    /// A blocking caller requests a lease itself. It does not wait for a shared grant, which may need its thread, and
     /// no other caller waits for this one: a replicated store may take seconds.
     /// </summary>
     private Task<LeaseGrant> GrantBlocking(CacheCaller caller, TimeSpan timeToLive)

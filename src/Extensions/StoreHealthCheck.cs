@@ -3,7 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Keelson.Extensions;
 
-/// <summary>Asks the store for a write that never takes place.</summary>
+/// <summary>Checks the store with a write that goes through the log but changes nothing.</summary>
 internal sealed class StoreHealthCheck(IKeelsonStore store) : IHealthCheck
 {
     private static readonly Bytes Key = "health";
