@@ -11,7 +11,7 @@ internal static class NodeRunner
     /// <param name="start">
     /// Called once clients are served. Starts what runs beside the store and is stopped before it; may be null.
     /// </param>
-    /// <param name="opened">Is shown the node before that, even if it is no member any more; may be null.</param>
+    /// <param name="opened">Called with the node before that, even if it is no longer a member; may be null.</param>
     /// <exception cref="IOException">A log file cannot be written.</exception>
     public static async Task<int> RunAsync(
         OptionsReading.Serve serve,

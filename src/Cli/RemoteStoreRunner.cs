@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli;
 
-/// <summary>Runs an API server over a store elsewhere until a signal arrives.</summary>
+/// <summary>Runs an API server over an external store until a signal arrives.</summary>
 internal static class RemoteStoreRunner
 {
     /// <summary>
@@ -44,7 +44,8 @@ internal static class RemoteStoreRunner
         }
 
         Task<IAsyncDisposable> starting = start(new EtcdClient(channel, StoreCalls), logger.For);
-        // Before the server has started there is nothing to stop in order; a silent store would only delay the exit.
+        // Before the server has started there is nothing to stop in order; an unresponsive store would only delay the
+        // exit.
         if (await Task.WhenAny(starting, signals.Received) == starting)
         {
             await using IAsyncDisposable server = await starting;

@@ -6,7 +6,7 @@ namespace Keelson.Cli;
 /// </summary>
 internal static class RuntimeMemory
 {
-    /// <summary>Larger containers have room for both.</summary>
+    /// <summary>Larger containers have enough memory for both.</summary>
     private const long SmallBytes = 1L << 30;
 
     /// <summary>Must be called before anything reads the available memory.</summary>

@@ -35,7 +35,7 @@ internal sealed partial class StopSignals
     public CancellationToken Token => _source.Token;
 
     /// <summary>
-    /// Ends the process by the signal that stopped it, as etcd does after an orderly stop. Whoever waits for it sees
+    /// Ends the process by the signal that stopped it, as etcd does after an orderly stop. The parent process sees
     /// that; shells show 143 or 130. Does nothing if there was none.
     /// </summary>
     public static void Reraise()

@@ -64,7 +64,7 @@ internal static class BackupArchive
         output.Flush(flushToDisk: true);
     }
 
-    /// <exception cref="IOException">The file is missing, or something else.</exception>
+    /// <exception cref="IOException">The file is missing, or is no backup archive.</exception>
     public static void RequireArchive(string file)
     {
         if (!File.Exists(file))
@@ -73,7 +73,7 @@ internal static class BackupArchive
                 + "expected a file that `keelson backup` wrote");
         }
 
-        // bbolt's magic number, behind the header of its first page.
+        // bbolt's magic number, after the header of its first page.
         const int MagicOffset = 16;
         ReadOnlySpan<byte> head = ReadHead(file);
         if (head.Length > MagicOffset && head[MagicOffset..] is [0xED, 0xDA, 0x0C, 0xED, ..])

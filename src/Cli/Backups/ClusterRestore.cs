@@ -34,7 +34,7 @@ internal static class ClusterRestore
         bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));
         string work = Path.Combine(directory, SnapshotRestore.PartialSuffix);
         await using FileStream held = MachineDirectory.Hold(directory);
-        // Another restore may have ended between the first look and the lock.
+        // Another restore may have ended between the first check and the lock.
         RequireEmpty(directory);
         try
         {

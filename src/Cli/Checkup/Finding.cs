@@ -4,7 +4,7 @@ namespace Keelson.Cli.Checkup;
 /// <param name="Severity">How bad it is.</param>
 /// <param name="Topic">What it is about.</param>
 /// <param name="Text">What was found.</param>
-/// <param name="Advice">The next thing to do; empty if it is well.</param>
+/// <param name="Advice">The next thing to do; empty if the severity is Ok.</param>
 internal sealed record Finding(FindingSeverity Severity, string Topic, string Text, string Advice)
 {
     private const int NamedMax = 5;

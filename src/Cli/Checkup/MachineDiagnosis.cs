@@ -3,7 +3,7 @@ using Keelson.Cli.Tools;
 
 namespace Keelson.Cli.Checkup;
 
-/// <summary>Judges what was found on a machine. Causes come before their effects.</summary>
+/// <summary>Derives findings from the facts about a machine. Causes come before their effects.</summary>
 internal static class MachineDiagnosis
 {
     public const string ReadLog = "read its log (`journalctl -u keelson`, if it is installed)";

@@ -2,7 +2,7 @@ using Keelson.Cli.Machines;
 
 namespace Keelson.Cli.Checkup;
 
-/// <summary>All that <c>keelson status</c> has found out on a machine, before it is judged.</summary>
+/// <summary>All that <c>keelson status</c> has found out on a machine, before it is diagnosed.</summary>
 internal sealed record MachineFacts
 {
     public required string Directory { get; init; }
@@ -44,7 +44,7 @@ internal sealed record MachineFacts
 
 /// <param name="Id">The kernel's.</param>
 /// <param name="IsPaused">By a signal or a debugger.</param>
-/// <param name="IsReplaced">Another program is now in the place of its file.</param>
+/// <param name="IsReplaced">Its executable has been replaced.</param>
 internal sealed record ProcessFacts(int Id, bool IsPaused = false, bool IsReplaced = false);
 
 /// <summary>An API server.</summary>
@@ -53,7 +53,7 @@ internal sealed record ServerFacts(string Address)
 {
     public bool IsOwn { get; init; }
 
-    /// <summary>Why there was no answer; null if there was one.</summary>
+    /// <summary>Why there was no response; null if there was one.</summary>
     public string? Error { get; init; }
 
     public bool IsReady { get; init; }
@@ -61,7 +61,7 @@ internal sealed record ServerFacts(string Address)
     public string Version { get; init; } = "";
 }
 
-/// <param name="Members">Empty if nobody says who they are. Of a store elsewhere, its endpoints.</param>
+/// <param name="Members">Empty if no member list could be read. For an external store, its endpoints.</param>
 internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
 {
     /// <summary>
@@ -82,7 +82,7 @@ internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
 }
 
 /// <param name="Name">Its address, if no name is known.</param>
-/// <param name="Error">Why there was no answer; null if there was one.</param>
+/// <param name="Error">Why there was no response; null if there was one.</param>
 /// <param name="IsLearner">It does not vote yet.</param>
 internal sealed record MemberFacts(string Name, string? Error = null, bool IsLearner = false);
 
@@ -104,7 +104,7 @@ internal sealed record NodeFacts(string Name, string Version)
     public bool IsCordoned { get; init; }
 }
 
-/// <param name="Name">A file, or who shows it.</param>
+/// <param name="Name">A file, or who presents it.</param>
 /// <param name="Renewal">What to do for a new one.</param>
 internal sealed record CertificateFacts(string Name, string Renewal)
 {

@@ -10,7 +10,7 @@ namespace Keelson.Cli.Checkup;
 
 /// <summary>Collects the facts about a machine and its cluster. It changes nothing, and no fault stops it.</summary>
 /// <param name="directory">The machine's.</param>
-/// <param name="timeout">For each question; those that do not depend on each other are asked at once.</param>
+/// <param name="timeout">For each query; independent ones run concurrently.</param>
 internal sealed partial class MachineSurvey(string directory, TimeSpan timeout)
 {
     private const int PageItems = 500;

@@ -51,7 +51,7 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout)
     /// <summary>Reads objects as the holder of a certificate.</summary>
     /// <param name="address">Of a server that is ready.</param>
     /// <param name="user">The files in the directory with the certificate and its key.</param>
-    /// <param name="read">Asks.</param>
+    /// <param name="read">Makes the requests.</param>
     public Task<(T? Answer, string? Error)> ReadAsync<T>(
         string address, (string Certificate, string Key) user, Func<ApiClient, CancellationToken, Task<T>> read) =>
         TimedQuery.RunAsync(timeout, async deadline =>

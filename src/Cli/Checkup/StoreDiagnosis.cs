@@ -2,7 +2,7 @@ using Keelson.Cli.Tools;
 
 namespace Keelson.Cli.Checkup;
 
-/// <summary>Judges the store: who is missing, whether the rest is a majority, and its space.</summary>
+/// <summary>Diagnoses the store: which members are missing, whether the rest is a majority, and its space.</summary>
 internal static class StoreDiagnosis
 {
     private const string Topic = "store";

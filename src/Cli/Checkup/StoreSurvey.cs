@@ -6,11 +6,11 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Checkup;
 
-/// <summary>Asks the store about itself, and each member whether it runs.</summary>
+/// <summary>Queries the store for its status, and each member for whether it runs.</summary>
 /// <param name="directory">A master's.</param>
 /// <param name="machine">Null for a single-machine cluster.</param>
 /// <param name="flags">The cluster's.</param>
-/// <param name="timeout">For each question.</param>
+/// <param name="timeout">For each query.</param>
 internal sealed class StoreSurvey(
     string directory, MachineFile? machine, IReadOnlyList<string> flags, TimeSpan timeout)
 {
@@ -146,7 +146,7 @@ internal sealed class StoreSurvey(
             };
     }
 
-    /// <param name="member">Is asked.</param>
+    /// <param name="member">The member to query.</param>
     /// <param name="cluster">Its id; 0 if that is not known.</param>
     private async Task<string?> FindErrorAsync(Member member, ulong cluster)
     {
@@ -156,7 +156,7 @@ internal sealed class StoreSurvey(
             : null;
     }
 
-    /// <summary>Caches the answer, so that no member is waited for twice.</summary>
+    /// <summary>Caches the result, so that no member is waited for twice.</summary>
     private Task<(MemberListResponse? Answer, string? Error)> QueryAsync(string url)
     {
         string PathOf(string file) => Path.Combine(directory, "pki", file);

@@ -7,7 +7,7 @@ namespace Keelson.Cli.Checkup;
 /// <summary>Queries a component that may be broken in any way, with a short timeout.</summary>
 internal static class TimedQuery
 {
-    /// <summary>Returns the answer, or in a few words why there is none.</summary>
+    /// <summary>Returns the result, or in a few words why there is none.</summary>
     public static async Task<(T? Answer, string? Error)> RunAsync<T>(
         TimeSpan timeout, Func<CancellationToken, Task<T>> query)
     {

@@ -7,9 +7,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.Cloud;
 
-/// <summary>Listens on each TCP port of each service, and passes connections on to its node ports in turns.</summary>
+/// <summary>
+/// Listens on each TCP port of each service, and passes connections on to its node ports round robin.
+/// </summary>
 /// <param name="address">Of this machine. All services share it, so each port can belong to one of them.</param>
-/// <param name="logger">Hears of nodes that do not answer.</param>
+/// <param name="logger">Logs nodes that do not respond.</param>
 internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloudBalancers, IAsyncDisposable
 {
     private const string SourceRanges = "service.beta.kubernetes.io/load-balancer-source-ranges";

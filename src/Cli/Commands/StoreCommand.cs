@@ -18,7 +18,7 @@ internal static class StoreCommand
     /// name, the program acts as etcd, so that manifests and scripts that start one need no change.
     /// </summary>
     /// <param name="program">The path by which it was started.</param>
-    /// <param name="arguments">Behind it.</param>
+    /// <param name="arguments">The arguments after it.</param>
     public static string[]? FindFlags(string program, string[] arguments) =>
         arguments is [GatewayCommand.Name or GrpcProxyCommand.Name, ..] ? null
         : IsEtcd(program) ? arguments

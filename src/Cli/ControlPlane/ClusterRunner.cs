@@ -14,7 +14,9 @@ internal static class ClusterRunner
     /// <param name="name">Of the command, for its log.</param>
     /// <param name="options">Where to work.</param>
     /// <param name="flags">The values.</param>
-    /// <param name="work">Ends when it is cancelled. It begins again if it fails for want of an API server.</param>
+    /// <param name="work">
+    /// Ends when it is cancelled. It begins again if it fails because no API server is reachable.
+    /// </param>
     /// <param name="prepare">Comes before the kubeconfig is read.</param>
     public static async Task<int> RunAsync(
         string name,

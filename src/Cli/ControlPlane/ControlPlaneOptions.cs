@@ -12,7 +12,7 @@ internal sealed record ControlPlaneOptions
     /// <summary>The machine's, as a node.</summary>
     public required string Name { get; init; }
 
-    /// <summary>By which other machines reach this master; null if there can be no others.</summary>
+    /// <summary>The address by which other machines reach this master; null if there can be no others.</summary>
     public IPAddress? Address { get; init; }
 
     /// <summary>Other masters may run too, so the controllers and the scheduler use leader election.</summary>

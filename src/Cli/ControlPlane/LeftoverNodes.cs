@@ -88,7 +88,7 @@ internal static class LeftoverNodes
         }
         catch (ApiException exception) when (exception.IsConflict || exception.IsNotFound)
         {
-            // Somebody else looks after the node.
+            // Somebody else manages the node.
         }
     }
 }

@@ -125,7 +125,7 @@ internal sealed class MachineNode : IAsyncDisposable
     {
         string directory = options.DataDirectory.Length > 0
             ? Path.GetFullPath(Path.Combine(options.DataDirectory, "node")) : "";
-        // Log collectors and tools that watch containers look at these places, which only root can write.
+        // Log collectors and tools that watch containers read these directories, which only root can write.
         bool isRoot = Environment.IsPrivilegedProcess && directory.Length > 0;
         string logs = options.LogDirectory.Length > 0 ? Path.GetFullPath(options.LogDirectory)
             : isRoot ? "/var/log/pods"

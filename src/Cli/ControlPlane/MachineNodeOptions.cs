@@ -20,7 +20,7 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>The caches from which the network is made.</summary>
     public required SharedInformers Informers { get; init; }
 
-    /// <summary>By which the other nodes reach it; null for the machine's first one.</summary>
+    /// <summary>The address by which the other nodes reach it; null for the machine's first one.</summary>
     public string? Address { get; init; }
 
     /// <inheritdoc cref="NodeDescription.Cloud"/>
@@ -29,10 +29,10 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>For the files of pods.</summary>
     public string DataDirectory { get; init; } = "";
 
-    /// <summary>For the logs of containers; empty for the usual place.</summary>
+    /// <summary>For the logs of containers; empty for the default directory.</summary>
     public string LogDirectory { get; init; } = "";
 
-    /// <summary>The node's name servers; empty for the usual place.</summary>
+    /// <summary>The node's name servers; empty for the default file.</summary>
     public string ResolverFile { get; init; } = "";
 
     /// <inheritdoc cref="NodeSettings.AllowedUnsafeSysctls"/>

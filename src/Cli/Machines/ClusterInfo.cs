@@ -13,7 +13,7 @@ namespace Keelson.Cli.Machines;
 /// certificate there (kubernetes, cmd/kubeadm/app/discovery/token).
 /// </summary>
 /// <param name="Authority">Signs the certificates of the API servers; in PEM form.</param>
-/// <param name="NodeCallers">Signs the certificates that they show to nodes.</param>
+/// <param name="NodeCallers">Signs the certificates that they present to nodes.</param>
 /// <param name="NodeFlags">See <see cref="SharedFlags.ForNodes"/>.</param>
 internal sealed partial record ClusterInfo(string Authority, string NodeCallers, IReadOnlyList<string> NodeFlags)
 {

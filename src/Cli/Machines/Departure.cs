@@ -14,7 +14,7 @@ namespace Keelson.Cli.Machines;
 /// </summary>
 /// <param name="client">An administrator's.</param>
 /// <param name="name">The node's.</param>
-/// <param name="progress">Is told which pods are waited for.</param>
+/// <param name="progress">Receives a report of the pods that are waited for.</param>
 internal sealed class Departure(ApiClient client, string name, TextWriter progress)
 {
     private const string LeavingKey = "keelson/leaving";
@@ -89,7 +89,7 @@ internal sealed class Departure(ApiClient client, string name, TextWriter progre
     private async Task PatchAsync(Node node, string patch) =>
         await client.PatchAsync(node, Encoding.UTF8.GetBytes(patch), PatchType.Merge);
 
-    /// <summary>Says which pods are left; empty for none.</summary>
+    /// <summary>Returns which pods are left; empty for none.</summary>
     private async Task<string> EvictAsync()
     {
         const int NamedMax = 3;

@@ -10,7 +10,7 @@ internal static class InheritedFlags
     /// </summary>
     /// <param name="master">As it is.</param>
     /// <param name="names">Without their dashes.</param>
-    /// <exception cref="IOException">One is not for a single master to give up.</exception>
+    /// <exception cref="IOException">One of them may not be dropped by one master alone.</exception>
     public static MachineFile Drop(MachineFile master, IReadOnlyList<string> names)
     {
         string[] flags = [.. names.Select(static name => $"--{name.TrimStart('-')}")];

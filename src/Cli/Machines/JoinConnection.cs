@@ -21,7 +21,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
 {
     public const string ServerName = "kubernetes";
 
-    /// <summary>For two handshakes and two answers of a master that may be busy.</summary>
+    /// <summary>For two handshakes and two responses of a master that may be busy.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Asks the servers in turn.</summary>

@@ -84,7 +84,7 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
     }
 
     /// <summary>
-    /// Two machines of one name would run each other's pods. One at the same address is its successor.
+    /// Two machines with the same name would run each other's pods. One at the same address is its successor.
     /// </summary>
     private static void RequireFreeName(Node? node, MachineFile machine)
     {

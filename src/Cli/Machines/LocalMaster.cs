@@ -29,7 +29,7 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
         };
     }
 
-    /// <summary>None if the store is elsewhere.</summary>
+    /// <summary>None if the store is external.</summary>
     public async Task<IReadOnlyList<Member>> ListMembersAsync()
     {
         using var members = new StoreMembers(Directory);

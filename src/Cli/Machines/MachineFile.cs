@@ -19,7 +19,7 @@ internal sealed record MachineFile
     /// <summary>The IP address by which the others reach it.</summary>
     public required string Address { get; init; }
 
-    /// <summary>API servers as HOST:PORT: a master's own, or those that a node was told.</summary>
+    /// <summary>API servers as HOST:PORT: a master's own, or those that a node was given.</summary>
     public required IReadOnlyList<string> Servers { get; init; }
 
     /// <summary>The store members that a joining master asks to add its own member, as ADDRESS:PORT.</summary>

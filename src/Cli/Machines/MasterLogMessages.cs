@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.Machines;
 
-/// <summary>What a master logs about the others. Templates hold no values: those follow as facts.</summary>
+/// <summary>What a master logs about the others. Templates hold no values: those follow as structured fields.</summary>
 internal static partial class MasterLogMessages
 {
     [LoggerMessage(1, LogLevel.Error, "masters answer by different rules")]

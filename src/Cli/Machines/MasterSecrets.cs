@@ -41,7 +41,7 @@ internal sealed record MasterSecrets(
         };
     }
 
-    /// <exception cref="IOException">The key is another one.</exception>
+    /// <exception cref="IOException">The key is wrong.</exception>
     public static MasterSecrets Decrypt(ReadOnlySpan<byte> encrypted, byte[] key)
     {
         using var cipher = new AesGcm(key, TagBytes);

@@ -58,7 +58,7 @@ internal sealed class RuleComparison : IAsyncDisposable
 
     /// <param name="store">The cluster's.</param>
     /// <param name="master">NAME@ADDRESS:PORT.</param>
-    /// <param name="logger">Gets the complaints.</param>
+    /// <param name="logger">Logs the differences.</param>
     public void Start(IKeyValueStore store, string master, ILogger logger) =>
         _running = RunAsync(store, master, logger);
 

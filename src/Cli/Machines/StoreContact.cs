@@ -33,7 +33,7 @@ internal sealed class StoreContact : IDisposable
     public static string? FindEndpoints(IReadOnlyList<string> flags) =>
         SharedFlags.Find(flags, RemoteStoreFlags.EndpointsOfUp);
 
-    /// <summary>The master's own member, or each of a store elsewhere.</summary>
+    /// <summary>Connects to the master's own member, or to each endpoint of an external store.</summary>
     /// <param name="directory">The master's.</param>
     /// <param name="flags">The cluster's.</param>
     /// <param name="timeout">For each call.</param>
@@ -64,7 +64,7 @@ internal sealed class StoreContact : IDisposable
         CallAsync("Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser);
 
     /// <param name="prefix">Of the keys.</param>
-    /// <param name="needsMajority">Otherwise the member answers what it knows.</param>
+    /// <param name="needsMajority">Otherwise the member responds from its local state.</param>
     /// <param name="hasValues">Otherwise only keys are sent.</param>
     public Task<RpcResult<RangeResponse>> ListKeysAsync(string prefix, bool needsMajority, bool hasValues = false)
     {

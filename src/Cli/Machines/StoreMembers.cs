@@ -7,7 +7,9 @@ using Keelson.Rpc;
 
 namespace Keelson.Cli.Machines;
 
-/// <summary>The members of the store, asked through the socket of the master that runs over a data directory.</summary>
+/// <summary>
+/// The members of the store, queried through the socket of the master that runs over a data directory.
+/// </summary>
 internal sealed class StoreMembers(string directory) : IDisposable
 {
     /// <summary>After a start, members need five seconds to count as healthy.</summary>

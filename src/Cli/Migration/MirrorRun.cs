@@ -7,7 +7,7 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long the last changes may take after the mirror was told to end.</summary>
+    /// <summary>How long the last changes may take after the mirror was told to stop.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>How often to poll for changes to users: servers send no notification.</summary>

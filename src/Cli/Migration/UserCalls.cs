@@ -10,7 +10,7 @@ namespace Keelson.Cli.Migration;
 
 /// <summary>The calls about users and roles of one server.</summary>
 /// <param name="server">The server, where the caller has the role root.</param>
-/// <param name="side">What it is for the mirror.</param>
+/// <param name="side">Which side of the mirror it is.</param>
 internal sealed class UserCalls(ServerConnection server, string side)
 {
     /// <summary>The auth revision, which changes with every modification.</summary>

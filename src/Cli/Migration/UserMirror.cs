@@ -22,7 +22,7 @@ internal sealed class UserMirror(UserCalls source, UserCalls target, string self
     /// <summary>Copies them if they have changed since the last time.</summary>
     /// <param name="adding">
     /// Called for each user that is about to be added, and needs a password. Afterwards would be too late: when the
-    /// answer is lost, the next attempt finds the user there.
+    /// response is lost, the next attempt finds the user there.
     /// </param>
     /// <exception cref="MirrorException">A server refused, or was not reached.</exception>
     public async Task CopyAsync(Func<string, Task> adding)

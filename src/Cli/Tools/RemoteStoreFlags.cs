@@ -5,7 +5,7 @@ using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Tools;
 
-/// <summary>A store that runs elsewhere. The names for TLS are kube-apiserver's.</summary>
+/// <summary>The flags for an external store. The names for TLS are kube-apiserver's.</summary>
 /// <param name="servers">The command's option for the members.</param>
 internal sealed class RemoteStoreFlags(Option<string> servers)
 {

@@ -4,7 +4,7 @@ namespace Keelson.Cli.Units;
 
 /// <summary>A service for systemd that runs one command of this program.</summary>
 /// <param name="Role">The command.</param>
-/// <param name="Flags">Behind it; their paths are absolute.</param>
+/// <param name="Flags">The flags after it; their paths are absolute.</param>
 internal sealed record UnitPlan(string Role, IReadOnlyList<string> Flags)
 {
     /// <summary>The words that start the program.</summary>
