@@ -16,12 +16,12 @@ public sealed record ApiServerOptions
     public required IPEndPoint Listen { get; init; }
 
     /// <summary>
-    /// The address that clients are told. By default the one it listens on, or the loopback address if that is
+    /// The address that is advertised to clients. By default the one it listens on, or the loopback address if that is
     /// unspecified.
     /// </summary>
     public IPAddress? AdvertisedAddress { get; init; }
 
-    /// <summary>DNS names and IP addresses that its certificate has beside its own.</summary>
+    /// <summary>DNS names and IP addresses that its certificate has in addition to the default ones.</summary>
     public IReadOnlyList<string> ExtraNames { get; init; } = [];
 
     /// <summary>
@@ -39,9 +39,7 @@ public sealed record ApiServerOptions
     /// <summary>Memory for the latest events; watches read older ones from the store.</summary>
     public long EventWindowBytes { get; init; } = 32 << 20;
 
-    /// <summary>
-    /// Time to live of events after their last change, in whole seconds. The default is kube-apiserver's.
-    /// </summary>
+    /// <summary>The TTL of events after their last change, in whole seconds. The default is kube-apiserver's.</summary>
     public TimeSpan EventLife { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>How much history the store keeps; with zero the API server does not compact.</summary>

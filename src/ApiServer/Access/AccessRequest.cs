@@ -13,7 +13,7 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
 
     public string Group { get; init; } = "";
 
-    /// <summary>Only webhooks look at it. "*" for all.</summary>
+    /// <summary>Only webhooks use it. "*" for all.</summary>
     public string Version { get; init; } = "*";
 
     /// <summary>"pods", for example.</summary>
@@ -31,7 +31,7 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
     /// <summary>Of a list or watch, as the client sent it.</summary>
     public string FieldSelector { get; init; } = "";
 
-    /// <summary>Of a list or watch, as the client sent it. Only webhooks look at it.</summary>
+    /// <summary>Of a list or watch, as the client sent it. Only webhooks use it.</summary>
     public string LabelSelector { get; init; } = "";
 
     /// <summary>

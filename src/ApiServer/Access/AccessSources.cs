@@ -29,7 +29,7 @@ internal sealed class AccessSources(AccessOptions options, Authority users, Time
         ? section.Enabled && (section.Conditions.Count == 0 || section.Conditions.Exists(one => one.Path == path))
         : options.AllowsAnonymous != false && !options.AuthorizationModes.Contains(AuthorizerStep.AlwaysAllow);
 
-    /// <summary>Follows their files and keys until the server stops.</summary>
+    /// <summary>Polls their files and keys for changes until the server stops.</summary>
     public Task RunAsync(CancellationToken stop) => Task.WhenAll(
         Issuers is null ? Task.CompletedTask : RepeatAsync(Issuers.PollAsync, stop),
         Authorizers is null ? Task.CompletedTask : RepeatAsync(Authorizers.PollAsync, stop));

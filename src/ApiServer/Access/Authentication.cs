@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Access;
 internal sealed class Authentication(
     ClientCertificates certificates, AccessSources sources, IReadOnlyList<IAuthenticator> authenticators)
 {
-    /// <summary>Longer tokens are neither parsed nor shown to a webhook. It is the limit of the library too.</summary>
+    /// <summary>Longer tokens are neither parsed nor sent to a webhook. The JWT library has the same limit.</summary>
     private const int TokenLengthMax = 256_000;
 
     private const string Scheme = "Bearer ";

@@ -20,7 +20,7 @@ internal sealed class InFlightLimits(int readsMax, int writesMax)
     /// <summary>For get and list.</summary>
     public InFlightSlots Reads { get; } = new(readsMax);
 
-    /// <summary>For all other requests.</summary>
+    /// <summary>For all requests other than get and list.</summary>
     public InFlightSlots Writes { get; } = new(writesMax);
 
     /// <summary>Takes a slot, which is released when the result is disposed of.</summary>

@@ -1,13 +1,13 @@
 namespace Keelson.ApiServer.Access;
 
-/// <summary>A limited number of slots for requests.</summary>
+/// <summary>Counts the requests in flight, up to a limit, and tracks their peak.</summary>
 internal sealed class InFlightSlots(int max)
 {
     private int _taken;
     private int _peak;
     private int _recentPeak;
 
-    /// <summary>The maximum during the last full second.</summary>
+    /// <summary>The most slots in use during the last full second.</summary>
     public int RecentPeak => Volatile.Read(ref _recentPeak);
 
     public bool TryTake()

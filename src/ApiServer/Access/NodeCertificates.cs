@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Access;
 /// <summary>The serving certificate of a node, and the CAs that sign the certificates of its callers.</summary>
 public sealed class NodeCertificates : IDisposable
 {
-    /// <summary>Longer than any agent runs: the key is in no file, and ends with the process.</summary>
+    /// <summary>Longer than any agent runs: the key is only in memory, so it is gone when the process exits.</summary>
     private const int ValidityYears = 100;
 
     private readonly Func<SslStreamCertificateContext> _own;
@@ -55,7 +55,7 @@ public sealed class NodeCertificates : IDisposable
     /// <summary>Makes a certificate for the node that only lasts as long as its agent.</summary>
     /// <param name="name">The node's.</param>
     /// <param name="address">The node's.</param>
-    /// <param name="authorities">As above.</param>
+    /// <param name="authorities">The file with the authorities of callers; empty if none is known.</param>
     /// <param name="time">The clock.</param>
     public static NodeCertificates Create(string name, IPAddress address, string authorities, TimeProvider time)
     {

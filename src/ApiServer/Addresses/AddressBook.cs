@@ -107,7 +107,9 @@ internal sealed class AddressBook(ObjectStorage storage, StoredObjects<IPAddress
         }
     }
 
-    /// <summary>Finishes what servers left pending when they ended or lost their store.</summary>
+    /// <summary>
+    /// Applies the changes that servers left pending when they exited or lost their store connection.
+    /// </summary>
     public async ValueTask<StatusError?> FinishAllAsync(CancellationToken cancellation)
     {
         ApiResult<RangeReply> read =

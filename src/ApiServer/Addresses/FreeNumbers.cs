@@ -20,7 +20,7 @@ internal readonly record struct FreeNumbers(int Count, int Reserved)
 
     /// <summary>Null if all are taken.</summary>
     /// <param name="random">Any number that is not negative.</param>
-    /// <param name="isTaken">Asked for one number after another.</param>
+    /// <param name="isTaken">Called for one number after another.</param>
     public int? Choose(int random, Func<int, bool> isTaken) =>
         Search(Reserved, Count - Reserved, random, isTaken) ?? Search(0, Reserved, random, isTaken);
 

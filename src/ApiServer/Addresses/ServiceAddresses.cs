@@ -15,7 +15,7 @@ namespace Keelson.ApiServer.Addresses;
 /// <summary>Wires up the parts that allocate service addresses, and runs their background work.</summary>
 internal sealed class ServiceAddresses : IAsyncDisposable
 {
-    /// <summary>A third of the time to live of a server's lease.</summary>
+    /// <summary>A third of the TTL of a server's lease.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(60);
@@ -58,12 +58,17 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         Plugins = [allocator, new AddressProtection(services)];
     }
 
-    /// <summary>They come last in the chain, after all that may change a service.</summary>
+    /// <summary>
+    /// The admission plugins that allocate and protect addresses. They must run after every plugin that may change a
+    /// service.
+    /// </summary>
     public IReadOnlyList<IAdmissionPlugin> Plugins { get; }
 
     public IClaimWriter Writer => _writer;
 
-    /// <summary>Makes the default range and takes over stored services; must be done before requests come.</summary>
+    /// <summary>
+    /// Creates the default ServiceCIDR and repairs stored services; must finish before requests are served.
+    /// </summary>
     /// <exception cref="IOException">The store did not answer in time.</exception>
     public async Task StartAsync()
     {

@@ -24,7 +24,7 @@ internal sealed class ServiceRepair(
     public required StoredObjects<IPAddress> Addresses { get; init; }
 
     /// <summary>Returns an error if it has to be called again.</summary>
-    /// <param name="progress">Called for each service that was put in order.</param>
+    /// <param name="progress">Called for each service that was repaired.</param>
     /// <param name="cancellation">Ends the wait for the store.</param>
     public async ValueTask<StatusError?> AdoptAsync(Action progress, CancellationToken cancellation)
     {
@@ -76,7 +76,7 @@ internal sealed class ServiceRepair(
             ? null
             : ErrorOf(await storage.WriteAsync(recorded.Replace(named), cancellation));
 
-    /// <summary>Makes the record of an address say whether a service names it.</summary>
+    /// <summary>Updates the IPAddress record so that it matches whether the service names the address.</summary>
     private async ValueTask<StatusError?> RecordAsync(
         NetworkAddress address, string holder, CancellationToken cancellation)
     {

@@ -37,7 +37,7 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
         return decoded.IsOK ? new Found<T>(decoded.Value) : decoded.Error;
     }
 
-    /// <summary>Shows all objects as of one revision, except those that cannot be decoded.</summary>
+    /// <summary>Visits all objects as of one revision, except those that cannot be decoded.</summary>
     /// <param name="visit">Called for each.</param>
     /// <param name="asOf">Zero for the newest.</param>
     /// <param name="cancellation">Ends the wait for the store.</param>
@@ -57,7 +57,7 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
         });
     }
 
-    /// <summary>Gives a new object what the server gives each: uid, time of creation, generation.</summary>
+    /// <summary>Sets the server's metadata on a new object: uid, creation time and generation.</summary>
     public T Stamp(T value)
     {
         lifecycle.Stamp(value, Kind.Strategy);

@@ -65,7 +65,7 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     /// <summary>The namespace of a new object, which is a condition of the write already; else null.</summary>
     public Found<Namespace>? FoundNamespace { get; set; }
 
-    /// <summary>Null until a webhook or a policy wants the write.</summary>
+    /// <summary>Null until a webhook or a policy matches the write.</summary>
     public SubmissionNotes? Notes { get; set; }
 
     public IReadOnlyList<(ReadOnlyMemory<byte> Key, Revision Expected)> Guards => _guards;

@@ -4,7 +4,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Admission;
 
 /// <summary>
-/// Which pods a node may create: those that show its static pods. They must not give the node rights to other objects
+/// Which pods a node may create: the mirrors of its static pods. They must not give the node rights to other objects
 /// (kubernetes, plugin/pkg/admission/noderestriction/admission.go: admitPodCreate).
 /// </summary>
 internal static class MirrorPodRules

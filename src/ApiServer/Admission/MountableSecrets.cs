@@ -35,7 +35,7 @@ internal static class MountableSecrets
                 + $"account {account.Metadata.Name} does not reference that imagePullSecret";
     }
 
-    /// <summary>The secrets that volumes and environment variables use, each with its place.</summary>
+    /// <summary>The secrets that volumes and environment variables use, each with the field that names it.</summary>
     public static IEnumerable<(string Place, string Name)> NamesIn(PodSpec spec) =>
     [
         .. from volume in spec.Volumes ?? []

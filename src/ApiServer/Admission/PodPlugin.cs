@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Admission;
 internal abstract class PodPlugin : IAdmissionPlugin
 {
     /// <summary>
-    /// A mirror pod shows a static pod, which a node runs from a file; nobody but the node decides on it.
+    /// A mirror pod represents a static pod, which a node runs from a file; nobody but the node decides on it.
     /// </summary>
     private const string MirrorAnnotation = "kubernetes.io/config.mirror";
 

@@ -5,7 +5,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Admission;
 
 /// <summary>A client's request as webhooks and policies see it (apiserver, pkg/admission: Attributes).</summary>
-/// <param name="write">Has user, place and options.</param>
+/// <param name="write">Has user, target and options.</param>
 /// <param name="path">Kind and subresource.</param>
 /// <param name="operation">CREATE, UPDATE, DELETE or CONNECT.</param>
 internal sealed class Submission(WriteRequest write, RequestedPath path, string operation)

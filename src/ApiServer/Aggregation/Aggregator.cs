@@ -34,7 +34,7 @@ internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisp
     private volatile Dictionary<string, RemoteApi> _apis = [];
     private volatile IReadOnlyList<ServedGroupVersion> _versions = [];
 
-    /// <param name="services">To work with.</param>
+    /// <param name="services">Its dependencies.</param>
     /// <param name="random">Chooses among the pods of a server.</param>
     public Aggregator(AggregationServices services, RandomNames random)
     {

@@ -9,15 +9,15 @@ using Keelson.Objects.ApiregistrationV1;
 namespace Keelson.ApiServer.Aggregation;
 
 /// <summary>
-/// One APIService as long as its spec stays the same: checks its server now and then, and says in the status how that
-/// went. Each has a loop of its own, so a server that hangs delays no other.
+/// One APIService as long as its spec stays the same: checks its server periodically, and writes the result to the
+/// status. Each has a loop of its own, so a server that hangs delays no other.
 /// </summary>
 internal sealed class RemoteApi
 {
-    /// <summary>Upstream's.</summary>
+    /// <summary>Upstream's interval between checks.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
-    /// <summary>While the server does not answer.</summary>
+    /// <summary>The backoff between checks while the server does not answer.</summary>
     private static readonly ExponentialBackoff RetryDelay = new(TimeSpan.FromMilliseconds(250), Interval);
 
     private readonly APIService _service;
@@ -54,7 +54,7 @@ internal sealed class RemoteApi
     public void Stop() => _wake.Writer.TryComplete();
 
     /// <param name="checkedOnce">Called when <see cref="Route"/> may have changed.</param>
-    /// <param name="stop">Ends it at once.</param>
+    /// <param name="stop">Cancels the loop at once.</param>
     public async Task RunAsync(Action checkedOnce, CancellationToken stop)
     {
         using HttpMessageInvoker client = _unavailable.Client;

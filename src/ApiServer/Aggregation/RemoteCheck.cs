@@ -7,13 +7,13 @@ using Keelson.Objects.Patches;
 
 namespace Keelson.ApiServer.Aggregation;
 
-/// <summary>Asks the pods of an aggregated server what they serve.</summary>
+/// <summary>Probes the pods of an aggregated server, and reads what they serve.</summary>
 internal static class RemoteCheck
 {
     /// <summary>Adapters of custom metrics list each metric.</summary>
     private const int DocumentBytesMax = 16 << 20;
 
-    /// <summary>Upstream also asks five times.</summary>
+    /// <summary>Upstream also sends five probes.</summary>
     private const int PodsMax = 5;
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);

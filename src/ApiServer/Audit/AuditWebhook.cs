@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Audit;
 /// </summary>
 /// <param name="http">Has the credentials.</param>
 /// <param name="url">The collector's.</param>
-/// <param name="time">For pauses.</param>
+/// <param name="time">For batching and retry delays.</param>
 internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvider time)
 {
     private const int EventsMax = 10_000;

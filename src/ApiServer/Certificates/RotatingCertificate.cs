@@ -8,7 +8,7 @@ internal sealed class RotatingCertificate
 {
     private volatile Version _version;
 
-    /// <param name="load">Returns the one in the files, or a new one if that is no longer good.</param>
+    /// <param name="load">Returns the one in the files, or a new one if that is no longer usable.</param>
     public RotatingCertificate(Func<X509Certificate2> load)
     {
         _version = new Version(load);

@@ -11,7 +11,7 @@ internal sealed class CustomResources
     private readonly DefinitionServices _services;
     private readonly ObjectCache<APIService> _registered;
 
-    /// <param name="services">To work with.</param>
+    /// <param name="services">Its dependencies.</param>
     /// <param name="registered">All APIServices.</param>
     public CustomResources(DefinitionServices services, ObjectCache<APIService> registered)
     {

@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Definitions;
 /// </summary>
 /// <param name="catalog">The definitions.</param>
 /// <param name="registered">All APIServices.</param>
-/// <param name="services">To write with.</param>
+/// <param name="services">Has the writer.</param>
 internal sealed class DefinitionApiServices(
     DefinitionCatalog catalog, ObjectCache<APIService> registered, DefinitionServices services)
 {

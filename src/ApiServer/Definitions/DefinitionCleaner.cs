@@ -70,7 +70,7 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
     }
 
     /// <param name="kind">In which the object is stored.</param>
-    /// <param name="nameParts">Its namespace, if it has one, and its name.</param>
+    /// <param name="nameParts">The object's namespace, if it has one, and its name.</param>
     /// <param name="stop">Cancels it.</param>
     private async Task<bool> DeleteAsync(ServedKind kind, string[] nameParts, CancellationToken stop)
     {

@@ -54,7 +54,7 @@ internal static class DefinitionStatus
         return DefinitionConditions.Of(DefinitionConditions.Established, isAccepted && !hasBadBundle, reason, message);
     }
 
-    /// <summary>Takes each wanted name that is free, and returns the last conflict.</summary>
+    /// <summary>Accepts each requested name that is free, and returns the last conflict.</summary>
     private static (string Reason, string Message)? Accept(
         CustomResourceDefinitionNames wanted, CustomResourceDefinitionNames own, CustomResourceDefinitionNames[] taken)
     {

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Definitions;
 
-/// <summary>Does a piece of work whenever it is woken, and again after a growing pause while it is not done.</summary>
+/// <summary>Does a piece of work whenever it is woken, and retries with backoff until it is done.</summary>
 internal sealed class WakeLoop(TimeProvider time, ILogger logger)
 {
     private static readonly ExponentialBackoff RetryDelay =

@@ -275,7 +275,7 @@ internal sealed class ApiApplication(
         }
     }
 
-    /// <summary>An authenticated request, with its place in flow control.</summary>
+    /// <summary>An authenticated request, with its flow control ticket.</summary>
     private readonly record struct Arrival(HttpContext Context, RequestInfo Info, UserInfo User, FlowTicket? Ticket)
     {
         public FlowTurns Turns => Ticket?.Turns ?? FlowTurns.Unlimited;

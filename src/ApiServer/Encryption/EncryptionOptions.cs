@@ -7,6 +7,6 @@ public sealed record EncryptionOptions(string ConfigurationFile)
     /// <summary>Changes of the file take effect while the server runs.</summary>
     public bool Reloads { get; init; }
 
-    /// <summary>How often the server looks at the file.</summary>
+    /// <summary>How often the server checks the file for changes.</summary>
     internal TimeSpan ReloadInterval { get; init; } = TimeSpan.FromSeconds(5);
 }

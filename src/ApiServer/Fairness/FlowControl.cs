@@ -93,7 +93,7 @@ internal sealed class FlowControl
             : WaitAsync(series, claim, timeout / WaitDivisor, http.RequestAborted);
     }
 
-    /// <param name="claim">Gives back its seat, if it has one.</param>
+    /// <param name="claim">Releases its seat, if it has one.</param>
     /// <param name="since">When it was seated.</param>
     /// <param name="isEnd">The request is over.</param>
     public void Leave(SeatClaim claim, long since, bool isEnd)

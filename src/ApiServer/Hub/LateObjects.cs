@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Hub;
 /// <param name="storage">Fetches decryption keys when it reads.</param>
 /// <param name="applyLock">The hub's lock, under which followers get changes.</param>
 /// <param name="apply">Gives a change to the followers.</param>
-/// <param name="time">For pauses.</param>
+/// <param name="time">For retry delays.</param>
 internal sealed class LateObjects(
     ObjectStorage storage, Lock applyLock, Action<KindFeed, StoreEvent> apply, TimeProvider time)
 {

@@ -6,7 +6,7 @@ using Keelson.Objects.DiscoveryV1;
 namespace Keelson.ApiServer.Outbound;
 
 /// <summary>
-/// Where a webhook or the server behind an APIService listens. Its pods are asked directly, because the API server's
+/// Where a webhook or the server behind an APIService listens. Its pods are called directly, because the API server's
 /// machine need not be a node (kube-aggregator, pkg/controllers/status/remote; apiserver, pkg/util/proxy).
 /// </summary>
 /// <param name="Authorities">Host and port of each; empty if there is a fault.</param>

@@ -34,7 +34,8 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
     };
 
     /// <summary>
-    /// Whether the pod is new or its images change. Other updates are allowed even if it no longer meets the level.
+    /// Whether the write needs a check: the pod is new or its images change. Other updates are allowed even if it no
+    /// longer meets the level.
     /// </summary>
     private static bool IsSignificant(Pod pod, AdmissionRequest request) => request.Before is not Pod before
         || (request.Write.Subresource is not ("status" or "binding") && !ImagesOf(pod).SequenceEqual(ImagesOf(before)));

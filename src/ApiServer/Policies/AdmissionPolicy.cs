@@ -50,7 +50,7 @@ internal sealed class AdmissionPolicy
             .Concat(_variables.Values).Any(static program => program?.Uses("namespaceObject") == true);
     }
 
-    /// <summary>An expression reads the request's namespace.</summary>
+    /// <summary>An expression reads the request's namespace object.</summary>
     public bool NeedsNamespace { get; }
 
     /// <summary>Empty if the request passes.</summary>

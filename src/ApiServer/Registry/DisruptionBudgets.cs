@@ -23,7 +23,7 @@ internal sealed class DisruptionBudgets(
     private const int RetrySeconds = 10;
     private const string Allowed = "DisruptionAllowed";
 
-    /// <summary>The disruption controller has not processed the budget yet.</summary>
+    /// <summary>The error for a budget that the disruption controller has not processed yet.</summary>
     public static StatusError StillProcessing(string name) =>
         Refuse($"The disruption budget {name} is still being processed by the server.") with
         {

@@ -28,7 +28,7 @@ internal static class KindTable
 
     private static readonly ObjectStrategy WithGeneration = new() { HasGeneration = true };
 
-    /// <summary>The deletion returns the deleted object.</summary>
+    /// <summary>For kinds whose deletion returns the deleted object instead of a Status.</summary>
     private static readonly ObjectStrategy ReturnDeleted = new() { ReturnsDeleted = true };
 
     private static readonly ObjectStrategy Versioned = new() { AllowsUnconditionalUpdate = false };
@@ -36,14 +36,14 @@ internal static class KindTable
     private static readonly ObjectStrategy Configuration =
         new() { HasGeneration = true, AllowsUnconditionalUpdate = false };
 
-    /// <summary>Written by controllers that use an update to create.</summary>
+    /// <summary>For kinds whose objects controllers create with an update.</summary>
     private static readonly ObjectStrategy CreateByUpdate = new() { CreatesOnUpdate = true };
 
     private static readonly ObjectStrategy Access =
         new() { CreatesOnUpdate = true, FaultsOfName = Names.FaultsOfPathSegment };
 
     /// <param name="time">For strategies that record times.</param>
-    /// <param name="eventTtl">Time to live of events; zero for ever.</param>
+    /// <param name="eventTtl">The TTL of events; zero if they never expire.</param>
     public static ServedKinds Create(TimeProvider time, TimeSpan eventTtl = default)
     {
         ServedKind[] stored =

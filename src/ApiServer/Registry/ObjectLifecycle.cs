@@ -18,7 +18,7 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
     /// <summary>Checks the metadata that was sent, and resets the server's part of it.</summary>
     /// <param name="value">From the client, or from a plugin.</param>
     /// <param name="before">The stored object; null for a creation.</param>
-    /// <param name="request">Has the place of the object.</param>
+    /// <param name="request">Has the object's namespace and name.</param>
     public static StatusError? Receive(KubernetesObject value, KubernetesObject? before, WriteRequest request) =>
         before is null ? ReceiveNew(value.Metadata, request) : ReceiveUpdate(value.Metadata, before.Metadata, request);
 

@@ -1,9 +1,10 @@
 namespace Keelson.ApiServer.Requests;
 
 /// <summary>
-/// Limits how many threads work for one flow at a time, so that the others find a free processor. Work is done in
-/// steps: the start of a request, a page of a list, a piece of a watch's events. So a flow pays for the bytes and the
-/// watches that it asks for. A turn is never kept while the store, a webhook or the client is waited for.
+/// Limits how many threads work for one flow at a time, so that other flows find a free processor. Each such slot is
+/// called a turn. Work is done in steps, one per turn: the start of a request, a page of a list, a piece of a watch's
+/// events. So a flow pays for the bytes and the watches that it asks for. A turn is never held while waiting for the
+/// store, a webhook or the client.
 /// </summary>
 /// <param name="threads">How many turns there are.</param>
 internal sealed class FlowTurns(int threads)

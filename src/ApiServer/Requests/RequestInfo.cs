@@ -23,7 +23,8 @@ internal sealed record RequestInfo
     public bool IsCollection { get; init; }
 
     /// <summary>
-    /// Empty for all namespaces and for cluster-scoped objects. For authorization, a namespace lies in itself.
+    /// Empty for all namespaces and for cluster-scoped objects. For authorization, a Namespace object counts as being
+    /// in itself.
     /// </summary>
     public string Namespace { get; init; } = "";
 

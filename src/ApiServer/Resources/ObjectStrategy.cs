@@ -22,7 +22,7 @@ internal class ObjectStrategy
     /// <summary>metadata.generation counts the changes of the spec, for controllers.</summary>
     public bool HasGeneration { get; init; }
 
-    /// <summary>How long an object stays after its last change; zero for ever.</summary>
+    /// <summary>How long an object stays after its last change; zero for no expiry.</summary>
     public TimeSpan TimeToLive { get; init; }
 
     /// <summary>What happens to dependents if a deletion does not say.</summary>

@@ -45,7 +45,8 @@ internal class StoredForm
     protected KindDescription Kind => _kind;
 
     /// <summary>
-    /// An older version of the kind: old clusters have objects that were stored in it and never written since.
+    /// The view for an older version of the kind: old clusters have objects that were stored in that version and never
+    /// written since.
     /// </summary>
     public ObjectView? OlderView { get; set; }
 

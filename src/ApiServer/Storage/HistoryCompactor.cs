@@ -23,7 +23,7 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
     /// <summary>With the default interval, one check every ten seconds.</summary>
     private const int ChecksPerInterval = 30;
 
-    /// <summary>No timer takes a shorter period.</summary>
+    /// <summary>The shortest period that a timer accepts.</summary>
     private static readonly TimeSpan PeriodMin = TimeSpan.FromMilliseconds(1);
 
     private static readonly byte[] Key = "compact_rev_key"u8.ToArray();

@@ -30,7 +30,7 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     /// <summary>All pages are read as of this revision. Zero means the newest, and the first page sets it.</summary>
     public Revision Revision { get; set; }
 
-    /// <summary>The first page may be slightly stale.</summary>
+    /// <summary>Applies to the first page only, which may be slightly behind the store.</summary>
     public bool MayBeStale { get; init; }
 
     /// <summary>How many keys the caller needs at most.</summary>

@@ -14,7 +14,7 @@ internal sealed record ObjectWrite(ReadOnlyMemory<byte> Key, Revision Expected, 
     /// <summary>Writes to objects of other kinds in the same transaction: all succeed or none.</summary>
     public IReadOnlyList<ObjectWrite> ExtraWrites { get; init; } = [];
 
-    /// <summary>How long the object stays after this write, unless it is written again; zero for ever.</summary>
+    /// <summary>How long the object stays after this write, unless it is written again; zero for no expiry.</summary>
     public TimeSpan TimeToLive { get; init; }
 
     /// <summary>Checks everything, but writes nothing.</summary>

@@ -13,7 +13,7 @@ internal static class Dialer
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromDays(1);
 
     /// <param name="tls">The trusted CAs and the client certificate.</param>
-    /// <param name="connectTimeout">How long a server may take to accept a connection; null for the usual time.</param>
+    /// <param name="connectTimeout">How long a server may take to accept a connection; null for the default.</param>
     /// <param name="connect">Null for TCP to the request's address.</param>
     public static HttpMessageInvoker CreateClient(
         SslClientAuthenticationOptions tls,

@@ -16,7 +16,7 @@ public sealed record ServiceAccountOptions
     /// <summary>Files with further RSA keys whose tokens are accepted: a former key, or the next one.</summary>
     public IReadOnlyList<string> KeyFiles { get; init; } = [];
 
-    /// <summary>Where others are told to fetch the keys; null for this server.</summary>
+    /// <summary>The advertised URL of the public keys; null for this server.</summary>
     public Uri? KeysUrl { get; init; }
 
     /// <summary>Longer requested lifetimes are reduced to this. Zero for no limit.</summary>

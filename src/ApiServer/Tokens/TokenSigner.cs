@@ -27,7 +27,7 @@ internal sealed class TokenSigner : IDisposable
 
     /// <param name="key">Owned by the signer.</param>
     /// <param name="time">Decides whether a token has expired.</param>
-    /// <param name="options">Null for the usual ones.</param>
+    /// <param name="options">Null for the defaults.</param>
     /// <exception cref="FormatException">A file of further keys is invalid.</exception>
     public TokenSigner(RSA key, TimeProvider time, ServiceAccountOptions? options = null)
     {

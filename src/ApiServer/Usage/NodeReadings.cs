@@ -6,10 +6,10 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Usage;
 
 /// <summary>
-/// Asks nodes for their resource usage, but only on demand: a cluster without autoscalers spends nothing on it.
+/// Fetches the resource usage of nodes, but only on demand: a cluster without autoscalers spends nothing on it.
 /// Requests that come close together share one reading.
 /// </summary>
-/// <param name="read">A node's page /stats/summary; null if the node has no agent that can be asked.</param>
+/// <param name="read">A node's page /stats/summary; null if the node has no agent that can be reached.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Logs nodes that do not answer.</param>
 internal sealed class NodeReadings(
@@ -21,8 +21,8 @@ internal sealed class NodeReadings(
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// A node reports its rates since it was last asked. After a longer time than this it is asked twice, with
-    /// <see cref="FirstWindow"/> between, so that the answer is about the present.
+    /// A node reports its rates since the previous fetch. If that is longer ago than this, the node is fetched twice,
+    /// <see cref="FirstWindow"/> apart, so that the rates are current.
     /// </summary>
     private static readonly TimeSpan WindowMax = TimeSpan.FromMinutes(1);
 
@@ -56,7 +56,7 @@ internal sealed class NodeReadings(
 
     public void Dispose() => _slots.Dispose();
 
-    /// <summary>Forgets nodes that nobody asks about any more.</summary>
+    /// <summary>Drops the cached readings that are no longer requested.</summary>
     private void Sweep()
     {
         if (time.GetElapsedTime(_swept) < WindowMax)

@@ -11,8 +11,8 @@ using Keelson.Objects.MetricsV1beta1;
 namespace Keelson.ApiServer.Usage;
 
 /// <summary>
-/// The group metrics.k8s.io, for <c>kubectl top</c> and autoscalers. Nothing of it is stored: the nodes are asked. An
-/// APIService of that name, as metrics-server brings one, takes its place.
+/// The group metrics.k8s.io, for <c>kubectl top</c> and autoscalers. Nothing of it is stored: it is fetched from the
+/// nodes. An APIService of that name, such as metrics-server's, replaces it.
 /// </summary>
 internal sealed class UsageApi(VerbServices services, ServedKinds kinds, NodeReadings readings)
 {

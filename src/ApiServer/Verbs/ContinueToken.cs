@@ -16,7 +16,7 @@ internal sealed record ContinueToken(long Revision, string LastKey)
 
     private const string Version = "meta.k8s.io/v1";
 
-    /// <summary>A key with this suffix is the next possible one.</summary>
+    /// <summary>Appended to a key, it gives the next possible key.</summary>
     private const char NextKeySuffix = '\0';
 
     public string Write()

@@ -16,7 +16,7 @@ internal sealed record ListParameters(Selection Selection)
     /// <summary>0 if the client names none, or accepts any.</summary>
     public Revision Version { get; private init; }
 
-    /// <summary>The result may be stale.</summary>
+    /// <summary>The client accepts a result that is behind the store.</summary>
     public bool MayBeStale { get; private init; }
 
     /// <summary>The list must be as of <see cref="Version"/>, not just as new.</summary>

@@ -21,7 +21,7 @@ internal sealed class NodeClient : IDisposable
     private readonly HttpMessageInvoker _agents;
 
     /// <param name="tls">The trusted CAs and the client certificate.</param>
-    /// <param name="connectTimeout">How long a node may take to accept a connection; null for the usual time.</param>
+    /// <param name="connectTimeout">How long a node may take to accept a connection; null for the default.</param>
     public NodeClient(SslClientAuthenticationOptions tls, TimeSpan? connectTimeout = null)
     {
         tls.RemoteCertificateValidationCallback = Check;
@@ -34,7 +34,7 @@ internal sealed class NodeClient : IDisposable
     /// <summary>In-process nodes that have no port but still report their usage, by name.</summary>
     public ConcurrentDictionary<string, Func<byte[]>> Summaries { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>What a pod's node answers; null if the node has no agent that can be reached.</summary>
+    /// <summary>Forwards the request to the pod's node; null if the node has no agent that can be reached.</summary>
     public async Task<Answer?> ForwardAsync(Node node, Pod pod, ApiCall call)
     {
         if (AgentOf(node, PathOf(pod, call)) is not { } agent)

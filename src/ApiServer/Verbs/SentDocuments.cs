@@ -5,7 +5,7 @@ using Keelson.ApiServer.Resources;
 
 namespace Keelson.ApiServer.Verbs;
 
-/// <summary>Reads bindings, evictions and requests for tokens, and shows them to webhooks and policies.</summary>
+/// <summary>Reads bindings, evictions and requests for tokens, and passes them to webhooks and policies.</summary>
 internal sealed class SentDocuments(ISubmissionReview review)
 {
     /// <summary>

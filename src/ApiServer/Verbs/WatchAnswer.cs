@@ -215,7 +215,7 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         }
     }
 
-    /// <summary>After the usual interval, or shortly before the end.</summary>
+    /// <summary>After the regular interval, or shortly before the end.</summary>
     private long FindNextBookmark()
     {
         long now = source.Hub.Now;

@@ -7,7 +7,7 @@ using Keelson.Objects.AdmissionregistrationV1;
 namespace Keelson.ApiServer.Webhooks;
 
 /// <summary>
-/// Sends a request to the webhooks that want it (apiserver, pkg/admission/plugin/webhook: generic, mutating,
+/// Sends a request to the webhooks that match it (apiserver, pkg/admission/plugin/webhook: generic, mutating,
 /// validating).
 /// </summary>
 internal sealed class WebhookAdmission(MatchServices services, WebhookCalls calls)

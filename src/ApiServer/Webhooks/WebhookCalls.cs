@@ -6,7 +6,7 @@ using Keelson.ApiServer.Tokens;
 
 namespace Keelson.ApiServer.Webhooks;
 
-/// <summary>Asks one webhook about one request, and applies the failure policy.</summary>
+/// <summary>Calls one webhook for one request, and applies the failure policy.</summary>
 internal sealed class WebhookCalls(
     MatchServices services, WebhookCaller caller, RandomNames names, WebhookEvents events)
 {
@@ -24,7 +24,7 @@ internal sealed class WebhookCalls(
     /// The verdict never has a failure: the failure policy has turned it into a denial, or ignored it. If a write is
     /// retried and the webhook would get the same request, its earlier answer is reused.
     /// </summary>
-    /// <param name="hook">It wants the request.</param>
+    /// <param name="hook">It matches the request.</param>
     /// <param name="shown">In the webhook's form.</param>
     /// <param name="round">1 for a reinvocation.</param>
     public Task<WebhookVerdict> InvokeAsync(Webhook hook, VersionedRequest shown, int round)

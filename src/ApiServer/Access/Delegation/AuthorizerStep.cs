@@ -1,6 +1,6 @@
 namespace Keelson.ApiServer.Access.Delegation;
 
-/// <summary>One of the authorizers that are asked in turn.</summary>
+/// <summary>One of the authorizers that are asked in order.</summary>
 /// <param name="Type">One of the constants.</param>
 /// <param name="Hook">Set only for the type Webhook.</param>
 internal sealed record AuthorizerStep(string Type, WebhookAuthorizer? Hook = null)

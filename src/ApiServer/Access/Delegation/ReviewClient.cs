@@ -15,7 +15,7 @@ namespace Keelson.ApiServer.Access.Delegation;
 /// </summary>
 /// <param name="webhook">Its address, and a handler that has the credentials.</param>
 /// <param name="version">Of the reviews: "v1" or "v1beta1".</param>
-/// <param name="time">For pauses.</param>
+/// <param name="time">For retry delays.</param>
 /// <param name="logger">Logs failures of the webhook.</param>
 internal sealed class ReviewClient(
     (Uri Url, HttpMessageHandler Handler) webhook, string version, TimeProvider time, ILogger logger)
@@ -24,7 +24,7 @@ internal sealed class ReviewClient(
 
     private const int AnswerBytesMax = 1 << 20;
 
-    /// <summary>Upstream's, as are the pauses between them.</summary>
+    /// <summary>Upstream's number of attempts; the retry delays are upstream's too.</summary>
     private const int TriesMax = 5;
 
     private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(500);
@@ -35,7 +35,7 @@ internal sealed class ReviewClient(
 
     private long _reportedAt = time.GetTimestamp() - (long)(ReportInterval.TotalSeconds * time.TimestampFrequency);
 
-    /// <summary>For all tries together.</summary>
+    /// <summary>For all attempts together.</summary>
     public TimeSpan Timeout { get; init; } = TimeoutMax;
 
     /// <summary>The answered review, or why there is none.</summary>

@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Access.Oidc;
 
 /// <summary>Where the keys of an issuer are found (OpenID Connect Discovery 1.0, section 4).</summary>
 /// <param name="Url">As tokens name it.</param>
-/// <param name="DiscoveryUrl">Of the document that names the keys; empty for the usual place.</param>
+/// <param name="DiscoveryUrl">Of the document that names the keys; empty for the well-known URL.</param>
 /// <param name="Authorities">PEM; empty for the machine's own roots.</param>
 internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Authorities)
 {

@@ -33,10 +33,10 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
     /// <summary>Why the last fetch failed; empty if it did not.</summary>
     public string Fault => _fault;
 
-    /// <summary>Fetches them, unless that is under way or has just been done.</summary>
+    /// <summary>Fetches the keys, unless a fetch is in progress or has just finished.</summary>
     public Task RefreshAsync() => RefreshAsync(FetchIntervalMin);
 
-    /// <summary>Fetches them if they are missing or old.</summary>
+    /// <summary>Fetches the keys if they are missing or old.</summary>
     public Task MaintainAsync() => RefreshAsync(_fault.Length > 0 ? FetchIntervalMin : AgeMax);
 
     private Task RefreshAsync(TimeSpan after)

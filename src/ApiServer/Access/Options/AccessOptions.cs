@@ -16,7 +16,7 @@ public sealed record AccessOptions
     /// </summary>
     public bool? AllowsAnonymous { get; init; }
 
-    /// <summary>Is asked about the tokens that nobody else accepts; null for none.</summary>
+    /// <summary>Authenticates the tokens that no other authenticator accepts; null for none.</summary>
     public ReviewWebhookOptions? TokenWebhook { get; init; }
 
     /// <summary>Null if no proxy may name users.</summary>

@@ -20,7 +20,7 @@ internal sealed class DecryptedSecrets(KmsPlugin plugin, EncryptionMetrics metri
     /// <summary>Calls in flight. Each request and the hub add at most one, and wait for it.</summary>
     private readonly Dictionary<SealedValue, Task> _inFlight = [];
 
-    /// <summary>Null if the plugin must be asked.</summary>
+    /// <summary>Null if the plugin must be called.</summary>
     public DecryptedSecret? Find(SealedValue head)
     {
         lock (_lock)

@@ -91,7 +91,7 @@ internal sealed class KmsProvider : IValueCipher
     /// <summary>Null if the plugin works. The result is cached, so frequent checks cause few calls.</summary>
     public Task<string?> CheckAsync() => ProbeAsync(CheckWhenHealthy, CheckWhenUnhealthy);
 
-    /// <summary>Begins to ask the plugin for its key, if that is due.</summary>
+    /// <summary>Starts a request for the plugin's current key, if one is due.</summary>
     public void Poll() => _ = ProbeAsync(PollWhenHealthy, _seed is null ? PollWithoutSeed : PollWhenUnhealthy);
 
     private Task<string?> ProbeAsync(TimeSpan whenHealthy, TimeSpan whenUnhealthy)
