@@ -19,7 +19,7 @@ internal static class DetachPlan
     public static readonly TimeSpan UnmountWait = TimeSpan.FromMinutes(6);
 
     /// <param name="volumes">Of the node.</param>
-    /// <param name="before">What the last plan for the node gave back.</param>
+    /// <param name="before">The times returned by the last plan for the node.</param>
     /// <param name="now">The current time.</param>
     /// <returns>The plan, and since when each volume is no longer needed.</returns>
     public static (Plan Plan, Dictionary<string, TimeSpan> Since) Of(

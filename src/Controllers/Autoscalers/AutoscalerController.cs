@@ -84,7 +84,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
         };
     }
 
-    /// <param name="Autoscaler">As it was then.</param>
+    /// <param name="Autoscaler">As of the last sync.</param>
     /// <param name="At">A timestamp.</param>
     /// <param name="Selector">Of its target's pods; null if it has none.</param>
     /// <param name="Measured">Null once a plan has used it.</param>
@@ -93,7 +93,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
     {
         public required ScaleHistory History { get; init; }
 
-        /// <summary>The delay until the next evaluation.</summary>
+        /// <summary>The delay until the next sync.</summary>
         public TimeSpan Delay { get; init; }
     }
 }

@@ -12,8 +12,8 @@ namespace Keelson.Controllers.Autoscalers;
 internal sealed class AutoscalerPlan
 {
     /// <summary>
-    /// The delay of one extra evaluation after scaling. Upstream has none, so its status shows the old replica count
-    /// for a whole interval. Scaling rates are not affected.
+    /// The delay of one extra sync after scaling. Upstream has none, so its status shows the old replica count for a
+    /// whole interval. Scaling rates are not affected.
     /// </summary>
     private static readonly TimeSpan ResyncDelay = TimeSpan.FromSeconds(4);
 
@@ -73,7 +73,7 @@ internal sealed class AutoscalerPlan
         return Rescale(measured.Target!, desired, why);
     }
 
-    /// <summary>Null if the metrics do not tell.</summary>
+    /// <summary>Null if the metrics give no replica count.</summary>
     private (int Replicas, string Why)? Choose(Measurement measured, ScaledPods? pods)
     {
         int current = measured.Scale!.Spec.Replicas;

@@ -2,10 +2,10 @@ using Keelson.Objects.AutoscalingV2;
 
 namespace Keelson.Controllers.Autoscalers;
 
-/// <summary>How many pods one metric asks for.</summary>
+/// <summary>The replica count that one metric proposes.</summary>
 /// <param name="Replicas">Before any limit.</param>
 /// <param name="Current">The metric's value, in the form of its target.</param>
-/// <param name="Fault">Why it asks for nothing; else null.</param>
+/// <param name="Fault">Why it proposes nothing; else null.</param>
 internal sealed record ReplicaProposal(int Replicas, MetricValueStatus Current, string? Fault = null)
 {
     public static ReplicaProposal Failed(string why) => new(0, new MetricValueStatus(), why);

@@ -13,7 +13,7 @@ internal sealed record ScaleHistory
 
     public static ScaleHistory Empty { get; } = new();
 
-    /// <summary>Recommended replica counts, oldest first.</summary>
+    /// <summary>Proposed replica counts, oldest first.</summary>
     public IReadOnlyList<(TimeSpan At, int Replicas)> Proposals { get; private init; } = [];
 
     /// <summary>By how many pods the target was scaled; negative for down.</summary>
@@ -32,9 +32,9 @@ internal sealed record ScaleHistory
         Planned = null,
     };
 
-    /// <param name="replicas">What the metrics ask for.</param>
+    /// <param name="replicas">The count that the metrics propose.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="window">Older wishes are forgotten.</param>
+    /// <param name="window">Older proposals are dropped.</param>
     public ScaleHistory WithProposal(int replicas, TimeSpan now, TimeSpan window) =>
         this with { Proposals = [.. Proposals.Where(one => now - one.At < window), (now, replicas)] };
 
@@ -44,7 +44,7 @@ internal sealed record ScaleHistory
     public long ReplicasBefore(TimeSpan period, TimeSpan now, int present) =>
         present - Changes.Where(one => now - one.At < period).Sum(static one => (long)one.Replicas);
 
-    /// <summary>The recommendations within the window, including the current one.</summary>
+    /// <summary>The proposals within the window, including the current one.</summary>
     public IEnumerable<int> ProposalsWithin(TimeSpan window, TimeSpan now, int present) =>
         Proposals.Where(one => now - one.At < window).Select(static one => one.Replicas).Append(present);
 }

@@ -4,12 +4,12 @@ using Keelson.Objects.AutoscalingV2;
 namespace Keelson.Controllers.Autoscalers;
 
 /// <summary>
-/// Applies stabilization and rate limits to the recommended replica count (kubernetes,
+/// Applies stabilization and rate limits to the proposed replica count (kubernetes,
 /// pkg/controller/podautoscaler/horizontal.go: normalizeDesiredReplicas and normalizeDesiredReplicasWithBehaviors).
 /// </summary>
 /// <param name="spec">Of the autoscaler.</param>
 /// <param name="current">The target's number of pods.</param>
-/// <param name="history">Without the present wish.</param>
+/// <param name="history">Without the current proposal.</param>
 /// <param name="now">See <see cref="Moment.Elapsed"/>.</param>
 /// <param name="options">For what the spec does not say.</param>
 internal sealed class ScaleLimits(
@@ -18,7 +18,7 @@ internal sealed class ScaleLimits(
     /// <summary>Without a behavior, a target may double in each interval, or grow to this many pods.</summary>
     private const int GrowthMin = 4;
 
-    /// <summary>How far back recommendations count.</summary>
+    /// <summary>How far back proposals count.</summary>
     public TimeSpan Window => UpWindow > DownWindow ? UpWindow : DownWindow;
 
     private TimeSpan UpWindow => TimeSpan.FromSeconds(spec.Behavior?.ScaleUp?.StabilizationWindowSeconds ?? 0);
@@ -27,7 +27,7 @@ internal sealed class ScaleLimits(
         ? TimeSpan.FromSeconds(seconds)
         : options.ScaleDownWindow;
 
-    /// <summary>Follows a recommendation only as far as all recent ones agree.</summary>
+    /// <summary>Follows a proposal only as far as all recent ones agree.</summary>
     public (int Replicas, ScaleCondition Why) Stabilize(int proposed)
     {
         int upper = history.ProposalsWithin(DownWindow, now, proposed).Max();

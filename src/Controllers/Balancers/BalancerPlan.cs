@@ -22,7 +22,7 @@ internal sealed class BalancerPlan
     /// <summary>Who has the best claim to each address that a status names.</summary>
     private readonly Dictionary<IPAddress, Service> _holders = [];
 
-    /// <summary>By family: as many free addresses as can be needed, without those that a service asks for.</summary>
+    /// <summary>By family: as many free addresses as can be needed, without those that a service requests.</summary>
     private readonly Dictionary<AddressFamily, Queue<IPAddress>> _free = [];
 
     private BalancerPlan(BalancerAddresses pool, Service[] services)
@@ -50,7 +50,7 @@ internal sealed class BalancerPlan
         }
     }
 
-    /// <summary>Whether the service can have, want or block an address.</summary>
+    /// <summary>Whether the service can hold, request or block an address.</summary>
     public static bool AppliesTo(Service service) =>
         service.Spec.Type == "LoadBalancer" || service.Spec.ExternalIPs is { Count: > 0 }
         || service.Status.LoadBalancer.Ingress is { Count: > 0 } || BalancerStatus.ConditionOf(service) is not null;

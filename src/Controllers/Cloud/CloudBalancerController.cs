@@ -9,8 +9,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.Cloud;
 
 /// <summary>
-/// Asks a cloud for the load balancer of each service, again when the service or the nodes change. Idle unless the
-/// cloud has load balancers.
+/// Calls the cloud to sync the load balancer of each service, and again when the service or the nodes change. Idle
+/// unless the cloud has load balancers.
 /// </summary>
 internal sealed class CloudBalancerController : IController
 {
@@ -38,7 +38,7 @@ internal sealed class CloudBalancerController : IController
         Call? last = _calls.GetValueOrDefault(key);
         if (last is { Result.Value: not [] } && service?.Metadata.Uid != last.Service.Metadata.Uid)
         {
-            // Somebody took the finalizer away.
+            // Somebody removed the finalizer.
             await CloudCalls.CallAsync(stop => DeleteAsync(last.Service, stop), _time, cancellation);
         }
 
@@ -48,7 +48,7 @@ internal sealed class CloudBalancerController : IController
             return;
         }
 
-        // From here on, a change of the nodes wakes this key.
+        // From here on, a change of the nodes requeues this key.
         last = _calls[key] = last?.Service.Metadata.Uid == service.Metadata.Uid ? last : new Call(service, [], null);
         Node[] nodes =
         [
@@ -99,7 +99,9 @@ internal sealed class CloudBalancerController : IController
         return TimeSpan.FromSeconds(Math.Max(0, delay - _time.GetElapsedTime(failed.At).TotalSeconds));
     }
 
-    /// <summary>What the cloud was last told about a service, and its answer; null if it was told nothing.</summary>
+    /// <summary>
+    /// The last call to the cloud for a service, and its result; the result is null if no call was made.
+    /// </summary>
     private sealed record Call(Service Service, string[] Nodes, CloudResult<IReadOnlyList<LoadBalancerIngress>>? Result)
     {
         public long At { get; init; }

@@ -3,7 +3,7 @@ namespace Keelson.Controllers.Cloud;
 /// <summary>Calls a cloud, which may fail or hang.</summary>
 internal static class CloudCalls
 {
-    /// <summary>After a failure.</summary>
+    /// <summary>The delay after a failed call.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);

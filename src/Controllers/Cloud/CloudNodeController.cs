@@ -6,7 +6,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.Cloud;
 
-/// <summary>Asks the cloud about each node, for <see cref="CloudNodePlan"/>. Idle without a cloud.</summary>
+/// <summary>Looks up each node's machine in the cloud, for <see cref="CloudNodePlan"/>. Idle without a cloud.</summary>
 internal sealed class CloudNodeController(Watches watches, ICloudProvider? cloud, TimeProvider time) : IController
 {
     private readonly ILister<Node> _nodes = watches.Follow<Node>(node => cloud is null ? [] : [ObjectKey.Of(node)]);

@@ -8,10 +8,10 @@ namespace Keelson.Controllers.Cloud;
 /// <summary>Keeps a cloud's routes as <see cref="CloudRoutePlan"/> says. Idle unless the cloud has routes.</summary>
 internal sealed class CloudRouteController : IController
 {
-    /// <summary>The only key: the cloud is told all routes at once.</summary>
+    /// <summary>The only key: one call sets all of the cloud's routes.</summary>
     private static readonly ObjectKey All = new("", "routes");
 
-    /// <summary>Upstream's. Somebody may have removed a route.</summary>
+    /// <summary>Upstream's interval. Somebody may have removed a route.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     private readonly ICloudRoutes? _cloud;

@@ -22,7 +22,7 @@ internal static class CloudRoutePlan
     ];
 
     /// <param name="nodes">All.</param>
-    /// <param name="requested">The routes that the cloud was asked for.</param>
+    /// <param name="requested">The routes that were requested from the cloud.</param>
     /// <param name="faults">Those of them that it could not make.</param>
     /// <param name="now">The current time.</param>
     public static Plan Of(

@@ -5,7 +5,7 @@ using Keelson.Objects.BatchV1;
 
 namespace Keelson.Controllers.CronJobs;
 
-/// <summary>Looks after CronJobs by <see cref="CronJobPlan"/>.</summary>
+/// <summary>Reconciles CronJobs by <see cref="CronJobPlan"/>.</summary>
 internal sealed class CronJobController : IController
 {
     private readonly ILister<CronJob> _crons;

@@ -45,7 +45,7 @@ internal sealed class DaemonPods(DaemonSet set, string hash)
         && (labels.GetValueOrDefault(RevisionHistory.PodLabel) == hash
             || (_generation is not null && labels.GetValueOrDefault(GenerationLabel) == _generation));
 
-    /// <summary>The scheduler binds it, so that it waits for room and preempts as any other.</summary>
+    /// <summary>The scheduler binds it, so that it waits for resources and preempts like any other pod.</summary>
     public Pod For(string node)
     {
         Pod pod = PodsToCreate.Of(set, set.Spec.Template);

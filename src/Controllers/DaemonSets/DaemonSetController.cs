@@ -9,7 +9,7 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.DaemonSets;
 
-/// <summary>Looks after DaemonSets by <see cref="DaemonSetPlan"/>.</summary>
+/// <summary>Reconciles DaemonSets by <see cref="DaemonSetPlan"/>.</summary>
 internal sealed class DaemonSetController : IController
 {
     private readonly ILister<DaemonSet> _sets;

@@ -3,7 +3,9 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.DaemonSets;
 
-/// <summary>Tells when a node comes, goes, or changes its labels or taints. Its status concerns no DaemonSet.</summary>
+/// <summary>
+/// Reports when a node is added, is deleted, or changes its labels or taints. Its status concerns no DaemonSet.
+/// </summary>
 /// <param name="changed">Gets the node before and after; null where it does not exist.</param>
 internal sealed class NodeChanges(Action<Node?, Node?> changed) : IObjectHandler<Node>
 {

@@ -7,7 +7,7 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Deployments;
 
-/// <summary>Looks after Deployments by <see cref="DeploymentPlan"/>.</summary>
+/// <summary>Reconciles Deployments by <see cref="DeploymentPlan"/>.</summary>
 internal sealed class DeploymentController : IController
 {
     private readonly ILister<Deployment> _deployments;

@@ -6,7 +6,7 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.Controllers.Deployments;
 
-/// <summary>Tells pod templates apart, and names their ReplicaSets.</summary>
+/// <summary>Compares pod templates, and names their ReplicaSets.</summary>
 internal static class Templates
 {
     public const string HashLabel = "pod-template-hash";
@@ -42,7 +42,7 @@ internal static class Templates
         return HashText.Of(hash);
     }
 
-    /// <summary>The Deployment's name is cut if it leaves no place for the hash.</summary>
+    /// <summary>The Deployment's name is cut if it leaves no space for the hash.</summary>
     public static string NameOf(string deployment, string hash) =>
         $"{deployment[..Math.Min(deployment.Length, NameLengthMax - 1 - hash.Length)]}-{hash}";
 

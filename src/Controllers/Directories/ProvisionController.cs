@@ -8,7 +8,7 @@ using Keelson.Objects.StorageV1;
 
 namespace Keelson.Controllers.Directories;
 
-/// <summary>Looks after the claims of the built-in provisioner, by <see cref="ProvisionPlan"/>.</summary>
+/// <summary>Reconciles the claims of the built-in provisioner, by <see cref="ProvisionPlan"/>.</summary>
 internal sealed class ProvisionController : IController
 {
     private readonly ILister<PersistentVolumeClaim> _claims;

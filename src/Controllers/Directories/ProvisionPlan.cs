@@ -81,7 +81,7 @@ internal static class ProvisionPlan
         "ProvisioningFailed",
         $"failed to provision volume with StorageClass \"{VolumeMatching.ClassOf(claim)}\": {why}");
 
-    /// <summary>The scheduler then chooses again.</summary>
+    /// <summary>Clears the selected node, so that the scheduler chooses again.</summary>
     private static Plan Reschedule(PersistentVolumeClaim claim, string node)
     {
         Write change = StorageWrites.Change(

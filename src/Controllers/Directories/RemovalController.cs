@@ -5,7 +5,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.Directories;
 
-/// <summary>Looks after the directories of each node by <see cref="RemovalPlan"/>.</summary>
+/// <summary>Reconciles the directories of each node by <see cref="RemovalPlan"/>.</summary>
 internal sealed class RemovalController : IController
 {
     private const string Index = "directory-node";

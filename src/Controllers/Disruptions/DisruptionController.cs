@@ -11,7 +11,7 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Disruptions;
 
-/// <summary>Looks after budgets by <see cref="BudgetPlan"/>, and pods by <see cref="StaleDisruptionPlan"/>.</summary>
+/// <summary>Reconciles budgets by <see cref="BudgetPlan"/>, and pods by <see cref="StaleDisruptionPlan"/>.</summary>
 internal sealed class DisruptionController : IController
 {
     private readonly Watches _watches;

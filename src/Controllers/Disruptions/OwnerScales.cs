@@ -68,7 +68,7 @@ internal sealed class OwnerScales(
             ? found
             : null;
 
-    /// <summary>Asks for the owners that are not cached, one after the other.</summary>
+    /// <summary>Queries the scales of the owners that are not cached, one after the other.</summary>
     private Plan QueryScales(ArraySegment<Pod> pods, long sum, Func<int, Plan> then, Func<string, Plan> fail)
     {
         if (pods is not [var pod, .. var rest])

@@ -10,7 +10,7 @@ namespace Keelson.Controllers.EndpointSlices;
 /// <summary>Keeps the slices of services by <see cref="EndpointSlicePlan"/>.</summary>
 internal sealed class EndpointSliceController : IController
 {
-    /// <summary>Between looks at a pod whose node is not known, or no longer.</summary>
+    /// <summary>The requeue delay while a pod's node is not yet known, or is gone.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly ILister<Service> _services;

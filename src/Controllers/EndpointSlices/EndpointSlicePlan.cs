@@ -8,7 +8,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.EndpointSlices;
 
 /// <summary>
-/// Tells proxies which pods answer for a service, in slices, so that one pod's change is a small write (kubernetes,
+/// Publishes for proxies which pods back a service, in slices, so that one pod's change is a small write (kubernetes,
 /// staging/src/k8s.io/endpointslice/reconciler.go).
 /// </summary>
 internal static class EndpointSlicePlan

@@ -16,7 +16,7 @@ internal static class TrafficHints
         ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];
 
     /// <summary>Null if requests may go anywhere.</summary>
-    /// <param name="service">With its wishes.</param>
+    /// <param name="service">With its traffic distribution setting.</param>
     /// <param name="zone">Of the endpoint; null if nobody knows.</param>
     /// <param name="node">Of the endpoint; null if nobody knows.</param>
     public static EndpointHints? Of(Service service, string? zone, string? node)

@@ -7,7 +7,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.GarbageCollection;
 
 /// <summary>
-/// Looks after owners and their objects by <see cref="GarbagePlan"/>. An index from owners to objects in the cache of
+/// Reconciles owners and their objects by <see cref="GarbagePlan"/>. An index from owners to objects in the cache of
 /// each kind replaces upstream's graph.
 /// </summary>
 internal sealed class GarbageCollector : IController, IKindVisitor

@@ -4,7 +4,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.GarbageCollection;
 
 /// <summary>
-/// Tells the collector of the few changes that matter to it. Most are changes of a status, and pods have very many.
+/// Notifies the collector of the few changes that matter to it. Most are changes of a status, and pods have very many.
 /// </summary>
 internal sealed class GarbageHandler<T>(GarbageCollector collector) : IObjectHandler<T>
     where T : KubernetesObject

@@ -3,8 +3,8 @@ using Keelson.Controllers.Plans;
 namespace Keelson.Controllers.GarbageCollection;
 
 /// <summary>
-/// Deletes objects whose owners are gone, and lets deleted owners go when their objects are taken care of (kubernetes,
-/// pkg/controller/garbagecollector/garbagecollector.go).
+/// Deletes objects whose owners are gone, and removes the finalizers of deleted owners once their dependents are
+/// deleted or orphaned (kubernetes, pkg/controller/garbagecollector/garbagecollector.go).
 /// </summary>
 internal static class GarbagePlan
 {
@@ -17,7 +17,7 @@ internal static class GarbagePlan
     /// </summary>
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromSeconds(30);
 
-    /// <param name="item">The object to look at.</param>
+    /// <param name="item">The object to check.</param>
     /// <param name="owners">Those that it refers to.</param>
     /// <param name="dependents">The objects that refer to it. They are looked for only if they matter.</param>
     public static Plan Of(

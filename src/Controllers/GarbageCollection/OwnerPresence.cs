@@ -1,12 +1,12 @@
 namespace Keelson.Controllers.GarbageCollection;
 
-/// <summary>Whether an owner keeps its objects alive.</summary>
+/// <summary>Whether an owner keeps its dependents alive.</summary>
 internal enum OwnerPresence
 {
     /// <summary>It exists, or nobody can know.</summary>
     Present,
 
-    /// <summary>It exists, but will only go after its objects.</summary>
+    /// <summary>It exists, but will be removed only after its dependents.</summary>
     WaitsForDependents,
 
     /// <summary>The caches do not have it. It may be too new for them.</summary>

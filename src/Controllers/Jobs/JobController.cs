@@ -8,7 +8,7 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Jobs;
 
-/// <summary>Looks after jobs by <see cref="JobPlan"/>.</summary>
+/// <summary>Reconciles jobs by <see cref="JobPlan"/>.</summary>
 internal sealed class JobController : IController
 {
     private const string HeldIndex = "job";

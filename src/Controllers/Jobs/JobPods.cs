@@ -125,6 +125,6 @@ internal sealed class JobPods
         .Where(pod => IsHeld(pod) && pod.Status.Phase == "Succeeded" && !_listed.Contains(pod.Metadata.Uid))
         .Select(CompletionIndexes.Of).Where(Exists);
 
-    /// <summary>An index that no longer exists needs no place in the status.</summary>
+    /// <summary>An index that no longer exists need not be in the status.</summary>
     private bool IsStored(int index) => !Exists(index) || _stored.Contains(index);
 }

@@ -7,7 +7,7 @@ namespace Keelson.Controllers.Jobs;
 /// </summary>
 internal static class SuccessRules
 {
-    /// <summary>The place of the first rule that is met; -1 if there is none.</summary>
+    /// <summary>The index of the first rule that is met; -1 if there is none.</summary>
     /// <param name="job">An indexed one.</param>
     /// <param name="completed">Its completed indexes.</param>
     public static int Match(Job job, SortedSet<int> completed) =>

@@ -1,7 +1,7 @@
 namespace Keelson.Controllers.Kinds;
 
 /// <summary>
-/// Keys for controllers that look after objects of many kinds: the resource stands in front of the namespace, as in
+/// Keys for controllers that handle objects of many kinds: the resource stands in front of the namespace, as in
 /// <c>pods/default</c> or <c>deployments.apps/default</c>.
 /// </summary>
 internal static class KindKeys

@@ -139,7 +139,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
         }
 
         _queue.Forget(key);
-        // What was written may be gone before the cache has seen it, and then there is no event to wait for.
+        // Requeue after writes: a written object may be deleted before the cache has seen it, and then no event comes.
         TimeSpan? again = written.Count > 0 && !(plan.RequeueAfter < RequeueDelay) ? RequeueDelay : plan.RequeueAfter;
         if (again is { } delay)
         {

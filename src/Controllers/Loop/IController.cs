@@ -14,10 +14,10 @@ namespace Keelson.Controllers.Loop;
 /// a write on an outdated object conflicts, and <see cref="Write.Confirm"/> asks the server.</item>
 /// <item>Writes are made in order and are no transaction. If one fails, or the program ends, the rest is dropped, so
 /// the next plan must be able to go on from every prefix.</item>
-/// <item>After a conflict, a refusal, a broken connection or an exception the key is planned again, after a pause.
+/// <item>After a conflict, a refusal, a broken connection or an exception the key is planned again, after a delay.
 /// </item>
 /// </list>
-/// It is not told what has changed, may be asked when nothing has, and must not change cached objects.
+/// It does not learn what has changed, may be called when nothing has, and must not change cached objects.
 /// </remarks>
 internal interface IController
 {

@@ -12,7 +12,7 @@ namespace Keelson.Controllers.Loop;
 /// <param name="informers">The caches.</param>
 /// <param name="kinds">To keep up to date.</param>
 /// <param name="time">The clock.</param>
-/// <param name="logger">Hears of trouble.</param>
+/// <param name="logger">Logs failures.</param>
 internal sealed class KindDiscovery(
     ApiClient client, SharedInformers informers, KnownKinds kinds, TimeProvider time, ILogger logger)
 {
@@ -37,7 +37,7 @@ internal sealed class KindDiscovery(
         }
     }
 
-    /// <summary>Returns when the server has said which kinds it has.</summary>
+    /// <summary>Returns once discovery has listed the server's kinds.</summary>
     public async Task DiscoverAsync(CancellationToken cancellation)
     {
         while (!await TryDiscoverAsync(cancellation))
@@ -92,7 +92,7 @@ internal sealed class KindDiscovery(
         }
     }
 
-    /// <summary>Gives the caches of new kinds some time to be filled.</summary>
+    /// <summary>Waits a limited time for the caches of new kinds to sync.</summary>
     public async Task SyncAsync(CancellationToken cancellation)
     {
         using var limit = new CancellationTokenSource(SyncTimeout, time);

@@ -15,7 +15,7 @@ internal sealed class KnownKinds
     /// <summary>Whether any controller handles all kinds.</summary>
     public bool IsFollowed => _followers.Count > 0;
 
-    /// <summary>False while the cache of a new kind is being filled, so that its objects seem not to exist.</summary>
+    /// <summary>False while the cache of a new kind is syncing, so that its objects seem not to exist.</summary>
     public bool AreCached
     {
         get => _areCached;

@@ -24,9 +24,7 @@ internal sealed class OwnWrites(Watches caches)
         }
     }
 
-    /// <summary>
-    /// Each kind's cache is asked for writes of that kind only: another one may have nothing to report.
-    /// </summary>
+    /// <summary>Each write is checked against the cache of its own kind only: other caches may get no event.</summary>
     public bool HaveArrived(ObjectKey key)
     {
         if (!_byKey.TryGetValue(key, out (Write Write, long Version)[]? written))

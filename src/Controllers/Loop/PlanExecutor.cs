@@ -16,10 +16,10 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     private const int PageMax = 500;
 
     /// <param name="plan">
-    /// What to do. If the server refuses some of it, the plan's own answer to that is done instead.
+    /// What to do. If the server refuses some of it, the plan's fallback for a refusal is carried out instead.
     /// </param>
     /// <param name="written">Receives the successful writes, with the versions that they made.</param>
-    /// <param name="cancellation">Gives it up.</param>
+    /// <param name="cancellation">Cancels it.</param>
     public async Task<Outcome> RunAsync(
         Plan plan, ICollection<(Write Write, long Version)> written, CancellationToken cancellation)
     {
@@ -55,7 +55,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     /// <summary>The newest version that the server has.</summary>
     /// <param name="kind">Of objects that the user may list.</param>
     /// <param name="space">Their namespace.</param>
-    /// <param name="cancellation">Gives it up.</param>
+    /// <param name="cancellation">Cancels it.</param>
     public async Task<long> ReadVersionAsync(KindDescription kind, string space, CancellationToken cancellation)
     {
         ObjectList<KubernetesObject> list = await ListOneAsync(kind, space, cancellation);

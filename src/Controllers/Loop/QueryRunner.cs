@@ -4,12 +4,12 @@ using Keelson.Objects.AutoscalingV1;
 
 namespace Keelson.Controllers.Loop;
 
-/// <summary>Asks the API server what plans need to know beyond the caches.</summary>
+/// <summary>Runs the queries of plans against the API server, for what the caches do not have.</summary>
 /// <param name="client">As the controller's own user.</param>
 internal sealed class QueryRunner(ApiClient client)
 {
-    /// <returns>The first plan that has no question left.</returns>
-    /// <exception cref="ApiException">The server refuses to answer, and the plan does not provide for that.</exception>
+    /// <returns>The first plan that has no query left.</returns>
+    /// <exception cref="ApiException">The server refuses the query, and the plan does not provide for that.</exception>
     public async ValueTask<Plan> RunAsync(Plan plan, CancellationToken cancellation)
     {
         while (plan.Query is { } query)

@@ -79,7 +79,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
         return informer;
     }
 
-    /// <summary>For a kind that the server no longer has: nothing more will be heard of its objects.</summary>
+    /// <summary>For a kind that the server no longer has: its cache gets no more events.</summary>
     public void Forget(KindDescription kind) => _caches.TryRemove(KeyOf(kind), out _);
 
     /// <summary>Like <c>Read</c>, with <see cref="ControllerIndex"/>.</summary>

@@ -4,7 +4,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Namespaces;
 
 /// <summary>
-/// Tells people what a deleted namespace waits for, in upstream's words (kubernetes,
+/// Reports what a deleted namespace waits for, in upstream's words (kubernetes,
 /// pkg/controller/namespace/deletion/status_condition_utils.go).
 /// </summary>
 internal static class NamespaceConditions

@@ -6,7 +6,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Namespaces;
 
 /// <summary>
-/// Empties a deleted namespace, and then lets it go (kubernetes,
+/// Empties a deleted namespace, and then removes its finalizer (kubernetes,
 /// pkg/controller/namespace/deletion/namespaced_resources_deleter.go).
 /// </summary>
 internal static class NamespacePlan
@@ -74,7 +74,7 @@ internal static class NamespacePlan
         };
     }
 
-    /// <summary>Caches may be behind, so the server itself has the last word.</summary>
+    /// <summary>Caches may be behind, so the server is asked to confirm that nothing is left.</summary>
     private static IEnumerable<Write> Finish(Namespace space, IReadOnlyCollection<KindDescription> kinds)
     {
         HashSet<string> known = [.. kinds.Select(KindKeys.ResourceOf)];

@@ -6,7 +6,7 @@ internal enum Eviction
     /// <summary>The node has to wait, unless eviction has already started.</summary>
     Later,
 
-    /// <summary>It is the node's turn.</summary>
+    /// <summary>The rate limit allows this node's eviction now.</summary>
     Now,
 
     /// <summary>

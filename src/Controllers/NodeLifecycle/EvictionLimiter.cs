@@ -20,7 +20,7 @@ internal sealed class EvictionLimiter(ILister<Node> nodes, Heartbeats heartbeats
 
     /// <summary>Uses up the zone's next eviction slot if it is due.</summary>
     /// <param name="node">Not ready.</param>
-    /// <param name="now">By the clock that nobody sets.</param>
+    /// <param name="now">By the monotonic clock.</param>
     public Eviction For(Node node, TimeSpan now)
     {
         lock (_lock)

@@ -9,7 +9,7 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.Controllers.NodeLifecycle;
 
-/// <summary>Looks after nodes by <see cref="NodePlan"/>.</summary>
+/// <summary>Reconciles nodes by <see cref="NodePlan"/>.</summary>
 internal sealed class NodeLifecycleController : IController
 {
     /// <summary>Upstream's interval (kubernetes, pkg/controller/nodelifecycle/config: NodeMonitorPeriod).</summary>

@@ -22,9 +22,9 @@ internal static class NodePlan
     private static readonly (string Name, string Older)[] OlderLabels =
         [("kubernetes.io/os", "beta.kubernetes.io/os"), ("kubernetes.io/arch", "beta.kubernetes.io/arch")];
 
-    /// <param name="node">To look after.</param>
+    /// <param name="node">The one to plan for.</param>
     /// <param name="pods">On the node.</param>
-    /// <param name="heartbeatAge">Since its last sign of life.</param>
+    /// <param name="heartbeatAge">Since its last heartbeat.</param>
     /// <param name="eviction">Whether it may lose its pods if it is not ready.</param>
     /// <param name="now">The current time.</param>
     public static Plan Of(

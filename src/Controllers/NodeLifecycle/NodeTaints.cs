@@ -25,7 +25,7 @@ internal static class NodeTaints
 
     /// <summary>All taints that the node should have.</summary>
     /// <param name="node">With its conditions.</param>
-    /// <param name="eviction">Whether a node that is not ready may have the taint that ends its pods.</param>
+    /// <param name="eviction">Whether a node that is not ready may have the taint that evicts its pods.</param>
     /// <param name="now">The current time.</param>
     public static List<Taint> Of(Node node, Eviction eviction, DateTimeOffset now)
     {
@@ -47,7 +47,7 @@ internal static class NodeTaints
         ];
     }
 
-    /// <summary>The node says that it is not ready, or is silent.</summary>
+    /// <summary>The node says that it is not ready, or sends no heartbeats.</summary>
     public static bool IsDown(Node node) => EvictingTaintOf(node) is not null;
 
     /// <summary>The node's pods should be evicted, and eviction has not started.</summary>

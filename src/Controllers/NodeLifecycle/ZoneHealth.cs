@@ -7,7 +7,7 @@ namespace Keelson.Controllers.NodeLifecycle;
 /// (kubernetes, pkg/controller/nodelifecycle/node_lifecycle_controller.go: ComputeZoneState, setLimiterInZone).
 /// </summary>
 /// <param name="Ready">Nodes that are.</param>
-/// <param name="NotReady">Nodes that are not, or that nobody has heard of.</param>
+/// <param name="NotReady">Nodes that are not, or whose state is unknown.</param>
 internal readonly record struct ZoneHealth(int Ready, int NotReady)
 {
     private const string ExcludingLabel = "node.kubernetes.io/exclude-disruption";

@@ -5,7 +5,7 @@ namespace Keelson.Controllers.Ownership;
 /// <summary>Which controller an object belongs to (apimachinery, apis/meta/v1/controller_ref.go).</summary>
 internal static class Owners
 {
-    /// <summary>Null if no controller looks after the object.</summary>
+    /// <summary>Null if the object has no controller.</summary>
     public static OwnerReference? ControllerOf(KubernetesObject value) =>
         value.Metadata.OwnerReferences?.Find(static owner => owner.Controller == true);
 

@@ -9,8 +9,8 @@ internal sealed class Moment
     private readonly IReadOnlyDictionary<DateTimeOffset, TimeSpan>? _known;
     private Dictionary<DateTimeOffset, TimeSpan>? _queried;
 
-    /// <param name="date">By the clock that can be set.</param>
-    /// <param name="elapsed">By the other one.</param>
+    /// <param name="date">By the wall clock.</param>
+    /// <param name="elapsed">By the monotonic clock.</param>
     /// <param name="known">The <see cref="Queried"/> of the last plan for the same object.</param>
     public Moment(DateTimeOffset date, TimeSpan elapsed, IReadOnlyDictionary<DateTimeOffset, TimeSpan>? known = null) =>
         (Date, Elapsed, _known) = (date, elapsed, known);
@@ -20,7 +20,7 @@ internal sealed class Moment
     /// <summary>Monotonic time since an origin that stays fixed while the controller runs.</summary>
     public TimeSpan Elapsed { get; }
 
-    /// <summary>The dates whose age was asked for, with their <see cref="Elapsed"/>; null if there are none.</summary>
+    /// <summary>The dates whose age was queried, with their <see cref="Elapsed"/>; null if there are none.</summary>
     public IReadOnlyDictionary<DateTimeOffset, TimeSpan>? Queried => _queried;
 
     public static implicit operator DateTimeOffset(Moment moment) => moment.Date;

@@ -14,9 +14,9 @@ internal sealed record Plan
     /// <summary>When to plan again although no object has changed; null for never.</summary>
     public TimeSpan? RequeueAfter { get; init; }
 
-    /// <summary>If there is one, the plan that follows from its answer takes the place of this one.</summary>
+    /// <summary>If there is one, the plan that follows from its result replaces this one.</summary>
     public ServerQuery? Query { get; init; }
 
-    /// <summary>What to do if the server refuses a write or the question: usually a condition that says why.</summary>
+    /// <summary>What to do if the server refuses a write or the query: usually a condition that says why.</summary>
     public Func<ApiException, Plan>? WhenRefused { get; init; }
 }

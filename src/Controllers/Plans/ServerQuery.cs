@@ -3,7 +3,7 @@ using Keelson.Objects.AutoscalingV1;
 
 namespace Keelson.Controllers.Plans;
 
-/// <summary>What only the API server can say, and the plan that follows from its answer.</summary>
+/// <summary>A read that must go to the API server, and the plan that follows from its result.</summary>
 internal abstract record ServerQuery
 {
     /// <summary>The scale of a workload of any kind; null if the server has none under that name.</summary>

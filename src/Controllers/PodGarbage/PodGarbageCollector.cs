@@ -5,7 +5,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.PodGarbage;
 
-/// <summary>Looks at all pods now and then, by <see cref="PodGarbagePlan"/>.</summary>
+/// <summary>Checks all pods periodically, by <see cref="PodGarbagePlan"/>.</summary>
 internal sealed class PodGarbageCollector : IController
 {
     private readonly ILister<Pod> _pods;
@@ -16,7 +16,7 @@ internal sealed class PodGarbageCollector : IController
     {
         _pods = watches.Read<Pod>().Lister;
         _nodes = watches.Read<Node>().Lister;
-        // The only key: its plans say when to look again.
+        // The only key: its plans requeue it.
         watches.Add(new ObjectKey("", "pods"));
     }
 

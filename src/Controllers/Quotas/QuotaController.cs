@@ -8,12 +8,12 @@ using Keelson.Objects.Quotas;
 
 namespace Keelson.Controllers.Quotas;
 
-/// <summary>Looks after resource quotas by <see cref="QuotaPlan"/>, for all kinds that the server has.</summary>
+/// <summary>Reconciles resource quotas by <see cref="QuotaPlan"/>, for all kinds that the server has.</summary>
 internal sealed class QuotaController : IController, IKindVisitor
 {
     /// <summary>
-    /// How long to wait for the caches to agree, which normally takes far less. Also limits how often a quota's objects
-    /// are listed.
+    /// How long to wait for a mismatch between the caches to clear, which normally takes far less. Also limits how
+    /// often a quota's objects are listed.
     /// </summary>
     private static readonly TimeSpan MismatchTimeout = TimeSpan.FromMilliseconds(500);
 

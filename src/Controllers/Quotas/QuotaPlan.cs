@@ -21,7 +21,7 @@ internal sealed class QuotaPlan
     private readonly Dictionary<string, Quantity> _hard;
     private readonly Dictionary<string, Quantity> _used;
 
-    /// <summary>Kinds whose caches say that less is used, and may be behind.</summary>
+    /// <summary>Kinds whose caches show less usage than the status, and may be stale.</summary>
     private readonly Queue<KindDescription> _unconfirmed = [];
 
     private bool _isDue;
@@ -50,7 +50,9 @@ internal sealed class QuotaPlan
         one.Count == (other?.Count ?? 0)
         && one.All(amount => other!.TryGetValue(amount.Key, out Quantity found) && found == amount.Value);
 
-    /// <param name="timeLeft">How long a doubt may still last before the server has to settle it.</param>
+    /// <param name="timeLeft">
+    /// How much longer a mismatch may last before the objects are listed from the server.
+    /// </param>
     public Plan Decide(TimeSpan timeLeft)
     {
         if (HasMismatch && timeLeft > TimeSpan.Zero)

@@ -8,7 +8,7 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.ReplicaSets;
 
-/// <summary>Looks after ReplicaSets by <see cref="ReplicaPlan"/>.</summary>
+/// <summary>Reconciles ReplicaSets by <see cref="ReplicaPlan"/>.</summary>
 internal sealed class ReplicaSetController : IController
 {
     private readonly ILister<ReplicaSet> _sets;

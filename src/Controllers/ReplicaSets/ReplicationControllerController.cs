@@ -5,9 +5,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.ReplicaSets;
 
-/// <summary>
-/// Looks after ReplicationControllers, which are the older ReplicaSets, by <see cref="ReplicaPlan"/>.
-/// </summary>
+/// <summary>Reconciles ReplicationControllers, which are the older ReplicaSets, by <see cref="ReplicaPlan"/>.</summary>
 internal sealed class ReplicationControllerController : IController
 {
     private readonly ILister<ReplicationController> _controllers;

@@ -5,7 +5,7 @@ using Keelson.Objects.NetworkingV1;
 
 namespace Keelson.Controllers.ServiceRanges;
 
-/// <summary>Looks after ServiceCIDRs by <see cref="ServiceRangePlan"/>.</summary>
+/// <summary>Reconciles ServiceCIDRs by <see cref="ServiceRangePlan"/>.</summary>
 internal sealed class ServiceRangeController : IController
 {
     private readonly ILister<ServiceCIDR> _ranges;

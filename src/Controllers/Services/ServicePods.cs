@@ -9,7 +9,7 @@ namespace Keelson.Controllers.Services;
 /// <summary>The pods behind services.</summary>
 internal sealed class ServicePods(ILister<Service> services, ILister<Pod> pods)
 {
-    /// <summary>Empty for a service without a selector: somebody else looks after its endpoints.</summary>
+    /// <summary>Empty for a service without a selector: somebody else manages its endpoints.</summary>
     public IEnumerable<Pod> Of(Service service)
     {
         IReadOnlyList<LabelRequirement> selector = Read(service);

@@ -8,7 +8,7 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.StatefulSets;
 
-/// <summary>Looks after StatefulSets by <see cref="StatefulSetPlan"/>.</summary>
+/// <summary>Reconciles StatefulSets by <see cref="StatefulSetPlan"/>.</summary>
 internal sealed class StatefulSetController : IController
 {
     private readonly ILister<StatefulSet> _sets;

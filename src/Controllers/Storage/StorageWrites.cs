@@ -4,7 +4,7 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Storage;
 
-/// <summary>Small questions about claims and volumes, and changes that fail if the object has changed.</summary>
+/// <summary>Simple checks of claims and volumes, and writes that fail if the object has changed.</summary>
 internal static class StorageWrites
 {
     /// <summary>

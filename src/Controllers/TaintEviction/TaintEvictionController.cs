@@ -7,7 +7,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Controllers.TaintEviction;
 
-/// <summary>Looks after the pods of tainted nodes by <see cref="TaintEvictionPlan"/>.</summary>
+/// <summary>Reconciles the pods of tainted nodes by <see cref="TaintEvictionPlan"/>.</summary>
 internal sealed class TaintEvictionController : IController
 {
     private readonly ILister<Node> _nodes;

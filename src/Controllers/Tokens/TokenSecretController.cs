@@ -4,7 +4,7 @@ using Keelson.Controllers.Plans;
 
 namespace Keelson.Controllers.Tokens;
 
-/// <summary>Looks after secrets by <see cref="TokenSecretPlan"/>. Without a key it leaves them to others.</summary>
+/// <summary>Reconciles secrets by <see cref="TokenSecretPlan"/>. Without a key it leaves them to others.</summary>
 internal sealed class TokenSecretController(Watches watches, RSA? signer, string rootCertificates) : IController
 {
     private readonly TokenSecretCaches _caches = new(watches);

@@ -9,7 +9,7 @@ using Keelson.Objects.StorageV1;
 namespace Keelson.Controllers.VolumeBinding;
 
 /// <summary>
-/// Looks after claims by <see cref="ClaimPlan"/>, and after volumes, whose keys have no namespace, by
+/// Reconciles claims by <see cref="ClaimPlan"/>, and volumes, whose keys have no namespace, by
 /// <see cref="VolumePhasePlan"/>.
 /// </summary>
 internal sealed class BinderController : IController
