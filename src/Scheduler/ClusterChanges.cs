@@ -3,15 +3,17 @@ using Keelson.Client.Caches;
 
 namespace Keelson.Scheduler;
 
-/// <summary>The changes since the scheduler last looked, coalesced per object: it gets only the newest state.</summary>
+/// <summary>
+/// The changes that the scheduler has not applied yet, coalesced per object: it gets only the newest state.
+/// </summary>
 internal sealed class ClusterChanges
 {
     private readonly Lock _lock = new();
     private Dictionary<string, Action<SchedulerCore>> _changes = new(StringComparer.Ordinal);
     private Waiter<bool>? _waiting;
 
-    /// <param name="key">A later change with the same key takes the place of this one.</param>
-    /// <param name="apply">Tells the scheduler.</param>
+    /// <param name="key">A later change with the same key replaces this one.</param>
+    /// <param name="apply">Applies it to the scheduler.</param>
     public void Put(string key, Action<SchedulerCore> apply)
     {
         lock (_lock)
@@ -23,7 +25,7 @@ internal sealed class ClusterChanges
         }
     }
 
-    /// <param name="scheduler">Is told each change.</param>
+    /// <param name="scheduler">Receives each change.</param>
     /// <param name="failed">Called with the key of a change that failed; the others follow.</param>
     public void ApplyTo(SchedulerCore scheduler, Action<string, Exception> failed)
     {
@@ -52,7 +54,7 @@ internal sealed class ClusterChanges
         }
     }
 
-    /// <summary>Waits for a change, or for a time; null waits for a change alone.</summary>
+    /// <summary>Waits for a change or the timeout; null means no timeout.</summary>
     public async Task WaitAsync(TimeSpan? timeout, TimeProvider time, CancellationToken cancellation)
     {
         var waiter = new Waiter<bool>();

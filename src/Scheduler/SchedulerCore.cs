@@ -28,7 +28,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     /// <summary>Room reserved for nominated pods whose victims are still terminating; by the pod's uid.</summary>
     private readonly Dictionary<string, PodRow> _nominated = new(StringComparer.Ordinal);
 
-    /// <summary>Nodes that may take more than before.</summary>
+    /// <summary>Nodes that may now fit pods that they did not fit before.</summary>
     private readonly HashSet<int> _freedNodes = [];
 
     private readonly Reservations _reservations = new(storage ?? new StorageLookup());
@@ -113,7 +113,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         RemoveNomination(uid);
     }
 
-    /// <summary>The pod could not be bound: it is tried again after a while.</summary>
+    /// <summary>The pod could not be bound: it is tried again after a backoff.</summary>
     public void BindFailed(Pod pod, TimeSpan now)
     {
         if (_assumed.Remove(pod.Metadata.Uid) && _queue.Find(pod.Metadata.Uid) is { } queued)

@@ -20,7 +20,7 @@ internal sealed class NodeResults(PodNeeds needs)
     /// <summary>Why the node is ruled out; by node.</summary>
     public NodeExclusion[] Exclusions { get; private set; } = [];
 
-    /// <summary>The weight of the preferences that the node satisfies.</summary>
+    /// <summary>The total weight of the preferred node affinity terms that the node matches.</summary>
     public int[] Preferences { get; private set; } = [];
 
     /// <summary>The number of PreferNoSchedule taints that the pod does not tolerate.</summary>

@@ -25,7 +25,7 @@ internal abstract record Decision(Pod Pod)
     /// <summary>It waits until the cluster changes.</summary>
     public sealed record Wait(Pod Pod, string Reason) : Decision(Pod)
     {
-        /// <summary>Where its victims are still leaving; empty if nowhere.</summary>
+        /// <summary>The node where its victims are still terminating; empty if there is none.</summary>
         public string Node { get; init; } = "";
     }
 }

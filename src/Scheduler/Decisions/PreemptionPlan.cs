@@ -6,9 +6,9 @@ namespace Keelson.Scheduler.Decisions;
 internal sealed record PreemptionPlan(int Node, IReadOnlyList<PodRow> Victims)
 {
     /// <summary>
-    /// The order of preference: fewest broken budgets, lowest priority of the most important victim, lowest sum of
-    /// priorities, fewest victims, latest start of the most important ones (scheduler, framework/preemption:
-    /// pickOneNodeForPreemption).
+    /// The order of preference: fewest violated disruption budgets, lowest priority of the most important victim,
+    /// lowest sum of priorities, fewest victims, latest start of the most important ones (scheduler,
+    /// framework/preemption: pickOneNodeForPreemption).
     /// </summary>
     public static IComparer<PreemptionPlan> ByCost { get; } = Comparer<PreemptionPlan>.Create(static (left, right) =>
         left.Cost.CompareTo(right.Cost));

@@ -11,7 +11,7 @@ internal sealed class ExclusionFilter(PodProfile pod, NodeTable nodes) : NodeFil
 
     public override bool IsResolvable(int node) => false;
 
-    /// <summary>The first obstacle counts.</summary>
+    /// <summary>Only the first exclusion is reported.</summary>
     public override IEnumerable<string> Explain(int node) =>
     [
         pod.Needs.Nodes.Names?.Contains(nodes.Names[node]) == false ? "node(s) didn't satisfy plugin(s) [NodeAffinity]"

@@ -1,6 +1,6 @@
 namespace Keelson.Scheduler.Queue;
 
-/// <summary>Where a waiting pod is.</summary>
+/// <summary>Which queue a waiting pod is in.</summary>
 internal enum QueueKind
 {
     /// <summary>It is being placed, or has left the queue.</summary>
@@ -9,7 +9,7 @@ internal enum QueueKind
     /// <summary>To be tried as soon as possible.</summary>
     Active,
 
-    /// <summary>To be tried after a while.</summary>
+    /// <summary>To be tried when its backoff ends.</summary>
     Backoff,
 
     /// <summary>To be tried when the cluster has changed in a way that may help.</summary>

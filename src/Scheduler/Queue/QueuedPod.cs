@@ -23,7 +23,7 @@ internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
     /// <summary>The end of its backoff after a failed attempt.</summary>
     public TimeSpan BackoffUntil { get; private set; }
 
-    /// <summary>When it was set aside because nothing in the cluster can run it.</summary>
+    /// <summary>When it was last found to fit on no node.</summary>
     public TimeSpan UnschedulableAt { get; private set; }
 
     public QueueKind Queue { get; set; }

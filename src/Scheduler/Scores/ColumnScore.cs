@@ -1,6 +1,6 @@
 namespace Keelson.Scheduler.Scores;
 
-/// <summary>Rates nodes by numbers that are known of each.</summary>
+/// <summary>Scores nodes by a precomputed number for each.</summary>
 /// <param name="column">By the node's slot.</param>
 /// <param name="weight">See <see cref="NodeScore.Weight"/>.</param>
 internal sealed class ColumnScore(int[] column, int weight) : NodeScore

@@ -8,12 +8,12 @@ internal abstract class NodeScore
     /// <summary>How much it counts beside the others.</summary>
     public abstract int Weight { get; }
 
-    /// <summary>Rates the nodes from 0 to <see cref="ScoreMax"/>.</summary>
+    /// <summary>Scores the nodes from 0 to <see cref="ScoreMax"/>.</summary>
     /// <param name="nodes">Those that can run the pod.</param>
     /// <param name="scores">One for each of them.</param>
     public abstract void Score(ReadOnlySpan<int> nodes, Span<long> scores);
 
-    /// <summary>Stretches the scores so that the highest becomes the best (scheduler, plugins/helper).</summary>
+    /// <summary>Scales the scores so that the highest becomes <c>ScoreMax</c> (scheduler, plugins/helper).</summary>
     /// <param name="scores">Not negative.</param>
     /// <param name="isReversed">The lowest is best.</param>
     protected static void Normalize(Span<long> scores, bool isReversed)

@@ -9,7 +9,7 @@ internal static class NodeScores
     private const int TaintWeight = 3;
     private const int PreferenceWeight = 2;
 
-    /// <param name="pod">Its answers are up to date.</param>
+    /// <param name="pod">Its per-node results are up to date.</param>
     /// <param name="cluster">Without the pod.</param>
     public static IEnumerable<NodeScore> For(PodProfile pod, ClusterState cluster)
     {

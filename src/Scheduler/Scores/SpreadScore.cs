@@ -71,7 +71,9 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
         return topology.Key == Hostname ? count : domains.Count;
     }
 
-    /// <summary>The fewest pods become the best score. Negative scores are of nodes that were left out.</summary>
+    /// <summary>
+    /// The nodes with the fewest pods get the highest score. Negative scores are of nodes that were left out.
+    /// </summary>
     private static void Invert(Span<long> scores)
     {
         long lowest = long.MaxValue;

@@ -15,7 +15,7 @@ internal sealed class UnboundClaim
     /// <summary>The smallest first.</summary>
     private readonly VolumeReach[] _volumes;
 
-    /// <summary>Where the driver has room for the claim; null if it does not say.</summary>
+    /// <summary>Where the driver has capacity for the claim; null if it does not say.</summary>
     private readonly LabelSelector[]? _capacities;
 
     public UnboundClaim(PersistentVolumeClaim claim, StorageClass storageClass, StorageLookup storage)

@@ -10,7 +10,7 @@ internal static class PodStatusPatch
     /// <summary>Says why the pod has no node. Null if it says so already.</summary>
     /// <param name="pod">As last seen.</param>
     /// <param name="reason">For people.</param>
-    /// <param name="node">Where the pod will run when its victims have left; empty if nowhere.</param>
+    /// <param name="node">Where the pod will run when its victims have terminated; empty if nowhere.</param>
     /// <param name="time">The time of the change.</param>
     public static ApiRequest? Waiting(Pod pod, string reason, string node, TimeProvider time) =>
         Unscheduled(pod, "Unschedulable", reason, node, time);
@@ -19,7 +19,7 @@ internal static class PodStatusPatch
     public static ApiRequest? Failed(Pod pod, string reason, TimeProvider time) =>
         Unscheduled(pod, "SchedulerError", reason, "", time);
 
-    /// <summary>Says who made the pod leave.</summary>
+    /// <summary>Records which scheduler preempted the pod.</summary>
     public static ApiRequest Preempted(Pod pod, string scheduler, TimeProvider time) => Of(
         pod,
         new PodCondition
