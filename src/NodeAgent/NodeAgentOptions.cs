@@ -36,7 +36,7 @@ public sealed record NodeAgentOptions
     /// <summary>The services that containers get environment variables for; null for none.</summary>
     public ILister<Service>? Services { get; init; }
 
-    /// <summary>No events about what goes well.</summary>
+    /// <summary>Normal events are not recorded.</summary>
     public bool RecordsOnlyWarnings { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

@@ -12,7 +12,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
 {
     private const string Advice = "join again with a new token, which `keelson token create` prints on a master";
 
-    /// <summary>Timers stand still while a machine sleeps, and its clock may be set.</summary>
+    /// <summary>Timers stop while a machine sleeps, and its wall clock may be changed.</summary>
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMinutes(1);
 
     private readonly CredentialFiles _files = new(
@@ -72,7 +72,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         }
     }
 
-    /// <returns>When to look again.</returns>
+    /// <returns>The delay until the next check.</returns>
     private async Task<TimeSpan> RenewIfDueAsync(ApiClient client, CancellationToken cancellation)
     {
         if (_files.Read() is not { IsOwn: true } present)

@@ -4,8 +4,8 @@ using Keelson.NodeAgent.Workers;
 namespace Keelson.NodeAgent;
 
 /// <summary>
-/// Hands pods to the agents of their nodes. All agents of a process share one, so that a thousand simulated nodes need
-/// one watch and look at each event once.
+/// Dispatches pods to the agents of their nodes. All agents of a process share one, so that a thousand simulated nodes
+/// need one watch and handle each event once.
 /// </summary>
 public sealed class NodePods : IObjectHandler<Pod>
 {

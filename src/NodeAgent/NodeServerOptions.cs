@@ -21,6 +21,6 @@ public sealed record NodeServerOptions(IPEndPoint Listen, Func<SslServerAuthenti
     /// </summary>
     public string Fingerprint { get; init; } = "";
 
-    /// <summary>The same for a certificate that may be renewed; asked at each heartbeat.</summary>
+    /// <summary>The same for a certificate that may be renewed; called at each heartbeat.</summary>
     public Func<string>? CurrentFingerprint { get; init; }
 }

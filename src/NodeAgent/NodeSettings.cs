@@ -39,7 +39,7 @@ public sealed record NodeSettings
     /// <summary>A log is rotated at this size.</summary>
     public long LogBytesMax { get; init; } = 10 << 20;
 
-    /// <summary>How often the size of logs is looked at.</summary>
+    /// <summary>How often the size of logs is checked.</summary>
     public TimeSpan LogCheckPeriod { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How many files of a container's log are kept.</summary>
@@ -54,7 +54,7 @@ public sealed record NodeSettings
     /// <summary>Younger images stay: a container may be about to use them.</summary>
     public TimeSpan ImageAgeLeast { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>How often the images' disk is looked at.</summary>
+    /// <summary>How often the images' disk is checked.</summary>
     public TimeSpan ImageCheckPeriod { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>

@@ -8,7 +8,7 @@ internal static class CriticalPreemption
 {
     private static readonly string[] Classes = ["Guaranteed", "Burstable", "BestEffort"];
 
-    /// <returns>Null if the end of all of them would not be enough.</returns>
+    /// <returns>Null if preempting all candidates would not be enough.</returns>
     public static IReadOnlyList<Pod>? Choose(Pod pod, IEnumerable<Pod> running, IReadOnlyList<Shortage> shortages)
     {
         List<Pod> candidates = [.. running.Where(other => CriticalPods.MayPreempt(pod, other))];

@@ -18,8 +18,8 @@ internal static class NodeFit
     /// <param name="pod">The new pod.</param>
     /// <param name="isStatic">It comes from a manifest on the node; taints do not concern it.</param>
     /// <param name="node">With its labels, its taints, and what pods can have of it.</param>
-    /// <param name="others">Those that the node has taken.</param>
-    /// <returns>Empty if the node takes the pod. The first one is for the pod's status.</returns>
+    /// <param name="others">The pods that the node has admitted.</param>
+    /// <returns>Empty if the node admits the pod. The first one is for the pod's status.</returns>
     public static IReadOnlyList<Rejection> Check(Pod pod, bool isStatic, Node node, IReadOnlyCollection<Pod> others) =>
         FindUnsupported(pod, node) is { } unsupported
             ? [unsupported]
@@ -28,7 +28,7 @@ internal static class NodeFit
     /// <summary>Why a pod that runs cannot have its new resources; null if it can.</summary>
     /// <param name="pod">With the new resources.</param>
     /// <param name="node">With what pods can have of it.</param>
-    /// <param name="others">Those that the node has taken.</param>
+    /// <param name="others">The pods that the node has admitted.</param>
     public static ResizeDelay? CheckResize(Pod pod, Node node, IReadOnlyCollection<Pod> others)
     {
         foreach (string resource in (string[])["memory", "cpu"])

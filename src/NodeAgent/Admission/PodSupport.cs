@@ -3,7 +3,7 @@ using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Admission;
 
-/// <summary>Refuses pods that ask for something that the node would not enforce.</summary>
+/// <summary>Rejects pods that ask for something that the node would not enforce.</summary>
 internal static class PodSupport
 {
     /// <returns>Null if the pod can have all that it asks for.</returns>

@@ -5,9 +5,9 @@ namespace Keelson.NodeAgent.Admission;
 /// <param name="Message">In a sentence.</param>
 internal sealed record Rejection(string Reason, string Message)
 {
-    /// <summary>What the node lacks; null if another rule refuses the pod.</summary>
+    /// <summary>What the node lacks; null if another rule rejects the pod.</summary>
     public Shortage? Shortage { get; init; }
 
-    /// <summary>The node's labels or taints refuse the pod; they may have changed since they were read.</summary>
+    /// <summary>The node's labels or taints reject the pod; they may have changed since they were read.</summary>
     public bool DependsOnNode { get; init; }
 }

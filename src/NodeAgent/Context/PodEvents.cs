@@ -7,7 +7,7 @@ namespace Keelson.NodeAgent.Context;
 
 /// <summary>Writes events about pods, in the words of the kubelet (kubernetes, pkg/kubelet/events/event.go).</summary>
 /// <param name="recorder">Writes them.</param>
-/// <param name="onlyWarnings">Simulated nodes keep silent about what goes well.</param>
+/// <param name="onlyWarnings">Simulated nodes record no Normal events.</param>
 internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
 {
     public void Normal(Pod pod, string container, string reason, string message)

@@ -14,8 +14,8 @@ namespace Keelson.NodeAgent.Credentials;
 /// </summary>
 /// <param name="client">Has a bootstrap token, or the node's present certificate.</param>
 /// <param name="user">The name in the certificate.</param>
-/// <param name="time">For pauses.</param>
-/// <param name="logger">Hears of a request that is not approved at once.</param>
+/// <param name="time">For retry delays.</param>
+/// <param name="logger">Logs a request that is not approved at once.</param>
 internal sealed class CertificateOrder(ApiClient client, string user, TimeProvider time, ILogger logger)
 {
     /// <summary>The kubelet's.</summary>
@@ -26,7 +26,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
 
     /// <summary>Waits while no API server answers.</summary>
     /// <returns>Certificate and key, as PEM.</returns>
-    /// <exception cref="ApiException">The user may not ask.</exception>
+    /// <exception cref="ApiException">The user may not request a certificate.</exception>
     /// <exception cref="IOException">The request is denied, or nobody approves it.</exception>
     public async Task<string> RunAsync(CancellationToken cancellation)
     {

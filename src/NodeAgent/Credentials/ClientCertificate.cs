@@ -7,8 +7,8 @@ namespace Keelson.NodeAgent.Credentials;
 
 /// <summary>What a node has to know of its certificate.</summary>
 /// <param name="User">Whose it is.</param>
-/// <param name="End">When it runs out.</param>
-/// <param name="Renewal">When to ask for the next one.</param>
+/// <param name="End">When it expires.</param>
+/// <param name="Renewal">When to request the next one.</param>
 internal sealed record ClientCertificate(string User, DateTimeOffset End, DateTimeOffset Renewal)
 {
     /// <summary>The agent wrote its file, and may replace it.</summary>
@@ -19,7 +19,7 @@ internal sealed record ClientCertificate(string User, DateTimeOffset End, DateTi
     {
         using X509Certificate2 read = TlsIdentity.ReadCertificate(certificate, key);
         DateTimeOffset start = new(read.NotBefore), end = new(read.NotAfter);
-        // At 70 to 90 % of its life, so that nodes that joined together do not ask together (client-go,
+        // At 70 to 90 % of its lifetime, so that nodes that joined together do not renew together (client-go,
         // util/certificate/certificate_manager.go). The hash serves as jitter that is stable across restarts.
         double share = 0.7 + (0.2 * Hash64.Compute(read.RawData) / ulong.MaxValue);
         return new(CertificateSubject.Read(read.SubjectName.RawData).Name, end, start + ((end - start) * share));

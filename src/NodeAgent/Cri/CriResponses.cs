@@ -67,7 +67,7 @@ internal static class CriResponses
     };
 
     /// <param name="status">With its details.</param>
-    /// <param name="driver">Null if the runtime has no call that tells, as containerd before 2.0.</param>
+    /// <param name="driver">Null if the runtime has no call that reports it, as containerd before 2.0.</param>
     public static RuntimeSupport Of(StatusResponse status, CgroupDriver? driver) => new()
     {
         Handlers =

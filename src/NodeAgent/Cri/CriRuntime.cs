@@ -67,7 +67,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
     }
 
-    /// <summary>Where it looks for network plugins; the usual folders if it does not say.</summary>
+    /// <summary>Where it looks for network plugins; the default folders if it does not say.</summary>
     /// <exception cref="RuntimeException">It cannot be reached.</exception>
     public async Task<CniFolders> ReadCniFoldersAsync(CancellationToken cancellation) => CriResponses.CniFoldersOf(
         await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
@@ -215,7 +215,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     public Task ReopenContainerLogAsync(string id, CancellationToken cancellation) =>
         FindAsync(_runtime.ReopenContainerLogAsync, new ReopenContainerLogRequest { ContainerId = id }, cancellation);
 
-    /// <summary>A runtime without events (containerd before 1.7) is asked for lists every second.</summary>
+    /// <summary>A runtime without events (containerd before 1.7) is relisted every second.</summary>
     public async Task GetContainerEventsAsync(Action<string> changed, CancellationToken cancellation)
     {
         try

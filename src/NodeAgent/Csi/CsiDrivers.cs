@@ -22,7 +22,7 @@ internal sealed class CsiDrivers
 
     public void Add(DriverClient client) => _clients[client.Name] = client;
 
-    /// <summary>False if a later driver of its name has taken its place.</summary>
+    /// <summary>False if a later driver of its name has replaced it.</summary>
     public bool Remove(DriverClient client) => _clients.TryRemove(KeyValuePair.Create(client.Name, client));
 
     public bool Has(string name) => _clients.ContainsKey(name);

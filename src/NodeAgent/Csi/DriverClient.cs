@@ -4,7 +4,7 @@ using NodeClient = Keelson.NodeAgent.Csi.Messages.Node.NodeClient;
 
 namespace Keelson.NodeAgent.Csi;
 
-/// <summary>The node's service of a registered driver.</summary>
+/// <summary>The client for the Node service of a registered CSI driver.</summary>
 /// <param name="name">As volumes name it.</param>
 /// <param name="socket">Where it listens.</param>
 /// <param name="paths">For a driver that sees the node's folder where the kubelet's is; else null.</param>
@@ -18,7 +18,7 @@ internal sealed class DriverClient(string name, PluginSocket socket, KubeletPath
     public Task<NodeGetInfoResponse> DescribeNodeAsync(CancellationToken cancellation) => socket.CallAsync(
         static (channel, options) => new NodeClient(channel).NodeGetInfoAsync(new NoFields(), options), cancellation);
 
-    /// <summary>Asked for each volume: the driver may have been replaced behind its socket.</summary>
+    /// <summary>Fetched for each volume: the driver may have been replaced behind its socket.</summary>
     public async Task<HashSet<NodeCall>> GetCapabilitiesAsync(CancellationToken cancellation)
     {
         NodeGetCapabilitiesResponse answer = await socket.CallAsync(

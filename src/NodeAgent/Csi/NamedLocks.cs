@@ -6,7 +6,7 @@ internal sealed class NamedLocks
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Task> _held = new(StringComparer.Ordinal);
 
-    /// <summary>Does the work when no other work of the name is under way.</summary>
+    /// <summary>Does the work when no other work of the name is in progress.</summary>
     public async Task RunAsync(string name, Func<Task> work, CancellationToken cancellation)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -26,7 +26,7 @@ internal static class EvictionPlan
         .ThenByDescending(one => one.Of(resource) - PodAmounts.Of(resource, one.Pod))
         .FirstOrDefault();
 
-    /// <param name="pod">The pod that ends.</param>
+    /// <param name="pod">The pod to evict.</param>
     /// <param name="threshold">Which one is met.</param>
     /// <param name="signal">By what.</param>
     public static string Explain(PodUsage pod, EvictionThreshold threshold, ResourceSignal signal)

@@ -2,8 +2,8 @@ namespace Keelson.NodeAgent.Files;
 
 /// <summary>A line of /proc/self/mountinfo (proc_pid_mountinfo(5)).</summary>
 /// <param name="Device">Of the file system.</param>
-/// <param name="Root">The folder of that file system that is shown.</param>
-/// <param name="MountPoint">Where it is shown.</param>
+/// <param name="Root">The folder of that file system that is mounted.</param>
+/// <param name="MountPoint">Where it is mounted.</param>
 /// <param name="IsShared">Mounts below it appear in its copies, and theirs in it.</param>
 internal sealed record MountEntry(string Device, string Root, string MountPoint, bool IsShared)
 {

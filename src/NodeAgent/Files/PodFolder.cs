@@ -6,7 +6,7 @@ namespace Keelson.NodeAgent.Files;
 /// pods/UID/volumes/NAME                 contents of a volume
 /// pods/UID/volumes/TYPE/NAME            where a volume is mounted that outlives the pod; TYPE has a tilde
 /// pods/UID/claims/NAME                  an empty file for each persistent volume that the pod has
-/// pods/UID/parts/NAME-CONTAINER-INDEX   a part of a volume, for a mount with subPath
+/// pods/UID/parts/NAME-CONTAINER-INDEX   the bind mount for a volume mount with subPath
 /// pods/UID/containers/NAME-ATTEMPT      a container's termination message
 /// pods/UID/hosts                        /etc/hosts of the containers
 /// pods/UID/users                        the first of the node's users that its user namespace has

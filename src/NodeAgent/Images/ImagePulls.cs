@@ -22,7 +22,7 @@ internal sealed class ImagePulls(AgentContext agent)
 
     private DateTimeOffset Now => agent.Clock.Now;
 
-    /// <returns>The image, or why there is none; and the pause after the next failure.</returns>
+    /// <returns>The image, or why there is none; and the backoff after the next failure.</returns>
     public async Task<(RuntimeImage? Image, StartFault? Fault, ContainerBackoff Pull)> EnsureAsync(
         Pod pod, Container container, ContainerBackoff pull, CancellationToken cancellation)
     {

@@ -40,7 +40,10 @@ internal static class RegistryLogins
         return hasRegistry ? name : first.Length < name.Length ? $"docker.io/{name}" : $"docker.io/library/{name}";
     }
 
-    /// <summary>Parts of host names may have stars; ports must be equal, and paths begin alike.</summary>
+    /// <summary>
+    /// Whether a pattern matches a repository: host labels may have wildcards, the ports must be equal, and the
+    /// pattern's path must be a prefix of the repository's.
+    /// </summary>
     private static bool Covers(string pattern, string repository)
     {
         (string host, string path) = Split(pattern);
@@ -83,12 +86,14 @@ internal static class RegistryLogins
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
         {
-            // Validation keeps such secrets out of the API server, except those of other types that were changed.
+            // Validation only checks for a JSON object, so the entries may be malformed. Such a secret has no logins.
             return [];
         }
     }
 
-    /// <summary>Of "https://registry.example/v1/" only the host counts.</summary>
+    /// <summary>
+    /// Drops a key's scheme and API version: "https://registry.example/v1/" becomes "registry.example".
+    /// </summary>
     private static string PatternOf(string key)
     {
         string pattern = key.Split("://")[^1];

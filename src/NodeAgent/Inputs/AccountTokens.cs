@@ -6,7 +6,7 @@ using Keelson.Objects.AuthenticationV1;
 namespace Keelson.NodeAgent.Inputs;
 
 /// <summary>
-/// Tokens of a pod's service account, renewed when four fifths of their time have passed (kubernetes,
+/// Tokens of a pod's service account, renewed when four fifths of their lifetime have passed (kubernetes,
 /// pkg/kubelet/token/token_manager.go).
 /// </summary>
 internal sealed class AccountTokens(AgentContext agent)
@@ -21,7 +21,7 @@ internal sealed class AccountTokens(AgentContext agent)
         foreach (TokenPurpose one in wanted)
         {
             DateTimeOffset now = agent.Time.GetUtcNow();
-            // A token ends by the wall clock, which goes on while the machine sleeps, but may also be set back.
+            // A token expires by the wall clock, which goes on while the machine sleeps, but may also be set back.
             if (!_tokens.TryGetValue(one, out Token? known)
                 || known.RenewAt <= now || known.SteadyRenewAt <= agent.Clock.Now)
             {

@@ -21,7 +21,7 @@ internal static class InputsReader
     /// <param name="now">The pod.</param>
     /// <param name="maps">The names of ConfigMaps.</param>
     /// <param name="secrets">The names of Secrets.</param>
-    /// <param name="cancellation">Gives the requests up.</param>
+    /// <param name="cancellation">Cancels the requests.</param>
     public static async Task<PodInputs> ReadAsync(
         AgentContext agent,
         PodSituation now,

@@ -7,8 +7,8 @@ namespace Keelson.NodeAgent.Isolation;
 /// pkg/kubelet/cm/pod_container_manager_linux.go; the kernel's admin-guide/cgroup-v2.rst).
 /// </summary>
 /// <param name="root">The group around all pods; empty to leave groups to the runtime.</param>
-/// <param name="machine">Tells the version.</param>
-/// <param name="runtime">Tells whether systemd owns the groups. Then they are named here, but get no limits.</param>
+/// <param name="machine">Has the cgroup version.</param>
+/// <param name="runtime">Says whether systemd owns the groups. Then they are named here, but get no limits.</param>
 /// <param name="mount">Where the kernel shows them.</param>
 internal sealed class PodCgroups(
     string root, MachineSupport machine, RuntimeSupport runtime, string mount = PodCgroups.DefaultMount)

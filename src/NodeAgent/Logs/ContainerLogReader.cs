@@ -16,7 +16,7 @@ internal sealed class ContainerLogReader(string path, LogSelection options, Time
     private long _bytesLeft = options.LimitBytes ?? long.MaxValue;
 
     /// <param name="output">Is flushed whenever the log has no more.</param>
-    /// <param name="isRunning">Asked when following comes to the end.</param>
+    /// <param name="isRunning">Called when following reaches the end of the file.</param>
     /// <param name="cancellation">The reader has gone.</param>
     public async Task CopyAsync(PipeWriter output, Func<Task<bool>> isRunning, CancellationToken cancellation)
     {
@@ -27,7 +27,7 @@ internal sealed class ContainerLogReader(string path, LogSelection options, Time
             file.Position = options.TailLines is { } lines ? FindTail(file, lines) : 0;
             while (true)
             {
-                // Nothing is written after a container has ended: one more look finds the rest.
+                // Nothing is written after a container has ended: one more read gets the rest.
                 bool wasRunning = !isLast && await isRunning();
                 await CopyLinesAsync(file, output, cancellation);
                 if (!wasRunning || _bytesLeft <= 0)

@@ -15,7 +15,7 @@ internal sealed class NodeLease(AgentContext agent)
     private Lease? _lease;
 
     /// <param name="owner">With it the lease is deleted; null if the lease exists.</param>
-    /// <param name="cancellation">Gives the request up.</param>
+    /// <param name="cancellation">Cancels the request.</param>
     public async Task RenewAsync(Node? owner, CancellationToken cancellation)
     {
         Lease lease = _lease

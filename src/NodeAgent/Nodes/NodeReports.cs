@@ -98,7 +98,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            // The pause is over.
+            // The delay is over.
         }
     }
 

@@ -31,7 +31,7 @@ internal static class PodPlanner
         }
         else if (InitPlan.HasFailed(situation) || MainPlan.IsOver(situation, sandbox))
         {
-            // Asked first, because sidecars that have ended would be started again.
+            // Checked first, because sidecars that have ended would be started again.
             TerminationPlan.Add(draft, ContainerRules.GraceOf(situation.Pod));
         }
         else if (!ResizePlan.Add(draft))

@@ -28,7 +28,7 @@ internal abstract record PodStep
     /// <summary>Gets the image, creates the container and starts it.</summary>
     /// <param name="Name">The name in the spec.</param>
     /// <param name="Attempt">How often it was started before.</param>
-    /// <param name="Crash">The pause after its next end.</param>
+    /// <param name="Crash">The backoff after its next exit.</param>
     public sealed record StartContainer(string Name, int Attempt, ContainerBackoff Crash) : PodStep;
 
     /// <param name="Container">A container that may run.</param>
@@ -36,7 +36,9 @@ internal abstract record PodStep
     /// <param name="Why">For the event; empty when the whole pod ends.</param>
     public sealed record StopContainer(RuntimeContainer Container, TimeSpan Grace, string Why) : PodStep
     {
-        /// <summary>Its preStop hook runs at once, but it is asked to end when those before it have ended.</summary>
+        /// <summary>
+        /// Its preStop hook runs at once, but it gets the stop signal only after the containers before it have exited.
+        /// </summary>
         public bool WaitsForTurn { get; init; }
     }
 

@@ -4,7 +4,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Planning;
 
 /// <summary>
-/// Ends a pod: its containers, then the sidecars in reverse order, then the sandbox (kubernetes,
+/// Terminates a pod: its containers, then the sidecars in reverse order, then the sandbox (kubernetes,
 /// pkg/kubelet/kuberuntime/kuberuntime_termination_order.go).
 /// </summary>
 internal static class TerminationPlan

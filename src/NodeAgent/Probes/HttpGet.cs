@@ -87,7 +87,7 @@ internal sealed class HttpGet : IDisposable
         return new ProbeAnswer(true, $"Probe terminated redirects, Response body: {text}");
     }
 
-    /// <summary>A header of the probe replaces the usual one, and an empty one removes it.</summary>
+    /// <summary>A header of the probe replaces the default one, and an empty one removes it.</summary>
     private static HttpRequestMessage RequestOf(Uri uri, HTTPGetAction get)
     {
         List<HTTPHeader> own = get.HttpHeaders ?? [];

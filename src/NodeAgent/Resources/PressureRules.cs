@@ -16,7 +16,7 @@ internal static class PressureRules
     public static string ConditionOf(string signal) => signal == EvictionThreshold.Memory ? Memory : Disk;
 
     /// <summary>
-    /// Why a node under pressure refuses a pod; null if it takes it (kubernetes,
+    /// Why a node under pressure rejects a pod; null if it admits it (kubernetes,
     /// pkg/kubelet/eviction/eviction_manager.go: Admit).
     /// </summary>
     public static Rejection? FindRejection(Pod pod, IReadOnlyList<string> conditions)

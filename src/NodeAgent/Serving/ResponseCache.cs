@@ -3,7 +3,7 @@ using Keelson.NodeAgent.Clocks;
 
 namespace Keelson.NodeAgent.Serving;
 
-/// <summary>Remembers the API server's answers for a while, so that not every request needs one.</summary>
+/// <summary>Caches the API server's responses until their TTL ends, so that not every request needs a call.</summary>
 internal sealed class ResponseCache<T>(SteadyClock clock)
 {
     private const int CountMax = 1000;

@@ -2,7 +2,9 @@ using System.Net;
 
 namespace Keelson.NodeAgent.Simulated;
 
-/// <summary>Addresses for the pods of a simulated node, given out in turn so that one is not soon used again.</summary>
+/// <summary>
+/// Addresses for the pods of a simulated node, allocated round-robin so that one is not soon used again.
+/// </summary>
 internal sealed class AddressPool(IPNetwork network)
 {
     private readonly HashSet<int> _used = [];

@@ -4,7 +4,7 @@ namespace Keelson.NodeAgent.Situation;
 /// Exponential backoff between attempts: 10 s, doubled up to 5 min, forgotten after 10 min without a failure
 /// (client-go, util/flowcontrol/backoff.go; kubernetes, pkg/kubelet/kubelet.go: MaxCrashLoopBackOff).
 /// </summary>
-/// <param name="Delay">The pause after the next failure; zero before the first.</param>
+/// <param name="Delay">The delay after the next failure; zero before the first.</param>
 /// <param name="Since">When the delay was set.</param>
 internal readonly record struct ContainerBackoff(TimeSpan Delay, DateTimeOffset Since)
 {

@@ -5,10 +5,10 @@ internal sealed record ContainerMemory
 {
     public static ContainerMemory Empty { get; } = new();
 
-    /// <summary>The pause before the container is started again after it has ended.</summary>
+    /// <summary>The backoff before the container is restarted after it has exited.</summary>
     public ContainerBackoff Crash { get; init; }
 
-    /// <summary>The pause before its image is pulled again.</summary>
+    /// <summary>The backoff before its image is pulled again.</summary>
     public ContainerBackoff Pull { get; init; }
 
     /// <summary>Why the last start failed; null if it did not.</summary>

@@ -15,7 +15,7 @@ internal static class ContainerRules
     public static IEnumerable<Container> AllOf(PodSpec spec) =>
         (spec.InitContainers ?? []).Concat(spec.Containers ?? []);
 
-    /// <summary>Sidecars, then main containers: those that run side by side.</summary>
+    /// <summary>Sidecars, then main containers: the init containers that run to completion are left out.</summary>
     public static IEnumerable<Container> LongRunningOf(PodSpec spec) =>
         (spec.InitContainers ?? []).Where(IsSidecar).Concat(spec.Containers ?? []);
 

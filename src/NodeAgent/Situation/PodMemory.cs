@@ -18,7 +18,7 @@ internal sealed record PodMemory
     /// <summary>Why the last sandbox could not be made; null if it could.</summary>
     public StartFault? SandboxFault { get; init; }
 
-    /// <summary>Why the node ends the pod; null if it does not.</summary>
+    /// <summary>Why the node terminates the pod; null if it does not.</summary>
     public PodTermination? Termination { get; init; }
 
     /// <summary>What the pod leaves on the disk goes when it has ended, not when it is deleted.</summary>

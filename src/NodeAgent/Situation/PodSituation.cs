@@ -27,7 +27,7 @@ internal sealed record PodSituation
     /// <summary>The node's addresses, the main one first.</summary>
     public IReadOnlyList<string> HostAddresses { get; init; } = [];
 
-    /// <summary>By the steady clock, as all times of plans and of the memory are.</summary>
+    /// <summary>By the monotonic clock, as all times of plans and of the memory are.</summary>
     public required DateTimeOffset Now { get; init; }
 
     /// <summary>By the wall clock, as all times of the status and of the runtime are.</summary>
@@ -46,7 +46,7 @@ internal sealed record PodSituation
     public DateTimeOffset? ActiveUntil => Spec.ActiveDeadlineSeconds is { } seconds && Pod.Status.StartTime is { } start
         ? SteadyTimeOf(start).AddSeconds(seconds) : null;
 
-    /// <summary>Why the node ends the pod; null if it does not.</summary>
+    /// <summary>Why the node terminates the pod; null if it does not.</summary>
     public PodTermination? Termination => Memory.Termination ?? (ActiveUntil <= Now ? PodTermination.Expired : null);
 
     /// <summary>How long the containers may take when the whole pod ends.</summary>

@@ -1,6 +1,6 @@
 namespace Keelson.NodeAgent.Situation;
 
-/// <summary>Why the node ends a pod, whatever its containers do.</summary>
+/// <summary>Why the node terminates a pod, whatever its containers do.</summary>
 /// <param name="Reason">In a word, for the pod's status: "Evicted".</param>
 /// <param name="Message">In a sentence.</param>
 internal sealed record PodTermination(string Reason, string Message)

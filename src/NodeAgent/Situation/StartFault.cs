@@ -6,7 +6,7 @@ namespace Keelson.NodeAgent.Situation;
 /// <param name="RetryAt">When the next attempt is due.</param>
 internal sealed record StartFault(string Reason, string Message, DateTimeOffset RetryAt)
 {
-    /// <summary>Before the next attempt (kubernetes, pkg/kubelet/kubelet.go: backOffPeriod).</summary>
+    /// <summary>The delay before the next attempt (kubernetes, pkg/kubelet/kubelet.go: backOffPeriod).</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>

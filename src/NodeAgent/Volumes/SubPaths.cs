@@ -10,7 +10,7 @@ namespace Keelson.NodeAgent.Volumes;
 internal static class SubPaths
 {
     /// <summary>Bind-mounts the subPath, creating missing folders.</summary>
-    /// <exception cref="IOException">The part is outside of the volume, or cannot be made.</exception>
+    /// <exception cref="IOException">The subPath is outside of the volume, or cannot be made.</exception>
     public static void Bind(string volume, string subPath, string target)
     {
         string root = NativeFiles.Resolve(volume) ?? throw new IOException($"{volume} does not exist");

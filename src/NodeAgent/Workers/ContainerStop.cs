@@ -17,8 +17,8 @@ internal sealed class ContainerStop(AgentContext agent)
 
     /// <param name="now">The pod.</param>
     /// <param name="step">The container and its grace period, which hook and wait use up.</param>
-    /// <param name="turn">Completes when the container may be asked to end.</param>
-    /// <param name="cancellation">Gives the end up.</param>
+    /// <param name="turn">Completes when the container may get the stop signal.</param>
+    /// <param name="cancellation">Cancels the stop.</param>
     public async Task RunAsync(PodSituation now, PodStep.StopContainer step, Task turn, CancellationToken cancellation)
     {
         string name = step.Container.Name;

@@ -34,7 +34,7 @@ internal sealed class PodAdmission(AgentContext agent)
         }
     }
 
-    /// <returns>Why the node refuses the pod; null if it takes it.</returns>
+    /// <returns>Why the node rejects the pod; null if it admits it.</returns>
     public async Task<Rejection?> AdmitAsync(PodWorker worker, CancellationToken cancellation)
     {
         if ((PressureRules.FindRejection(worker.Pod, agent.Pressure.Conditions)
@@ -55,10 +55,10 @@ internal sealed class PodAdmission(AgentContext agent)
                 ?? await PreemptAsync(worker, [.. rejections.Select(static one => one.Shortage!.Value)], cancellation);
     }
 
-    /// <summary>Gives a pod that runs other resources, if the node has them.</summary>
+    /// <summary>Grants new resources to a running pod, if the node has them.</summary>
     /// <param name="worker">The pod's.</param>
     /// <param name="wanted">The pod with the new resources.</param>
-    /// <param name="allocate">Records them, before any other pod is looked at.</param>
+    /// <param name="allocate">Records them, before any other pod is checked.</param>
     /// <returns>Null if it has got them.</returns>
     public ResizeDelay? Resize(PodWorker worker, Pod wanted, Action allocate)
     {

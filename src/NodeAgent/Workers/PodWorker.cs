@@ -56,7 +56,7 @@ internal sealed class PodWorker
     /// <summary>The pod has succeeded or failed: its containers have ended.</summary>
     public bool HasFinished => Pod.Status.Phase is PodPhases.Succeeded or PodPhases.Failed;
 
-    /// <summary>Whether the node has decided to take the pod, or to refuse it.</summary>
+    /// <summary>Whether the node has decided to admit the pod, or to reject it.</summary>
     public bool IsAdmitted => _isAdmitted;
 
     /// <summary>What the pod leaves on the disk goes when it has ended, not when it is deleted.</summary>
@@ -65,7 +65,7 @@ internal sealed class PodWorker
     /// <summary>Nothing of the pod is left on the disk.</summary>
     public bool HasFreedDisk => Volatile.Read(ref _memory).Volumes?.AreRemoved == true;
 
-    /// <summary>The node has decided to end the pod.</summary>
+    /// <summary>The node has decided to terminate the pod, which may still be running.</summary>
     public bool IsTerminatedByNode => Volatile.Read(ref _memory).Termination is not null;
 
     public void Wake() => _wake.Set();
@@ -73,7 +73,7 @@ internal sealed class PodWorker
     /// <summary>Removes what the pod has on the disk, once it has ended.</summary>
     public void FreeDisk() => Remember(static memory => memory with { FreesDisk = true });
 
-    /// <summary>The node ends the pod.</summary>
+    /// <summary>Has the worker terminate the pod on the node's own decision, such as an eviction.</summary>
     public void Terminate(PodTermination termination)
     {
         Remember(memory => memory with { Termination = memory.Termination ?? termination });
@@ -194,7 +194,7 @@ internal sealed class PodWorker
         return false;
     }
 
-    /// <summary>Asks whether the node takes the pod, unless it has it already.</summary>
+    /// <summary>Runs the node's admission, unless the pod is already admitted.</summary>
     private async Task AdmitAsync(PodSituation now, CancellationToken cancellation)
     {
         if (!now.Runtime.IsEmpty)

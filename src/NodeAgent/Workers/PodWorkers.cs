@@ -90,7 +90,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         {
             return _workers.Values.Select(static one => one.Worker.Pod)
                 .Where(pod => pod.Metadata.Name == name && pod.Metadata.Namespace == space)
-                // One that was deleted may still be ending.
+                // One that was deleted may still be terminating.
                 .MaxBy(static pod => pod.Metadata.CreationTimestamp);
         }
     }

@@ -41,9 +41,9 @@ internal sealed class NetlinkSocket : IDisposable
 
     public static NetlinkSocket ForNetfilter() => new(12);
 
-    /// <param name="request">A change, or a question with one answer.</param>
+    /// <param name="request">A change, or a query with one response.</param>
     /// <param name="what">For the error: "add a route".</param>
-    /// <param name="read">Gets the answer.</param>
+    /// <param name="read">Gets the response.</param>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public void Request(NetlinkRequest request, string what, Reader? read = null) =>
         Exchange(request, Acknowledge, what, read);

@@ -11,8 +11,8 @@ internal sealed class ForwardPolicy(IPFamily family, TimeProvider time)
 {
     private readonly Tool _iptables = new(family == IPFamily.IPv4 ? "iptables" : "ip6tables", time);
 
-    /// <param name="isOpen">False takes the rules away.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="isOpen">False removes the rules.</param>
+    /// <param name="cancellation">Cancels it.</param>
     /// <exception cref="IOException">iptables failed.</exception>
     public async Task SetAsync(bool isOpen, CancellationToken cancellation)
     {

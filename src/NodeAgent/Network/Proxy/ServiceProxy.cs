@@ -38,7 +38,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     /// <param name="inputs">The objects.</param>
     /// <param name="nameServer">Where the node answers DNS; null for nowhere.</param>
     /// <param name="hasPodNetwork">Whether our plugin gives pods their interfaces now.</param>
-    /// <param name="metrics">Hears of the writes.</param>
+    /// <param name="metrics">Records the writes.</param>
     public ServiceProxy(
         NodeNetworkOptions options,
         ProxyInputs inputs,

@@ -5,7 +5,7 @@ using Keelson.Network.Services;
 
 namespace Keelson.NodeAgent.Network.Proxy;
 
-/// <summary>Carries the connections that arrive at one address to another.</summary>
+/// <summary>Relays the connections that arrive at one address to another.</summary>
 internal sealed class TcpRelay : IAsyncDisposable
 {
     /// <summary>Further clients wait in the kernel's queue.</summary>

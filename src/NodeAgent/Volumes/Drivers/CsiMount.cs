@@ -18,7 +18,7 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
     private readonly CsiSecrets _secrets = new(agent);
 
     /// <param name="changesGroup">False while containers have the files in use.</param>
-    /// <param name="cancellation">Gives the calls up.</param>
+    /// <param name="cancellation">Cancels the calls.</param>
     public async Task PublishAsync(bool changesGroup, CancellationToken cancellation)
     {
         DriverClient driver;

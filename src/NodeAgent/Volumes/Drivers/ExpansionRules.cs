@@ -21,7 +21,9 @@ internal static class ExpansionRules
     public static Quantity SizeOf(PersistentVolumeClaim claim) =>
         claim.Status.Capacity?.GetValueOrDefault(Storage) ?? default;
 
-    /// <summary>What to ask the driver for when the volume has grown; null if it is not the node's turn.</summary>
+    /// <summary>
+    /// The size to request from the driver when the volume has grown; null if the node has nothing to expand now.
+    /// </summary>
     public static Quantity? SizeToRequest(PersistentVolumeClaim claim, Quantity ofVolume)
     {
         string? state = claim.Status.AllocatedResourceStatuses?.GetValueOrDefault(Storage);
@@ -50,7 +52,7 @@ internal static class ExpansionRules
         status.Conditions?.RemoveAll(static one => Conditions.Contains(one.Type));
     }
 
-    /// <summary>A size that the driver can never give is not asked for again.</summary>
+    /// <summary>A size that the driver can never give is not requested again.</summary>
     public static void Fail(PersistentVolumeClaimStatus status, DriverException failure, DateTimeOffset now)
     {
         if (failure.Code is StatusCode.InvalidArgument or StatusCode.OutOfRange or StatusCode.NotFound)
