@@ -44,7 +44,7 @@ internal sealed class RoutePlan
     /// <param name="nodeName">The node that is planned for.</param>
     /// <param name="nodes">All.</param>
     /// <param name="machine">The node's addresses.</param>
-    /// <param name="mode">Which ways there are.</param>
+    /// <param name="mode">Whether to use routes, tunnels or both.</param>
     /// <param name="isOurs">Otherwise another plugin connects the pods, and has links in the node's ranges.</param>
     public static RoutePlan? Of(
         string nodeName, IEnumerable<Node> nodes, IReadOnlyList<MachineAddress> machine, PodNetworkMode mode,
@@ -121,7 +121,7 @@ internal sealed class RoutePlan
 
     /// <summary>
     /// Only the addresses that the two nodes announce count, not what other links they share, so that the other node
-    /// comes to the same choice. Returns why there is no way; null if there is one.
+    /// comes to the same choice. Returns why there is no route; null if there is one.
     /// </summary>
     private string? AddRoute(RoutedNode node, IPNetwork range)
     {

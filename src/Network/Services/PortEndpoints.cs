@@ -45,7 +45,7 @@ internal sealed class PortEndpoints
 
     private bool IsLocal(Candidate one) => one.Endpoint.NodeName == _node.Name;
 
-    /// <summary>Null unless all ready endpoints have such hints, and some are for this place.</summary>
+    /// <summary>Null unless all ready endpoints have such hints, and some are for this node or zone.</summary>
     private List<Candidate>? Hinted(Func<EndpointHints, IEnumerable<string>?> hintsOf, string location)
     {
         IEnumerable<string> HintsOf(Candidate one) => (one.Endpoint.Hints is { } hints ? hintsOf(hints) : null) ?? [];
