@@ -15,7 +15,7 @@ public readonly struct Quantity : IEquatable<Quantity>, IComparable<Quantity>
 
     private static readonly Int128 One = 1_000_000_000;
 
-    /// <summary>The largest integer that <see cref="Parse"/> takes.</summary>
+    /// <summary>The largest integer that <see cref="Parse"/> takes, in billionths. Sums saturate at it.</summary>
     private static readonly Int128 ParsedMax = Int128.Parse(new string('9', 29), CultureInfo.InvariantCulture) * One;
 
     private readonly Int128 _nanos;

@@ -51,7 +51,7 @@ public ref struct JsonObjectReader
         _json.Read();
     }
 
-    /// <summary>Fields that no table column shows are passed over, which takes a third of the time.</summary>
+    /// <summary>Skips the fields that no table column shows. A table of pods then costs about a quarter less.</summary>
     internal bool SkipsDetails { get; init; }
 
     /// <summary>A <see cref="JsonWriter"/> wrote the document, so what is skipped or copied is not checked.</summary>

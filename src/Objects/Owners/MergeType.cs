@@ -5,13 +5,13 @@ using Keelson.Objects.Schemas;
 namespace Keelson.Objects.Owners;
 
 /// <summary>
-/// How a value at some place of an object is divided among owners (kube-openapi, pkg/schemaconv/openapi.go). Where no
-/// schema says anything, objects are divided by their fields and lists are one value.
+/// How ownership of a value in an object is split (kube-openapi, pkg/schemaconv/openapi.go). Where no schema says
+/// anything, objects are granular and lists are atomic.
 /// </summary>
 internal readonly record struct MergeType
 {
     /// <summary>
-    /// Deeper values are not divided: managedFields repeat the nesting below their own, and must stay readable.
+    /// Deeper values are atomic: managedFields repeat the nesting below their own, and must stay readable.
     /// </summary>
     private const int DepthMax = JsonObjectReader.DepthMax / 2;
 
@@ -50,7 +50,7 @@ internal readonly record struct MergeType
         _ => false,
     };
 
-    /// <summary>The fields or items of a value, in its order; none unless it is divided.</summary>
+    /// <summary>The fields or items of a value, in its order; none unless it is granular.</summary>
     public List<ValuePart> Split(JsonElement value)
     {
         if (!IsGranular(value))

@@ -26,7 +26,7 @@ internal sealed class Owner(OwnerName name, string apiVersion, RawJson? text = n
         set => (_text, _fields) = (ReferenceEquals(value, _fields) ? _text : null, value);
     }
 
-    /// <summary>Known without reading the text.</summary>
+    /// <summary>True if the fields are already parsed, and empty; this never parses the text.</summary>
     public bool IsKnownEmpty => _fields is { IsEmpty: true };
 
     /// <summary>False only if it has none of the paths.</summary>

@@ -6,7 +6,7 @@ namespace Keelson.Objects.Owners;
 /// <param name="Step">Leads to it.</param>
 /// <param name="Name">Of the field; null for an item.</param>
 /// <param name="Value">What it has.</param>
-/// <param name="Type">How that is divided further.</param>
+/// <param name="Type">How that is split further.</param>
 internal sealed record ValuePart(string Step, string? Name, JsonElement Value, MergeType Type)
 {
     /// <summary>All items with these keys, if there are several. They are owned as one value.</summary>

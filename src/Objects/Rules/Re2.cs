@@ -57,7 +57,7 @@ internal sealed class Re2
     /// <param name="steps">The remaining budget; negative afterwards if the search was aborted.</param>
     public bool IsMatch(string text, ref long steps) => Search(text, 0, takesAny: true, ref steps) is not null;
 
-    /// <summary>The first match that begins at an offset or behind it.</summary>
+    /// <summary>The first match that begins at or after an offset.</summary>
     public Range? Find(string text, int start, ref long steps) => Search(text, start, takesAny: false, ref steps);
 
     private Range? Search(string text, int start, bool takesAny, ref long steps)

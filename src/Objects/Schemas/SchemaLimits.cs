@@ -2,7 +2,7 @@ using Keelson.Objects.Patches;
 
 namespace Keelson.Objects.Schemas;
 
-/// <summary>What a schema demands of a value beyond its type, under the names of JSON Schema.</summary>
+/// <summary>What a schema requires of a value beyond its type, under the names of JSON Schema.</summary>
 internal sealed record SchemaLimits
 {
     public static readonly SchemaLimits None = new();
