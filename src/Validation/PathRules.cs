@@ -5,7 +5,7 @@ internal static class PathRules
 {
     private const int ModeMax = 511;
 
-    /// <summary>Refuses "..".</summary>
+    /// <summary>A backstep is a ".." segment.</summary>
     public static void CheckNoBacksteps(string path, FieldPath field, FieldFaults faults)
     {
         if (HasBacksteps(path))

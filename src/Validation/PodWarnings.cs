@@ -66,7 +66,7 @@ public static class PodWarnings
             (alias, index) => AddressWarnings.Of(alias.Ip, field.Child("hostAliases").At(index).Child("ip"))),
     ];
 
-    /// <summary>Scheduling fields.</summary>
+    /// <summary>Warnings about node selectors, affinity and topology spread constraints.</summary>
     private static IEnumerable<string> OfScheduling(PodSpec spec, FieldPath field)
     {
         foreach (string label in (spec.NodeSelector ?? []).Keys)

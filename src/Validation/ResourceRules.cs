@@ -9,7 +9,7 @@ internal static class ResourceRules
 {
     private const string HugePages = "hugepages-";
 
-    /// <summary>Object counts that a quota can limit.</summary>
+    /// <summary>The resources by which a quota limits the number of objects.</summary>
     private static readonly string[] ObjectCountNames =
     [
         "pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "configmaps",

@@ -6,7 +6,7 @@ using Keelson.Objects.Schemas;
 namespace Keelson.Validation.Apiextensions;
 
 /// <summary>
-/// Each default of a schema must be a valid value at its place (apiextensions-apiserver,
+/// Each default of a schema must be a valid value for the schema that has it (apiextensions-apiserver,
 /// pkg/apiserver/schema/defaulting/validation.go).
 /// </summary>
 internal static class DefaultRules

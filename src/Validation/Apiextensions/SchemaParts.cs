@@ -2,7 +2,7 @@ using Keelson.Objects.ApiextensionsV1;
 
 namespace Keelson.Validation.Apiextensions;
 
-/// <summary>The schemas directly below one in a definition, each with its place.</summary>
+/// <summary>The schemas directly below one in a definition, each with its field path.</summary>
 internal static class SchemaParts
 {
     /// <summary>Of the values in an object or a list.</summary>

@@ -197,7 +197,7 @@ internal sealed class ValueRules
     }
 
     /// <param name="Value">To be checked.</param>
-    /// <param name="Before">The stored value at the same place, if there is one.</param>
+    /// <param name="Before">The stored value at the same path, if there is one.</param>
     /// <param name="Path">From the value at which the check began.</param>
     private readonly record struct Subject(DocumentNode Value, DocumentNode? Before, FieldPath? Path);
 }

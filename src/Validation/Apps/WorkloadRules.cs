@@ -52,7 +52,7 @@ internal static class WorkloadRules
         return true;
     }
 
-    /// <summary>The pods must be restarted for ever.</summary>
+    /// <summary>The restart policy must be Always, and the pods may have no deadline.</summary>
     public static void CheckAlwaysRestarts(PodTemplateSpec template, string kind, FieldFaults faults)
     {
         FieldPath spec = Template.Child("spec");

@@ -82,7 +82,7 @@ internal sealed class ExpressionRules
     }
 
     /// <param name="location">Checked with its descendants, which come first.</param>
-    /// <param name="wellFormed">Receives the places with rules at and below which nothing is wrong.</param>
+    /// <param name="wellFormed">Receives the locations with rules at and below which nothing is wrong.</param>
     /// <param name="faults">Receives the errors.</param>
     private static void CheckWellFormed(Location location, List<Location> wellFormed, FieldFaults faults)
     {
@@ -267,7 +267,7 @@ internal sealed class ExpressionRules
     /// <param name="CountMax">
     /// How many of its values an object can have; null if a list or a map above has no limit.
     /// </param>
-    /// <param name="Uncorrelated">The outermost list above whose items have no keys, and so no former values.</param>
+    /// <param name="Uncorrelated">The outermost list above whose items have no keys, and so no old values.</param>
     private sealed record Location(SchemaView View, FieldPath Field, ulong? CountMax, FieldPath? Uncorrelated = null)
     {
         /// <summary>Those with rules at or below them.</summary>
