@@ -56,7 +56,7 @@ internal sealed record Overload(string Function, bool IsMember, CelType[] Signat
         ? CelError.NoOverload
         : new CelError($"no such overload: {function}");
 
-    /// <summary>A list is judged by its first item.</summary>
+    /// <summary>Only the first item of a list is checked.</summary>
     private static bool Fits(CelType type, CelValue value) => type.Kind is CelKind.Dyn or CelKind.Parameter
         || (type.Name == value.Type.Name
             && (value is not CelList { Count: > 0 } list || Fits(type.Parameters[0], list[0])));

@@ -56,7 +56,7 @@ internal static class RegexFunctions
 
     private static CelValue FindAll(Operands x) => FindAll(x, x.Count == 3 ? x.Int(2) : -1);
 
-    /// <summary>An empty match right behind another match does not count.</summary>
+    /// <summary>An empty match right after another match does not count.</summary>
     private static CelValue FindAll(Operands x, long limit)
     {
         if (PatternOf(x, out string fault) is not { } pattern)

@@ -5,7 +5,7 @@ namespace Keelson.Cel.Syntax;
 /// <summary>Mistakes in an expression, shown as cel-go shows them (common/error.go).</summary>
 internal sealed class SourceFaults(string source)
 {
-    /// <summary>The offset of a mistake that has no place.</summary>
+    /// <summary>The offset of a mistake that has no position in the source.</summary>
     public const int NoOffset = -1;
 
     private const int ShownMax = 100;

@@ -28,7 +28,7 @@ internal static class ValueOrder
             : null,
     };
 
-    /// <summary>By code points, which puts surrogates behind all other units.</summary>
+    /// <summary>By code points, which puts surrogates after all other units.</summary>
     public static int CompareTexts(string left, string right)
     {
         int same = left.AsSpan().CommonPrefixLength(right);
