@@ -37,11 +37,10 @@ internal sealed class WatchHandler(ServedStore store, ReadGates gates) : IStream
             Task<RpcStatus> receiving = receiver.RunAsync(requests, ended.Token);
             Task<RpcStatus> sending = sender.RunAsync(responses, ended.Token);
             Task<RpcStatus> first = await Task.WhenAny(receiving, sending);
-            RpcStatus status = await first;
             await ended.CancelAsync();
-            // The sender uses the call's writer, so it must end first. A waiting read ends with the call.
-            await sending;
-            return store.Stopping.IsCancellationRequested ? ErrorStatus.Of(StoreError.Stopped) : status;
+            // Both use the call, which the server reuses for another client once this method has returned.
+            await Task.WhenAll(receiving, sending);
+            return store.Stopping.IsCancellationRequested ? ErrorStatus.Of(StoreError.Stopped) : await first;
         }
     }
 }

@@ -21,8 +21,9 @@ internal sealed class WatchReceiver(
         {
             while (true)
             {
+                // The read itself cannot be cancelled. It ends with the call, and its result is dropped.
                 (RpcStatus status, Etcd.WatchRequest? request) =
-                    await requests.ReadAsync(Etcd.WatchRequest.Parser);
+                    await requests.ReadAsync(Etcd.WatchRequest.Parser).AsTask().WaitAsync(cancellationToken);
                 if (!status.IsOK)
                 {
                     return status;
