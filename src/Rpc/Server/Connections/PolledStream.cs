@@ -31,8 +31,8 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     private int _isWaiting;
     private int _mayBeReadable = 1;
     private int _readsInRow;
-    private volatile bool _isEnding;
-    private volatile bool _hasEnded;
+    private volatile bool _hasPeerClosed;
+    private volatile bool _isClosed;
 
     /// <param name="socket">A connected socket.</param>
     /// <param name="ownsSocket">Whether it is closed with the stream.</param>
@@ -96,7 +96,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     /// <summary>The socket was closed: a read that waits for it fails.</summary>
     public void Abort()
     {
-        _hasEnded = true;
+        _isClosed = true;
         EndWait();
     }
 
@@ -121,7 +121,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     {
         if (isEnding)
         {
-            _isEnding = true;
+            _hasPeerClosed = true;
         }
 
         // Full fences here and in Await: either this reads _isWaiting as 1, or Await reads _mayBeReadable as 1.
@@ -140,7 +140,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
                 return;
             }
 
-            if (count == 0 && _hasEnded)
+            if (count == 0 && _isClosed)
             {
                 throw new IOException(ClosedMessage);
             }
@@ -157,7 +157,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     protected override void Dispose(bool disposing)
     {
         // Set first: a read on a socket that is being closed looks as if the other side had closed it.
-        _hasEnded = true;
+        _isClosed = true;
         base.Dispose(disposing);
         _poller.Forget(_tag);
         Abort();
@@ -170,7 +170,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
         {
             // Bytes that have already arrived cause no new edge. Registering again raises an event for them.
             bool isFirst = !_isWatched;
-            if (isFirst || Volatile.Read(ref _mayBeReadable) == 1 || _isEnding)
+            if (isFirst || Volatile.Read(ref _mayBeReadable) == 1 || _hasPeerClosed)
             {
                 _isWatched = true;
                 _poller.Watch(Socket.SafeHandle, _tag, isFirst);
@@ -182,7 +182,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
         }
 
         // An abort or cancellation that came before the wait was registered found no wait to end: end it here.
-        if (_hasEnded || _token.IsCancellationRequested)
+        if (_isClosed || _token.IsCancellationRequested)
         {
             EndWait();
         }
@@ -192,7 +192,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     {
         if (Interlocked.Exchange(ref _isWaiting, 0) == 1)
         {
-            _arrival.SetException(_hasEnded
+            _arrival.SetException(_isClosed
                 ? new IOException(ClosedMessage)
                 : new OperationCanceledException(_token));
         }
@@ -201,7 +201,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     private bool TryReceive(Span<byte> target, out int count)
     {
         count = 0;
-        if (Interlocked.Exchange(ref _mayBeReadable, 0) == 0 && !_isEnding)
+        if (Interlocked.Exchange(ref _mayBeReadable, 0) == 0 && !_hasPeerClosed)
         {
             return false;
         }

@@ -146,9 +146,9 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
             isOnly = _streams.Count == 0;
         }
 
-        if (isStarting && !(JoinsGroups && SendGroup.TryAdd(this)))
+        if (isStarting)
         {
-            _send.Start(this, isOnly);
+            StartSend(isOnly);
         }
 
         return isTaken;
@@ -340,9 +340,17 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
             isStarting = TryStart();
         }
 
-        if (isStarting && !(JoinsGroups && SendGroup.TryAdd(this)))
+        if (isStarting)
         {
-            _send.Start(this);
+            StartSend(isLast: false);
+        }
+    }
+
+    private void StartSend(bool isLast)
+    {
+        if (!(JoinsGroups && SendGroup.TryAdd(this)))
+        {
+            _send.Start(this, isLast);
         }
     }
 

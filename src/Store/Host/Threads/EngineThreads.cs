@@ -77,9 +77,10 @@ internal sealed class EngineThreads : IEngineThreads
 
     public void QueueSoon(IThreadPoolWorkItem work)
     {
-        if (_network?.TryDefer(Gathered(work)) != true)
+        IThreadPoolWorkItem gathered = Gathered(work);
+        if (_network?.TryDefer(gathered) != true)
         {
-            Queue(work);
+            ThreadPool.UnsafeQueueUserWorkItem(gathered, preferLocal: false);
         }
     }
 
