@@ -1,3 +1,5 @@
+using Keelson.Bench.Load.Servers;
+
 namespace Keelson.Chaos.Servers;
 
 /// <summary>All members, as real processes.</summary>
@@ -21,21 +23,33 @@ internal sealed class Cluster : IDisposable
 
     public static async Task<Cluster> StartAsync(ChaosOptions options)
     {
-        var cluster = new Cluster(options);
-        try
+        for (int starts = 1; ; starts++)
         {
-            foreach (Member member in cluster.Members)
+            var cluster = new Cluster(options);
+            try
             {
-                member.Process.Start();
-            }
+                foreach (Member member in cluster.Members)
+                {
+                    member.Process.Start();
+                }
 
-            await cluster.WaitUntilReadyAsync();
-            return cluster;
-        }
-        catch (Exception)
-        {
-            cluster.Dispose();
-            throw;
+                await cluster.WaitUntilReadyAsync();
+                return cluster;
+            }
+            catch (Exception failure)
+            {
+                cluster.Dispose();
+                if (!TakenPort.ShouldRetry(failure, starts))
+                {
+                    throw;
+                }
+
+                // The data names the old ports.
+                foreach (Member member in cluster.Members)
+                {
+                    Directory.Delete(member.Folder, recursive: true);
+                }
+            }
         }
     }
 

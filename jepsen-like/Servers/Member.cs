@@ -12,18 +12,21 @@ internal sealed class Member : IDisposable
     /// <param name="entry">What stands before its command: see <see cref="MemberNetwork.EntryOf"/>.</param>
     public Member(ChaosOptions options, MemberPlan plan, string[] entry)
     {
-        string folder = Directory.CreateDirectory(Path.Combine(options.Folder, plan.Name)).FullName;
+        Folder = Directory.CreateDirectory(Path.Combine(options.Folder, plan.Name)).FullName;
         int starts = 0;
         Plan = plan;
-        Process = new ServerProcess(plan.Name, $"{folder}.log", () =>
+        Process = new ServerProcess(plan.Name, $"{Folder}.log", () =>
         [
             .. entry,
             .. starts++ % 2 == 0 ? options.Server : options.OtherServer ?? options.Server,
-            .. plan.Arguments(folder),
+            .. plan.Arguments(Folder),
         ]);
     }
 
     public MemberPlan Plan { get; }
+
+    /// <summary>Where its data is.</summary>
+    public string Folder { get; }
 
     public ServerProcess Process { get; }
 

@@ -59,6 +59,7 @@ public sealed class ConfigurationFileTests
     [TestCase("nosuch-group: {name: other, deep: [[1], {a: b}]}\ncert-file: /nosuch\npeer-cert-file: 5")]
     [TestCase("client-transport-security: {name: other, cert-file: ''}\npeer-transport-security: ~")]
     [TestCase("auto-compaction-retention: '5'\ninitial-cluster-state: ''")]
+    [RetryOnTakenPort]
     public void File_ThatEtcdTakes_IsTaken_AndEverythingBesideItIsIgnored(string text)
     {
         Assert.That(NameServedBy(text, PeerPrograms.Etcd), Is.EqualTo("upper"));

@@ -7,6 +7,7 @@ namespace Keelson.Wire;
 /// <summary>
 /// Ports for flags that need one before the server listens. Nothing may take such a port before that, or while its
 /// server restarts: so it lies outside the range of outgoing connections, and is reserved among all test processes.
+/// Against other programs, see <see cref="RetryOnTakenPortAttribute"/>.
 /// </summary>
 public static class LoopbackPort
 {

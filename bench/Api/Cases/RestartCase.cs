@@ -18,8 +18,7 @@ internal sealed class RestartCase : IApiCase
 
     public async Task<IReadOnlyList<Figure>> MeasureAsync(Stage stage)
     {
-        using ServerProcess server = PodServer.Prepare(stage.Program, stage.Root);
-        server.Start();
+        using ServerProcess server = PodServer.StartEmpty(stage.Program, stage.Root);
         List<double> seconds = [];
         List<double> cpuSeconds = [];
         while (seconds.Count < Starts)

@@ -46,10 +46,10 @@ internal sealed class PodServer : IDisposable
     public static async Task<PodServer> StartAsync(string program, string? etcd, string root, int pods)
     {
         ServerProcess? store = etcd is null ? null : ServerProcess.StartFresh(new ServerKind("etcd", etcd, []), root);
-        ServerProcess process = Prepare(program, root, store);
+        ServerProcess? process = null;
         try
         {
-            process.Start();
+            process = StartEmpty(program, root, store);
             PodServer server = new(process, store, pods);
             using (ApiConnection administrator = server.Access.ConnectAdministrator())
             {
@@ -61,20 +61,21 @@ internal sealed class PodServer : IDisposable
         }
         catch (Exception)
         {
-            process.Dispose();
+            process?.Dispose();
             store?.Dispose();
             throw;
         }
     }
 
-    /// <summary>A server with an empty directory that was not started yet.</summary>
-    public static ServerProcess Prepare(string program, string root, ServerProcess? store = null)
-    {
-        ApiServerPlan plan = new(store?.Client);
-        ServerProcess process = new(new ServerKind("keelson", program, [plan.Command]), root, plan);
-        ApiServerPlan.WriteTokens(process.Folder);
-        return process;
-    }
+    /// <summary>Starts on an empty directory.</summary>
+    public static ServerProcess StartEmpty(string program, string root, ServerProcess? store = null) =>
+        ServerProcess.StartFresh(() =>
+        {
+            ApiServerPlan plan = new(store?.Client);
+            ServerProcess process = new(new ServerKind("keelson", program, [plan.Command]), root, plan);
+            ApiServerPlan.WriteTokens(process.Folder);
+            return process;
+        });
 
     /// <summary>All processes, the store's included.</summary>
     public ProcessSample Sample() =>

@@ -23,29 +23,8 @@ internal sealed class ClusterProcess : IDisposable
     public IReadOnlyList<ServerProcess> Members { get; }
 
     /// <summary>Starts all on empty data directories and waits until each serves.</summary>
-    public static ClusterProcess StartFresh(ServerKind kind, string root, int members)
-    {
-        ClusterProcess cluster = new(kind, root, members);
-        try
-        {
-            foreach (ServerProcess member in cluster.Members)
-            {
-                member.Launch();
-            }
-
-            foreach (ServerProcess member in cluster.Members)
-            {
-                member.WaitUntilReady();
-            }
-
-            return cluster;
-        }
-        catch (Exception)
-        {
-            cluster.Dispose();
-            throw;
-        }
-    }
+    public static ClusterProcess StartFresh(ServerKind kind, string root, int members) =>
+        TakenPort.Start(() => new ClusterProcess(kind, root, members), static cluster => cluster.Start());
 
     /// <summary>The one that says it leads, as soon as exactly one does.</summary>
     public ServerProcess FindLeader()
@@ -99,6 +78,19 @@ internal sealed class ClusterProcess : IDisposable
         foreach (ServerProcess member in Members)
         {
             member.Dispose();
+        }
+    }
+
+    private void Start()
+    {
+        foreach (ServerProcess member in Members)
+        {
+            member.Launch();
+        }
+
+        foreach (ServerProcess member in Members)
+        {
+            member.WaitUntilReady();
         }
     }
 

@@ -62,20 +62,12 @@ internal sealed class ServerProcess : IDisposable
     public bool IsRunning => _process?.HasExited == false;
 
     /// <summary>Starts on an empty data directory and waits until it serves.</summary>
-    public static ServerProcess StartFresh(ServerKind kind, string root)
-    {
-        ServerProcess server = new(kind, root, MemberPlan.Make(1)[0]);
-        try
-        {
-            server.Start();
-            return server;
-        }
-        catch (Exception)
-        {
-            server.Dispose();
-            throw;
-        }
-    }
+    public static ServerProcess StartFresh(ServerKind kind, string root) =>
+        StartFresh(() => new ServerProcess(kind, root, MemberPlan.Make(1)[0]));
+
+    /// <param name="create">Called again if the server's port was taken.</param>
+    public static ServerProcess StartFresh(Func<ServerProcess> create) =>
+        TakenPort.Start(create, static server => server.Start());
 
     /// <summary>From the start of the program until it says that it is ready.</summary>
     public TimeSpan Start()
@@ -119,7 +111,14 @@ internal sealed class ServerProcess : IDisposable
         long began = Stopwatch.GetTimestamp();
         while (!IsReady())
         {
-            if (!IsRunning || Stopwatch.GetElapsedTime(began) > ReadyTime)
+            if (!IsRunning)
+            {
+                // Waits for its last lines.
+                Current().WaitForExit();
+                throw new IOException($"{Name} ended before it was ready:\n{LastLines()}");
+            }
+
+            if (Stopwatch.GetElapsedTime(began) > ReadyTime)
             {
                 throw new IOException($"{Name} did not become ready:\n{LastLines()}");
             }

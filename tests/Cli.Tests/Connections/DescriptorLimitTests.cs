@@ -42,6 +42,7 @@ internal sealed class DescriptorLimitTests
 
     [TestCase(true)]
     [TestCase(false)]
+    [RetryOnTakenPort]
     public async Task Store_MoreConnectionsThanDescriptors_LetsThemWait_AndLosesNothing(bool isLowest)
     {
         string metrics = FreeUrl();

@@ -204,12 +204,20 @@ internal sealed partial class ClusterProcesses : IDisposable
         for (int start = 1; ; start++)
         {
             ClusterProcesses cluster = create();
-            List<int> members = [.. Enumerable.Range(0, count)];
-            members.ForEach(member => cluster.Launch(member));
-            if (start == StartsMax || !HasLostAPort(cluster._commands[..count]!))
+            try
             {
-                members.ForEach(cluster.WaitUntilReady);
-                return cluster;
+                List<int> members = [.. Enumerable.Range(0, count)];
+                members.ForEach(member => cluster.Launch(member));
+                if (start == StartsMax || !HasLostAPort(cluster._commands[..count]!))
+                {
+                    members.ForEach(cluster.WaitUntilReady);
+                    return cluster;
+                }
+            }
+            catch (Exception)
+            {
+                cluster.Dispose();
+                throw;
             }
 
             cluster.Dispose();

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Keelson.Client.Tests;
 using Keelson.Cluster;
 using Keelson.Extensions;
@@ -22,6 +24,7 @@ public sealed class ClusterStoreTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Member_Ends_OthersGoOnAndItCatchesUp()
     {
         ClusterStore[] members = await Task.WhenAll(Names.Select(StartAsync));
@@ -43,6 +46,7 @@ public sealed class ClusterStoreTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Host_WhoseOtherServiceFails_LeavesTheMemberFree()
     {
         ClusterStoreOptions options = Alone();
@@ -59,6 +63,7 @@ public sealed class ClusterStoreTests : IDisposable
 
     /// <summary>A host makes all of its services before it starts the first one.</summary>
     [Test]
+    [RetryOnTakenPort]
     public async Task Host_WhoseServicesNeedTheStore_Starts()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
@@ -73,6 +78,25 @@ public sealed class ClusterStoreTests : IDisposable
         Assert.That(store.Range(KeyRange.Prefix("data-protection/")).Count, Is.EqualTo(1));
         Assert.That(store.Revision, Is.EqualTo(host.Services.GetRequiredService<ClusterStore>().Store.Revision));
         await host.StopAsync();
+    }
+
+    /// <summary>The first run fails, so this passes only if tests do choose other ports.</summary>
+    [Test]
+    [RetryOnTakenPort]
+    public async Task Member_WhosePortWasTaken_StartsInTheNextRun()
+    {
+        using var other = new TcpListener(IPAddress.Loopback, _members["a"].Port);
+        if (TestContext.CurrentContext.CurrentRepeatCount == 0)
+        {
+            other.Start();
+            await using ClusterStore refused = await StartAsync("a");
+            Assert.Fail("it started without its port");
+        }
+
+        ClusterStore[] members = await Task.WhenAll(Names.Select(StartAsync));
+        await members[0].Store.PutAsync("key", "value");
+        Assert.That(members[0].Store.Get("key")?.Value.ToString(), Is.EqualTo("value"));
+        await Task.WhenAll(members.Select(static member => member.DisposeAsync().AsTask()));
     }
 
     [Test]
@@ -96,6 +120,7 @@ public sealed class ClusterStoreTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Member_OnAHostWithAName_ListensWhereItIsTold()
     {
         await using ClusterStore member = await ClusterStore.StartAsync(OptionsOf("a") with
@@ -107,6 +132,7 @@ public sealed class ClusterStoreTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task History_OlderThanItsRetention_IsCompacted()
     {
         await using ClusterStore member = await ClusterStore.StartAsync(
@@ -119,6 +145,7 @@ public sealed class ClusterStoreTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Logs_OfAMember_HaveTheirFacts()
     {
         using var lines = new RecordingLoggers();
@@ -134,6 +161,7 @@ public sealed class ClusterStoreTests : IDisposable
 
     [Test]
     [Category("Long")]
+    [RetryOnTakenPort]
     public async Task Member_WithoutAMajority_SaysForWhomItWaits()
     {
         using var lines = new RecordingLoggers();
@@ -155,6 +183,7 @@ public sealed class ClusterStoreTests : IDisposable
 
     /// <summary>The two others would begin a cluster of their own, and everybody would find only a part.</summary>
     [Test]
+    [RetryOnTakenPort]
     public async Task Member_WhoseOptionsNameOthersThanItsCluster_SaysSo()
     {
         using var lines = new RecordingLoggers();

@@ -16,6 +16,7 @@ public sealed class MembershipTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Member_Joins_HasEverythingAndMayLeave()
     {
         await using ClusterStore first = await StartAsync("a", ["a"]);
@@ -39,6 +40,7 @@ public sealed class MembershipTests : IDisposable
 
     /// <summary>The new ones would begin a cluster of their own, and everybody would find only a part.</summary>
     [Test]
+    [RetryOnTakenPort]
     public async Task Program_ThatGrowsOnlyByNamingMore_KeepsOneCluster()
     {
         string[] all = ["a", "b", "c"];
@@ -63,11 +65,13 @@ public sealed class MembershipTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Member_ThatJoinsWhereNobodyAnswers_BeginsNoCluster() => Assert.That(
         async () => await StartAsync("b", ["a", "b"], isJoining: true),
         Throws.InstanceOf<IOException>().With.Message.EndsWith("is started without IsJoining"));
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Member_StartedAfterItsClusterBegan_BelongsToIt()
     {
         string[] all = ["a", "b", "c"];
@@ -81,6 +85,7 @@ public sealed class MembershipTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Change_ThatCannotBe_SaysWhy()
     {
         await using ClusterStore first = await StartAsync("a", ["a"]);
@@ -94,6 +99,7 @@ public sealed class MembershipTests : IDisposable
 
     /// <summary>It has forgotten what it acknowledged. With another such member, writes would be lost.</summary>
     [Test]
+    [RetryOnTakenPort]
     public async Task Member_WithoutItsDirectory_ComesBackOnlyAsANewOne()
     {
         string[] all = ["a", "b", "c"];
@@ -115,6 +121,7 @@ public sealed class MembershipTests : IDisposable
 
     /// <summary>The two others have a majority, and what they begin with would take the place of its data.</summary>
     [Test]
+    [RetryOnTakenPort]
     public async Task Store_ThatWasAlone_BecomesTheFirstMemberOnly()
     {
         using (var alone = KeyValueStore.Open(Path.Combine(_directory, "a")))
@@ -136,6 +143,7 @@ public sealed class MembershipTests : IDisposable
 
     /// <summary>Each restores the same backup, so that none has to take over another's state.</summary>
     [Test]
+    [RetryOnTakenPort]
     public async Task Stores_RestoredFromOneBackup_BeginACluster()
     {
         string backup = Path.Combine(_directory, "backup");

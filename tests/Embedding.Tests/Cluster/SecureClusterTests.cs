@@ -28,6 +28,7 @@ public sealed class SecureClusterTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Members_WithCertificates_HoldAStoreAndServeClients()
     {
         ClusterStore[] members = await Task.WhenAll(Names.Select(name => StartAsync(name, _files)));
@@ -45,6 +46,7 @@ public sealed class SecureClusterTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Member_OfAnotherAuthority_StaysOutside()
     {
         using var others = new MemberFiles(Path.Combine(_directory, "other"));

@@ -53,6 +53,7 @@ public sealed class SampleTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task ClusterCounter_OneOfThreeIsKilled_GoesOnCounting()
     {
         string members = string.Join(

@@ -89,6 +89,7 @@ public sealed class ClientTlsTests
 
     // Goal: no listener has weaker rules than the others.
     [Test]
+    [RetryOnTakenPort]
     public async Task Listener_OfWhicheverKind_RefusesBadCertificates()
     {
         using var others = new CertificateFolder();
@@ -194,6 +195,7 @@ public sealed class ClientTlsTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Port_NamedWithAndWithoutTls_ServesBoth()
     {
         string port = $"127.0.0.1:{LoopbackPort.FindFree()}";
@@ -253,6 +255,7 @@ public sealed class ClientTlsTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Metrics_AtAnHttpsUrl_AreServedWithTheSameCertificate()
     {
         int port = LoopbackPort.FindFree();

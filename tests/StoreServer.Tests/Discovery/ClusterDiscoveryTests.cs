@@ -21,6 +21,7 @@ public sealed class ClusterDiscoveryTests
     public void TearDown() => Directory.Delete(_directory, recursive: true);
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Member_NamedByTheDns_HasTheUrlOfItsRecord()
     {
         int port = LoopbackPort.FindFree();
@@ -53,6 +54,7 @@ public sealed class ClusterDiscoveryTests
         Assert.That(SrvMembers.OrLoopback([]).Single().Address, Is.EqualTo("127.0.0.1"));
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Members_AtADiscoveryService_FormACluster()
     {
         await using TestNode service = await TestNode.StartAsync();

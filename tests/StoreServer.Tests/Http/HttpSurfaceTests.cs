@@ -190,6 +190,7 @@ internal sealed class HttpSurfaceTests
     [TestCase("PUT", "/v2/keys/a")]
     [TestCase("POST", "/v3/kv/put")]
     [TestCase("PUT", "/config/local/quota")]
+    [RetryOnTakenPort]
     public async Task MetricsUrl_ForRequestsAboutData_DoesNotAnswer(string method, string path)
     {
         var url = new Uri($"http://127.0.0.1:{LoopbackPort.FindFree()}");
