@@ -35,4 +35,5 @@ if [ -n "$containerd" ]; then
     kill "$containerd" 2>/dev/null || true
     wait "$containerd" 2>/dev/null || true
 fi
+[ "$status" -ne 1 ] || [ "$runtime" = none ] || warn "if the container runtime is the reason: make run RUNTIME=none"
 exit "$status"

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using Keelson.Cli.Commands;
+using Keelson.Wire;
 
 namespace Keelson.Cli.Tests;
 
@@ -83,6 +84,25 @@ internal sealed class StoreCommandTests
     }
 
     [Test]
+    [RetryOnTakenPort]
+    public async Task Up_WithAMetricsUrl_ShowsItsStoreThere_ButNoData()
+    {
+        string url = $"http://127.0.0.1:{LoopbackPort.FindFree()}";
+        using KeelsonProcess process = KeelsonProcess.Start(
+            "up", "--data-dir", _directory, "--api-port", "0", "--listen-metrics-urls", url,
+            "--quota-backend-bytes", "100000000");
+        await process.WaitForLineAsync("Ctrl+C");
+        using var http = new HttpClient { BaseAddress = new Uri(url) };
+        Assert.That(
+            await http.GetStringAsync(new Uri("metrics", UriKind.Relative)),
+            Does.Contain("\netcd_server_has_leader 1")
+                .And.Match(@"\netcd_server_quota_backend_bytes (1e\+08|10{8})\n"));
+        using var everything = new StringContent("""{"key":"AA==","range_end":"AA=="}""");
+        using HttpResponseMessage data = await http.PostAsync(new Uri("v3/kv/range", UriKind.Relative), everything);
+        Assert.That(data.StatusCode, Is.EqualTo(HttpStatusCode.NotFound));
+    }
+
+    [Test]
     public async Task Up_InAStoresOwnDirectory_SaysWhereItBelongs()
     {
         await File.WriteAllTextAsync(Path.Combine(_directory, "identity"), "");
@@ -98,6 +118,10 @@ internal sealed class StoreCommandTests
     [TestCase("--nosuch", "up", "--nosuch")]
     [TestCase("--store-port takes 0", "up", "--store-port", "65536")]
     [TestCase("--api-port takes 0 (any that is free) to 65535, not \"x\"", "up", "--api-port", "x")]
+    [TestCase("--listen-metrics-urls takes URLs such as", "up", "--listen-metrics-urls", "127.0.0.1:2381")]
+    [TestCase("--quota-backend-bytes takes 67108864 or more", "up", "--quota-backend-bytes", "1")]
+    [TestCase("is for a store of its own", "up", "--store-endpoints=http://127.0.0.1:1",
+        "--quota-backend-bytes=99999999")]
     [TestCase("--secure-port takes 0", "apiserver", "--secure-port", "-1")]
     [TestCase("--max-requests-inflight takes a number", "apiserver", "--max-requests-inflight", "many")]
     [TestCase("--rev takes a revision, not \"new\"", "store", "hashkv", "--rev", "new", "data")]

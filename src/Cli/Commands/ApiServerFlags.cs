@@ -19,12 +19,6 @@ internal static class ApiServerFlags
 
     private static readonly Option<string?> Tokens = RoleOptions.TokenFile();
 
-    private static readonly Option<string> EventTtl = RoleOptions.Duration(
-        "--event-ttl", "1h0m0s", "How long events are kept after their last change; 0 for ever.");
-
-    private static readonly Option<string> CompactionInterval = RoleOptions.Duration(
-        "--etcd-compaction-interval", "5m0s", "How much of its history the store keeps; 0 leaves that to the store.");
-
     private static readonly Option<string> Level = RoleOptions.LogLevel();
 
     public static RemoteStoreFlags Store { get; } = new(RoleOptions.Text(
@@ -37,12 +31,13 @@ internal static class ApiServerFlags
         Store.AddTo(command);
         AccessFlags.AddTo(command);
         FlowFlags.AddTo(command);
+        RetentionFlags.AddTo(command);
         AuditFlags.AddTo(command);
         EncryptionFlags.AddTo(command);
         Port.DefaultValueFactory = static _ => ApiPort;
         Option[] all =
         [
-            ApiAddressFlags.Bound, Port, ApiAddressFlags.Advertised, Directory, Tokens, EventTtl, CompactionInterval,
+            ApiAddressFlags.Bound, Port, ApiAddressFlags.Advertised, Directory, Tokens,
             ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Level, ApiAddressFlags.Names,
             ApiAddressFlags.InsecureNodes, AdmissionFlags.Disabled,
         ];
@@ -63,10 +58,8 @@ internal static class ApiServerFlags
         Access = AccessFlags.Read(flags),
         Audit = AuditFlags.Read(flags),
         Encryption = EncryptionFlags.Read(flags),
-        EventLife = flags.ReadDuration(EventTtl),
-        CompactionInterval = flags.ReadDuration(CompactionInterval),
         // The store is remote and has its own quota.
         HistoryBytesMax = 0,
         TaintsNewNodes = AdmissionFlags.TaintsNewNodes(flags),
-    }.WithFlowControl(flags).WithServiceRanges(flags).WithTls(flags);
+    }.WithFlowControl(flags).WithServiceRanges(flags).WithTls(flags).WithRetention(flags);
 }

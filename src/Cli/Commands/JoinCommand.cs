@@ -178,6 +178,7 @@ internal static class JoinCommand
             $"--root-dir={directory}",
             $"{NameFlag}={machine.Name}",
             $"--node-ip={machine.Address}",
+            $"{NodePodFlags.TakeOver}=false",
             .. FindRuntime(),
             .. machine.Flags,
         ];

@@ -18,20 +18,16 @@ internal static class NodeCommand
     {
         var options = new ClusterOptions(OwnPrograms.NodeAgent);
         var server = new NodeServerFlags();
-        var pods = new NodePodFlags();
+        var pods = new NodePodFlags(hasKubeletDefaults: true);
         var network = new NetworkFlags(hasAll: true, hasPages: true);
         Option<string> runtime = RuntimeEndpoint(ContainerRuntimes.DefaultSockets[0]);
         Option<string> name = NodeName();
         var address = new Option<string?>("--node-ip") { Description = "The address by which other nodes reach it." };
         Option<string> data = RoleOptions.Text(
             "--root-dir", "./node-data", "The directory for files of pods, such as their volumes.");
-        Option<string> manifests = RoleOptions.Text(
-            "--pod-manifest-path", "", "A directory with manifests of pods that run here in any case.");
-        Option<string> eviction = EvictionHard();
-        Option<int> images = ImageThreshold();
         var command = new Command("node", "This machine as a node: runs the pods that are bound to it.")
         {
-            runtime, name, address, data, manifests, eviction, images, CloudFlags.Provider, CloudFlags.ProviderId,
+            runtime, name, address, data, CloudFlags.Provider, CloudFlags.ProviderId,
         };
         var access = new NodeAccessFlags(name, data);
         access.AddTo(command);
@@ -64,9 +60,6 @@ internal static class NodeCommand
                     Address = flags.GetValue(address),
                     Cloud = CloudFlags.ReadMembership(flags, flags.GetValue(address)),
                     DataDirectory = flags.GetRequiredValue(data),
-                    StaticPodDirectory = flags.GetRequiredValue(manifests),
-                    EvictionHard = flags.GetRequiredValue(eviction),
-                    ImageHighPercent = flags.GetRequiredValue(images),
                     Server = own => server.Read(flags, node, own),
                 }),
                 session.Client,
@@ -115,15 +108,4 @@ internal static class NodeCommand
         "--container-runtime-endpoint",
         initial,
         "The socket of a container runtime that speaks CRI, such as containerd.");
-
-    private static Option<string> EvictionHard() => RoleOptions.Text(
-        "--eviction-hard",
-        "memory.available<100Mi,nodefs.available<10%,imagefs.available<15%",
-        "Pods are evicted when less is left; empty for never.");
-
-    private static Option<int> ImageThreshold() => new Option<int>("--image-gc-high-threshold")
-    {
-        Description = "Unused images are removed when so many percent of their disk are full; 0 for never.",
-        DefaultValueFactory = static _ => 85,
-    }.Between(0, 100, "0 to 100");
 }

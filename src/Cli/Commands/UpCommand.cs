@@ -20,6 +20,12 @@ internal static class UpCommand
             settings.ControlPlane.BalancerPool,
             [.. settings.ControlPlane.PodRanges, .. ServiceRangeFlags.Read(settings.Flags)]);
 
+    private static string? FindUselessFlag(UpSettings settings) =>
+        settings.RemoteStore.ReadServers(settings.Flags).Length > 0
+        && MasterStoreFlags.FindGiven(settings.Flags) is { } name
+            ? $"{name} is for a store of its own: with {RemoteStoreFlags.EndpointsOfUp}, give it to that store"
+            : null;
+
     private static async Task<int> RunAsync(UpSettings settings)
     {
         string directory = settings.Directory;
@@ -32,9 +38,9 @@ internal static class UpCommand
             return ExitCode.Failure;
         }
 
-        if (FindOverlap(settings) is { } overlap)
+        if ((FindOverlap(settings) ?? FindUselessFlag(settings)) is { } fault)
         {
-            await Console.Error.WriteLineAsync(overlap);
+            await Console.Error.WriteLineAsync(fault);
             return ExitCode.Usage;
         }
 

@@ -65,6 +65,7 @@ internal static class UpFlags
         $"The addresses of all pods, otherwise {PodAddresses}; for dual stack one network of each family.");
 
     private static readonly NetworkFlags Network = new(hasAll: true, hasPages: false);
+    private static readonly NodePodFlags NodePods = new(hasKubeletDefaults: false);
 
     public static void AddTo(Command command)
     {
@@ -78,6 +79,9 @@ internal static class UpFlags
         ];
         Array.ForEach(all, command.Options.Add);
         Network.AddTo(command);
+        NodePods.AddTo(command);
+        MasterStoreFlags.AddTo(command);
+        RetentionFlags.AddTo(command);
         AutoscalerFlags.AddTo(command);
         AccessFlags.AddTo(command);
         FlowFlags.AddTo(command);
@@ -108,6 +112,7 @@ internal static class UpFlags
             SimulatedNodes = flags.GetValue(Nodes),
             RuntimeEndpoint = flags.GetRequiredValue(Runtime),
             EndsPods = !flags.GetValue(KeepsPods),
+            ConfigureNode = node => NodePods.Read(flags, node),
             PodRanges = flags.GetValue(Pods) ?? [PodAddresses],
             BalancerPool = flags.GetValue(Balancers) ?? DefaultPool(flags.GetRequiredValue(Runtime)),
             Network = Network.Read(flags),

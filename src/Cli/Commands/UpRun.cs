@@ -82,7 +82,7 @@ internal sealed class UpRun(UpSettings settings)
             ListenClientUrls = [socket],
             AdvertiseClientUrls = [socket],
             LogLevel = settings.LogLevel,
-        };
+        }.WithMasterFlags(Flags);
         if (store.Validate() is { Count: > 0 } faults)
         {
             await Console.Error.WriteLineAsync(string.Join('\n', faults));
@@ -99,7 +99,11 @@ internal sealed class UpRun(UpSettings settings)
             async (node, logger) =>
             {
                 await AnnounceAddressAsync(store);
-                ApiServerOptions api = ApiOptions(certificates) with { UnsentAnswers = node.UnsentAnswers };
+                ApiServerOptions api = ApiOptions(certificates) with
+                {
+                    UnsentAnswers = node.UnsentAnswers,
+                    HistoryBytesMax = MasterStoreFlags.ReadHistoryBytesMax(Flags),
+                };
                 return await StartAsync(api, node.KeyValues!, node.Addresses, logger.For);
             },
             opened: node => _store = node);
@@ -171,7 +175,7 @@ internal sealed class UpRun(UpSettings settings)
         // Our scheduler without our controllers would wait for ever for somebody to lift the taint.
         TaintsNewNodes = AdmissionFlags.TaintsNewNodes(Flags)
             && settings.ControlPlane is not { HasScheduler: true, HasControllers: false },
-    }.WithFlowControl(Flags).WithServiceRanges(Flags).WithTls(Flags);
+    }.WithFlowControl(Flags).WithServiceRanges(Flags).WithTls(Flags).WithRetention(Flags);
 
     private async Task<IAsyncDisposable> StartAsync(
         ApiServerOptions api, IKeyValueStore store, IReadOnlyList<string> storeAddresses, Func<string, ILogger> logOf)

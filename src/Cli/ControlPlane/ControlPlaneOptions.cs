@@ -48,6 +48,9 @@ internal sealed record ControlPlaneOptions
     /// <inheritdoc cref="MachineNodeOptions.Server"/>
     public Func<IPAddress, NodeServerOptions>? NodeServer { get; init; }
 
+    /// <summary>Adds the node's own flags to its options.</summary>
+    public Func<MachineNodeOptions, MachineNodeOptions> ConfigureNode { get; init; } = static node => node;
+
     /// <summary>The addresses of all pods, a network for each family.</summary>
     public IReadOnlyList<IPNetwork> PodRanges { get; init; } = [];
 

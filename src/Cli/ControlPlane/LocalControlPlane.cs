@@ -176,7 +176,8 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             Server = options.NodeServer,
             EndsPods = options.EndsPods,
         };
-        MachineNode node = await MachineNode.StartAsync(machine, ClientOfNode(options.Name), _ofNodes);
+        MachineNode node =
+            await MachineNode.StartAsync(options.ConfigureNode(machine), ClientOfNode(options.Name), _ofNodes);
         _nodes.Add(node);
         if (options.Address is not null)
         {

@@ -46,6 +46,11 @@ internal sealed class MachineNode : IAsyncDisposable
         string address = options.Address ?? FindAddress();
         try
         {
+            if (!options.TakesOverRuntime)
+            {
+                await ForeignPods.RequireNoneAsync(node._runtime, options, client);
+            }
+
             node._network = options.Network.HasAny ? await node.StartNetworkAsync(options, client) : null;
             node._agent = await NodeAgentHost.StartAsync(new NodeAgentOptions
             {

@@ -30,6 +30,7 @@ internal static class SharedFlags
         "--disable-controllers", "--disable-scheduler", "--disable-provisioner",
         "--horizontal-pod-autoscaler-sync-period", "--horizontal-pod-autoscaler-downscale-stabilization",
         "--horizontal-pod-autoscaler-tolerance", "--tls-san", "--kubelet-insecure-tls",
+        "--quota-backend-bytes", "--event-ttl", "--etcd-compaction-interval",
         .. OfRequests,
     ];
 

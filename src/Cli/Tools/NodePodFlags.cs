@@ -3,9 +3,11 @@ using Keelson.Cli.ControlPlane;
 
 namespace Keelson.Cli.Tools;
 
-/// <summary>What the pods of a node get of its machine. The names are those of the kubelet's settings.</summary>
+/// <summary>How a node treats its pods. The names are the kubelet's where it has the same setting.</summary>
 internal sealed class NodePodFlags
 {
+    public const string TakeOver = "--take-over-runtime";
+
     private readonly Option<string> _logs = RoleOptions.Text(
         "--pod-logs-dir", "", "The directory for logs of containers; otherwise /var/log/pods, if this runs as root.");
 
@@ -15,18 +17,45 @@ internal sealed class NodePodFlags
     private readonly Option<string> _sysctls = RoleOptions.Text(
         "--allowed-unsafe-sysctls", "", "Further kernel settings that pods may set: kernel.msg*,net.core.somaxconn");
 
-    public void AddTo(Command command)
+    private readonly Option<string> _manifests = RoleOptions.Text(
+        "--pod-manifest-path", "", "A directory with manifests of pods that run here in any case.");
+
+    private readonly Option<string> _eviction;
+    private readonly Option<int> _images;
+    private readonly Option<bool> _takesOver;
+
+    /// <param name="hasKubeletDefaults">
+    /// Otherwise nothing is evicted or removed unless a flag says so: the machine may be somebody's workstation.
+    /// </param>
+    public NodePodFlags(bool hasKubeletDefaults)
     {
-        foreach (Option option in (Option[])[_logs, _resolver, _sysctls])
+        _eviction = RoleOptions.Text(
+            "--eviction-hard",
+            hasKubeletDefaults ? "memory.available<100Mi,nodefs.available<10%,imagefs.available<15%" : "",
+            "Pods are evicted when less is left; empty for never.");
+        _images = new Option<int>("--image-gc-high-threshold")
         {
-            command.Add(option);
-        }
+            Description = "Unused images are removed when so many percent of their disk are full; 0 for never.",
+            DefaultValueFactory = _ => hasKubeletDefaults ? 85 : 0,
+        }.Between(0, 100, "0 to 100");
+        _takesOver = new Option<bool>(TakeOver)
+        {
+            Description = "A new node starts even if its runtime runs the pods of another cluster, and removes them.",
+            DefaultValueFactory = _ => hasKubeletDefaults,
+        };
     }
+
+    public void AddTo(Command command) => Array.ForEach<Option>(
+        [_manifests, _eviction, _images, _logs, _resolver, _sysctls, _takesOver], command.Options.Add);
 
     public MachineNodeOptions Read(ParseResult flags, MachineNodeOptions options) => options with
     {
         LogDirectory = flags.GetRequiredValue(_logs),
         ResolverFile = flags.GetRequiredValue(_resolver),
         AllowedUnsafeSysctls = flags.GetRequiredValue(_sysctls).Split(',', StringSplitOptions.RemoveEmptyEntries),
+        StaticPodDirectory = flags.GetRequiredValue(_manifests),
+        EvictionHard = flags.GetRequiredValue(_eviction),
+        ImageHighPercent = flags.GetRequiredValue(_images),
+        TakesOverRuntime = flags.GetValue(_takesOver),
     };
 }

@@ -33,7 +33,7 @@ public sealed record EndpointUrl
     public static EndpointUrl Https(IPEndPoint address) => new("https", address.Address.ToString(), address.Port);
 
     /// <summary>Null, with etcd's error message, if the text is not such a URL (etcd 3.5, client/pkg/types).</summary>
-    internal static EndpointUrl? Parse(string text, out string fault)
+    public static EndpointUrl? Parse(string text, out string fault)
     {
         fault = "";
         int separator = text.IndexOf("://", StringComparison.Ordinal);

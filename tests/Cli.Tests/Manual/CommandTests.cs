@@ -9,7 +9,7 @@ namespace Keelson.Cli.Tests.Manual;
 public sealed class CommandTests
 {
     private const string Start = "keelson ";
-    private const string TableOfDefaults = "| flag | default |";
+    private const string TableOfDefaults = "| flag | default";
 
     private static readonly RootCommand Root = Program.CreateCommands();
 
@@ -44,8 +44,8 @@ public sealed class CommandTests
     [Test]
     public void Defaults_InTables_AreThoseOfTheProgram()
     {
-        Assert.That(ManualPage.All.SelectMany(RowsOfDefaults), Is.Not.Empty);
-        Assert.That(Faults(static page => RowsOfDefaults(page).Select(WrongDefault)), Is.Empty);
+        Assert.That(ManualPage.All.SelectMany(WrongDefaults), Is.Not.Empty, "rows were found");
+        Assert.That(Faults(WrongDefaults), Is.Empty);
     }
 
     [TestCase("keelson up --api-port 1  # --nonsense", true)]
@@ -71,7 +71,7 @@ public sealed class CommandTests
     [TestCase("| `--election-timeout` | `1000` |", true)]
     [TestCase("| `--keep-pods` | |", true)]
     public void Default_Sample_IsJudged(string row, bool isRight) =>
-        Assert.That(WrongDefault(row), isRight ? Is.Null : Is.Not.Null);
+        Assert.That(WrongDefault(row, Options), isRight ? Is.Null : Is.Not.Null);
 
     private static List<string> Faults(Func<ManualPage, IEnumerable<string?>> find) =>
         [.. ManualPage.All.SelectMany(page => find(page).OfType<string>().Select(fault => $"{page.Name}: {fault}"))];
@@ -122,19 +122,25 @@ public sealed class CommandTests
             .Concat(isWhole ? parsed.Errors.Select(static error => error.Message) : []);
     }
 
-    private static IEnumerable<string> RowsOfDefaults(ManualPage page) => page.Prose.Split("\n\n")
-        .Where(static part => part.StartsWith(TableOfDefaults, StringComparison.Ordinal))
-        .SelectMany(static table => table.TrimEnd().Split('\n').Skip(2));
+    /// <summary>Null for each row that is right. A heading "default of `keelson node`" selects that command.</summary>
+    private static IEnumerable<string?> WrongDefaults(ManualPage page) =>
+        from table in page.Prose.Split("\n\n")
+        where table.StartsWith(TableOfDefaults, StringComparison.Ordinal)
+        let rows = table.TrimEnd().Split('\n')
+        let command = Root.Subcommands.FirstOrDefault(one => rows[0].Contains($"`{Start}{one.Name}`"))
+        from row in rows.Skip(2)
+        select WrongDefault(row, command is null ? Options : [.. command.Options]);
 
-    private static string? WrongDefault(string row)
+    private static string? WrongDefault(string row, Option[] options)
     {
         string[] cells = row.Replace("`", "", StringComparison.Ordinal).Split('|', StringSplitOptions.TrimEntries);
-        return cells[1].Split(", ").Where(flag => DefaultOf(flag) != cells[2])
-            .Select(flag => $"{flag} defaults to '{DefaultOf(flag)}', not to '{cells[2]}'").FirstOrDefault();
+        return cells[1].Split(", ").Where(flag => DefaultOf(flag, options) != cells[2])
+            .Select(flag => $"{flag} defaults to '{DefaultOf(flag, options)}', not to '{cells[2]}'")
+            .FirstOrDefault();
     }
 
     /// <summary>Empty if the flag has no default or is off; null if there is no such flag.</summary>
-    private static string? DefaultOf(string flag) => Find(Options, flag) is not { } option
+    private static string? DefaultOf(string flag, Option[] options) => Find(options, flag) is not { } option
         ? StoreDefaults.GetValueOrDefault(flag)
         : (option.HasDefaultValue ? option.GetDefaultValue() : null) switch
         {

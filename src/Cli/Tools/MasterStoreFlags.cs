@@ -1,0 +1,43 @@
+using System.CommandLine;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Cli.Tools;
+
+/// <summary>etcd's flags that the store inside <c>keelson up</c> takes.</summary>
+internal static class MasterStoreFlags
+{
+    /// <summary>Below this, a cluster's own objects and leases would soon fill the store.</summary>
+    private const long QuotaBytesMin = 64L << 20;
+
+    /// <summary>History may take this part of the quota before it is compacted early.</summary>
+    private const int HistoryDivisor = 4;
+
+    private static readonly Option<string> MetricsUrls = RoleOptions.Text(
+        "--listen-metrics-urls", "", "Where the store serves /metrics and /health, without authentication.")
+        .Accepting(
+            static text => ParseUrls(text).All(static url => url is { IsTls: false }),
+            "URLs such as http://127.0.0.1:2381, with commas between");
+
+    private static readonly Option<long> Quota = new Option<long>("--quota-backend-bytes")
+    {
+        Description = "The store refuses writes while its data is larger than this.",
+        DefaultValueFactory = static _ => 2L << 30,
+    }.Between(QuotaBytesMin, long.MaxValue, $"{QuotaBytesMin} or more");
+
+    public static void AddTo(Command command) => Array.ForEach<Option>([MetricsUrls, Quota], command.Options.Add);
+
+    /// <summary>One of these flags that is on the command line; null if none is.</summary>
+    public static string? FindGiven(ParseResult flags) =>
+        Array.Find<Option>([MetricsUrls, Quota], option => flags.GetResult(option) is { Implicit: false })?.Name;
+
+    public static long ReadHistoryBytesMax(ParseResult flags) => flags.GetValue(Quota) / HistoryDivisor;
+
+    public static StoreServerOptions WithMasterFlags(this StoreServerOptions store, ParseResult flags) => store with
+    {
+        ListenMetricsUrls = [.. ParseUrls(flags.GetRequiredValue(MetricsUrls)).OfType<EndpointUrl>()],
+        QuotaBackendBytes = flags.GetValue(Quota),
+    };
+
+    private static IEnumerable<EndpointUrl?> ParseUrls(string text) =>
+        text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(static url => EndpointUrl.Parse(url, out _));
+}
