@@ -24,12 +24,20 @@ mkdir -p "$logs"
 # time, which protects from attackers (W^X).
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400
 
-# Simulation, Compatibility, Fuzz, Chaos, Cli and Package take minutes or need real peers: not in the quick gate.
+# Simulation, Compatibility, Fuzz, Chaos and Package take minutes or need real peers: not in the quick gate.
 is_quick() {
     case "$1" in
-        */Chaos.Tests/* | */Cli.Tests/* | */Package.Tests/*) return 1 ;;
+        */Chaos.Tests/* | */Package.Tests/*) return 1 ;;
         *.Tests.csproj | *Keelson.Architecture.csproj) return 0 ;;
         *) return 1 ;;
+    esac
+}
+
+# $1: a project. Most of Cli.Tests starts processes; its checks of the manual do not.
+quick_filter() {
+    case "$1" in
+        */Cli.Tests/*) echo 'FullyQualifiedName~Tests.Manual.' ;;
+        *) echo 'TestCategory!=Long' ;;
     esac
 }
 
@@ -102,7 +110,7 @@ run_suite() {
     name=$(basename "$1" .csproj)
     [ "$(lane "$1")" = waits ] || command+=(nice -n 5)
     command+=(dotnet test "artifacts/bin/$name/${configuration,,}/$name.dll")
-    ! $quick || command+=(--filter 'TestCategory!=Long')
+    ! $quick || command+=(--filter "$(quick_filter "$1")")
     command+=(--logger "console;verbosity=normal" --logger "trx;LogFileName=$PWD/$logs/$name.trx")
     # timeout makes a process group of its own, which Ctrl+C does not reach.
     trap 'kill $(jobs -p) 2>/dev/null' TERM
