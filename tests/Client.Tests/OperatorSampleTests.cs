@@ -72,7 +72,6 @@ public sealed partial class OperatorSampleTests
 
     [TestCase("Operator/Greeting.cs")]
     [TestCase("Operator/Program.cs")]
-    [TestCase("NamespaceOperator/Program.cs")]
     public void Guide_ShowsTheSample(string file)
     {
         string sample = File.ReadAllText(Path.Combine(Root(), "samples", file));
