@@ -14,17 +14,17 @@ internal sealed class ChaosRun(ChaosOptions options, Action<string> report)
     {
         using Cluster cluster = await Cluster.StartAsync(options);
         bool canCut = cluster.Network.CanCut;
-        _clock.Say($"{options.Members} members serve{(canCut ? "" : "; nothing is cut without root")}");
-        using var crowd = new Crowd(options, cluster.Members);
+        _clock.Log($"{options.Members} members serve{(canCut ? "" : "; nothing is cut without root")}");
+        using var workload = new StoreWorkload(options, cluster.Members);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        Task running = crowd.RunAsync(cluster.WaitUntilReadyAsync, ended.Token);
+        Task running = workload.RunAsync(cluster.WaitUntilReadyAsync, ended.Token);
         Task time = Task.Delay(options.Duration, stopping);
         await new FaultRunner([.. cluster.Members.Select(static one => one.Process)], cluster.Network, _clock)
             .RunAsync(FaultPlan.Make(options, canCut), stopping);
         await time.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ended.CancelAsync();
         await running;
-        _clock.Say($"{crowd}: judging");
-        return crowd.Judge();
+        _clock.Log($"{workload}: judging");
+        return workload.Check();
     }
 }

@@ -9,8 +9,8 @@ Screen.Adapt();
 
 // Handled so that servers are stopped and their data removed.
 const int endedBySignal = 128;
-using PosixSignalRegistration terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, LeaveInOrder);
-using PosixSignalRegistration interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, LeaveInOrder);
+using PosixSignalRegistration terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, ShutDown);
+using PosixSignalRegistration interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, ShutDown);
 
 Option<string[]> wanted = new("--case")
 {
@@ -99,7 +99,7 @@ static async Task<List<Figure>> MeasureAsync(IReadOnlyList<IApiCase> cases, Stag
     return figures;
 }
 
-static void LeaveInOrder(PosixSignalContext context)
+static void ShutDown(PosixSignalContext context)
 {
     context.Cancel = true;
     // Shells expect 130 for SIGINT and 143 for SIGTERM.

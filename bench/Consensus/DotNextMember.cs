@@ -34,7 +34,7 @@ internal sealed class DotNextMember : IAsyncDisposable
         _cluster = new RaftCluster(Configure(options)) { AuditTrail = _log };
     }
 
-    public bool Leads => !_cluster.LeadershipToken.IsCancellationRequested;
+    public bool IsLeader => !_cluster.LeadershipToken.IsCancellationRequested;
 
     public bool HasLeader => _cluster.Leader is not null;
 

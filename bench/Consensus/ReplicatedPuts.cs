@@ -27,9 +27,9 @@ internal sealed class ReplicatedPuts(DotNextMember member) : IUnaryHandler
     public async ValueTask<RpcStatus> HandleAsync(
         RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
     {
-        if (!member.Leads)
+        if (!member.IsLeader)
         {
-            return await PassOnAsync(request, response, call.CancellationToken);
+            return await ForwardAsync(request, response, call.CancellationToken);
         }
 
         try
@@ -55,7 +55,7 @@ internal sealed class ReplicatedPuts(DotNextMember member) : IUnaryHandler
 
     private ResponseHeader Header() => new() { Revision = member.Committed };
 
-    private async ValueTask<RpcStatus> PassOnAsync(
+    private async ValueTask<RpcStatus> ForwardAsync(
         ReadOnlyMemory<byte> request, IBufferWriter<byte> response, CancellationToken cancellationToken)
     {
         if (await member.FindLeaderAsync(cancellationToken) is not { } leader)

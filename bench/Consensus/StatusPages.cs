@@ -10,6 +10,6 @@ internal sealed class StatusPages(DotNextMember member) : IHttpFallback
     {
         context.Response.StatusCode =
             member.HasLeader ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-        return context.Response.WriteAsync($"etcd_server_is_leader {(member.Leads ? 1 : 0)}\n");
+        return context.Response.WriteAsync($"etcd_server_is_leader {(member.IsLeader ? 1 : 0)}\n");
     }
 }

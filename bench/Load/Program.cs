@@ -7,8 +7,8 @@ Screen.Adapt();
 
 // Since .NET 10 a signal ends the process at once; leaving in order stops the servers and removes their data.
 const int endedBySignal = 128;
-using PosixSignalRegistration terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, LeaveInOrder);
-using PosixSignalRegistration interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, LeaveInOrder);
+using PosixSignalRegistration terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, ShutDown);
+using PosixSignalRegistration interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, ShutDown);
 RootCommand root = new("load: drives Keelson and a real etcd in turns and prints how they relate")
 {
     CompareCommand.Make(),
@@ -38,7 +38,7 @@ catch (Exception failure) when (failure is IOException or ArgumentException or T
     return 1;
 }
 
-static void LeaveInOrder(PosixSignalContext context)
+static void ShutDown(PosixSignalContext context)
 {
     context.Cancel = true;
     // Shells expect 130 for SIGINT and 143 for SIGTERM.

@@ -3,8 +3,8 @@ using Keelson.Bench.Scheduler;
 
 // usage: scheduler [number of nodes] [names of cases]
 int nodes = args is [var first, ..] ? int.Parse(first, CultureInfo.InvariantCulture) : 5000;
-string[] asked = [.. args.Skip(1)];
-if (asked.FirstOrDefault(static name => !SchedulingCase.All.Any(one => one.Name == name)) is { } unknown)
+string[] requested = [.. args.Skip(1)];
+if (requested.FirstOrDefault(static name => !SchedulingCase.All.Any(one => one.Name == name)) is { } unknown)
 {
     Console.Error.WriteLine(
         $"no case {unknown}; there are: {string.Join(' ', SchedulingCase.All.Select(static one => one.Name))}");
@@ -20,7 +20,7 @@ await using (BenchCluster small = await BenchCluster.StartAsync())
 
 Console.WriteLine($"{nodes} nodes; kube-scheduler's floor is for 5,000");
 Console.WriteLine($"{"case",-16} {"pods",6} {"pods/s",8} {"floor",8} {"CPU a pod",11}");
-foreach (SchedulingCase one in SchedulingCase.All.Where(one => asked.Length == 0 || asked.Contains(one.Name)))
+foreach (SchedulingCase one in SchedulingCase.All.Where(one => requested.Length == 0 || requested.Contains(one.Name)))
 {
     await using BenchCluster cluster = await BenchCluster.StartAsync();
     await cluster.AddNodesAsync(nodes);

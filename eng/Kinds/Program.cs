@@ -76,7 +76,7 @@ internal static class Program
         }
 
         Directory.CreateDirectory(folder);
-        foreach (IGrouping<GroupVersion, DescribedType> group in catalog.Types.GroupBy(type => type.Home))
+        foreach (IGrouping<GroupVersion, DescribedType> group in catalog.Types.GroupBy(type => type.GroupVersion))
         {
             File.WriteAllText(Path.Combine(folder, $"{group.Key.Namespace}.g.cs"), GroupEmitter.Emit(catalog, group));
         }

@@ -17,7 +17,7 @@ internal sealed class LeaseHolder(int number, IReadOnlyList<MemberCalls> members
     private const long LeasesPerHolder = 1_000_000;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly Random _random = new(seed);
 
@@ -34,7 +34,7 @@ internal sealed class LeaseHolder(int number, IReadOnlyList<MemberCalls> members
                 await RenewAsync(lease.Id, lease.Held, stopping);
             }
 
-            await Task.Delay(Pause, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -44,7 +44,7 @@ internal sealed class LeaseHolder(int number, IReadOnlyList<MemberCalls> members
     /// <summary>Null if it did not get an answer.</summary>
     private async Task<(LeaseId Id, HeldLease Held)?> TakeAsync(MemberCalls member, LeaseId id)
     {
-        long asked = Stopwatch.GetTimestamp();
+        long requestedAt = Stopwatch.GetTimestamp();
         RpcResult<LeaseReply> granted = await ClientOf(member).LeaseGrantAsync(id, TtlSeconds, CancellationToken.None);
         if (!granted.IsOK)
         {
@@ -56,11 +56,11 @@ internal sealed class LeaseHolder(int number, IReadOnlyList<MemberCalls> members
         OperationResult? result = await member.CallAsync(put.Request, Timeout);
         if (result is not null)
         {
-            recorder.Answer(put, result);
+            recorder.Complete(put, result);
         }
 
         return result?.Error == EtcdError.None
-            ? (id, new HeldLease(key, TimeSpan.FromSeconds(granted.Value.TtlSeconds)) { RenewedAt = asked })
+            ? (id, new HeldLease(key, TimeSpan.FromSeconds(granted.Value.TtlSeconds)) { RenewedAt = requestedAt })
             : null;
     }
 
@@ -68,13 +68,13 @@ internal sealed class LeaseHolder(int number, IReadOnlyList<MemberCalls> members
     {
         for (int left = _random.Next(RenewalsMax); left > 0 && !stopping.IsCancellationRequested; left--)
         {
-            await Task.Delay(Pause, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            long asked = Stopwatch.GetTimestamp();
+            await Task.Delay(Interval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            long requestedAt = Stopwatch.GetTimestamp();
             RpcResult<LeaseReply> renewed = await ClientOf(members[_random.Next(members.Count)])
                 .LeaseKeepAliveAsync(id, CancellationToken.None);
             if (renewed.IsOK && renewed.Value.TtlSeconds > 0)
             {
-                lease.RenewedAt = asked;
+                lease.RenewedAt = requestedAt;
             }
         }
     }

@@ -10,7 +10,7 @@ internal sealed class Recorder
 {
     private readonly Lock _gate = new();
     private readonly List<Call> _calls = [];
-    private long _moment;
+    private long _logicalTime;
 
     /// <summary>In order of their beginning. To be read when nobody calls any more.</summary>
     public IReadOnlyList<Call> Calls => _calls;
@@ -19,19 +19,19 @@ internal sealed class Recorder
     {
         lock (_gate)
         {
-            var call = new Call(_calls.Count + 1, client, request, ++_moment);
+            var call = new Call(_calls.Count + 1, client, request, ++_logicalTime);
             _calls.Add(call);
             return call;
         }
     }
 
-    public void Answer(Call call, OperationResult result)
+    public void Complete(Call call, OperationResult result)
     {
         lock (_gate)
         {
             call.Result = result;
             call.Outcome = CallOutcome.Answered;
-            call.Returned = ++_moment;
+            call.Returned = ++_logicalTime;
         }
     }
 }

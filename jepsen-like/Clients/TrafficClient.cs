@@ -6,7 +6,7 @@ namespace Keelson.Chaos.Clients;
 internal sealed class TrafficClient(int number, IReadOnlyList<MemberCalls> members, Recorder recorder, int seed)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(10);
 
     private readonly Traffic _traffic = new(number, seed);
 
@@ -18,7 +18,7 @@ internal sealed class TrafficClient(int number, IReadOnlyList<MemberCalls> membe
             Call call = recorder.Begin(number, _traffic.Next());
             if (await members[home % members.Count].CallAsync(call.Request, Timeout) is { } result)
             {
-                recorder.Answer(call, result);
+                recorder.Complete(call, result);
                 _traffic.Learn(result);
             }
             else
@@ -26,7 +26,7 @@ internal sealed class TrafficClient(int number, IReadOnlyList<MemberCalls> membe
                 home++;
             }
 
-            await Task.Delay(Pause, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Delay, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

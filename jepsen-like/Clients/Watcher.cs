@@ -1,7 +1,7 @@
 namespace Keelson.Chaos.Clients;
 
 /// <summary>Opens watches from the past, the present and the future, and leaves them after a while.</summary>
-internal sealed class Watcher(IReadOnlyList<MemberCalls> members, Witness witness, int seed)
+internal sealed class Watcher(IReadOnlyList<MemberCalls> members, ChangeObserver observer, int seed)
 {
     private const int RevisionsAround = 100;
     private const double SecondsMax = 4;
@@ -14,12 +14,13 @@ internal sealed class Watcher(IReadOnlyList<MemberCalls> members, Witness witnes
     {
         while (!stopping.IsCancellationRequested)
         {
-            long start = Math.Max(1, witness.Seen + _random.Next(-RevisionsAround, RevisionsAround));
+            long start = Math.Max(1, observer.Seen + _random.Next(-RevisionsAround, RevisionsAround));
             var log = new WatchLog(Traffic.FirstKey, Traffic.AfterLastKey, start) { PreviousKeyValue = true };
             Logs.Add(log);
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
             ended.CancelAfter(TimeSpan.FromSeconds(_random.NextDouble() * SecondsMax));
-            await Watching.FollowAsync(members[_random.Next(members.Count)].Channel, log, static _ => { }, ended.Token);
+            await WatchRecorder.FollowAsync(
+                members[_random.Next(members.Count)].Channel, log, static _ => { }, ended.Token);
         }
     }
 }

@@ -10,12 +10,12 @@ internal static class FaultPlan
 
     /// <param name="options">Seed, time, kinds, and how many members there are.</param>
     /// <param name="canCut">Otherwise members are only killed and paused.</param>
-    /// <param name="stretch">Says for each fault how many times as long as usual its times are.</param>
+    /// <param name="timeScale">Says for each fault how many times as long as usual its times are.</param>
     /// <param name="areNodes">Only those lose their power.</param>
     public static IReadOnlyList<Fault> Make(
         ChaosOptions options,
         bool canCut,
-        Func<Random, (double Wait, double Length)>? stretch = null,
+        Func<Random, (double Wait, double Length)>? timeScale = null,
         bool areNodes = false)
     {
         var random = new Random(options.Seed);
@@ -29,7 +29,7 @@ internal static class FaultPlan
         while (kinds.Length > 0 && left > TimeSpan.Zero)
         {
             Fault fault = Next(random, kinds, options.Members);
-            (double wait, double length) = stretch?.Invoke(random) ?? (1, 1);
+            (double wait, double length) = timeScale?.Invoke(random) ?? (1, 1);
             fault = fault with { Wait = fault.Wait * wait, Length = fault.Length * length };
             left -= fault.Wait;
             if (left > TimeSpan.Zero)

@@ -26,7 +26,7 @@ internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNe
                 return;
             }
 
-            clock.Say(fault.Describe(member => servers[member].Name));
+            clock.Log(fault.Describe(member => servers[member].Name));
             TimeSpan began = clock.Now;
             Begin(fault);
             // Whoever stops the run gets a whole cluster too.

@@ -9,6 +9,6 @@ internal sealed class RunClock(Action<string> report)
 
     public TimeSpan Now => Stopwatch.GetElapsedTime(_began);
 
-    public void Say(string text) =>
+    public void Log(string text) =>
         report(string.Create(CultureInfo.InvariantCulture, $"{Now.TotalSeconds,6:0.0} s  {text}"));
 }

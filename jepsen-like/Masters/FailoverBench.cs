@@ -7,35 +7,35 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Chaos.Masters;
 
 /// <summary>Measures how long clients wait when the master is lost that leads the store and the scheduler.</summary>
-internal sealed class FailoverBench(MachinePark park, RunClock clock)
+internal sealed class FailoverBench(Testbed testbed, RunClock clock)
 {
-    private static readonly TimeSpan TryPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan RestTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AttemptInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(5);
 
-    private readonly Leadership _leadership = new(park.Masters);
-    private readonly FaultRunner _faults = new(park.Servers, park.Network, clock);
+    private readonly Leadership _leadership = new(testbed.Masters);
+    private readonly FaultRunner _faults = new(testbed.Servers, testbed.Network, clock);
     private readonly List<(string Figure, double? Seconds)> _samples = [];
     private int _numbers;
 
     public async Task<bool> RunAsync(int rounds, CancellationToken stopping)
     {
-        _samples.AddRange(park.JoinTimes.Select(static pair =>
+        _samples.AddRange(testbed.JoinTimes.Select(static pair =>
             (pair.Key[0] == 'm' ? "a master joins" : "a node joins", (double?)pair.Value.TotalSeconds)));
         foreach (FaultKind kind in Enumerable.Repeat<FaultKind[]>([FaultKind.Kill, FaultKind.Isolate], rounds)
             .SelectMany(static both => both))
         {
-            if (await Patience.RestAsync(RestTime, stopping))
+            if (await Polling.SleepAsync(SettleTime, stopping))
             {
                 await MeasureAsync(kind);
             }
         }
 
-        clock.Say($"{"seconds",-46}{"count",6}{"least",8}{"median",8}{"most",8}{"failed",8}");
+        clock.Log($"{"seconds",-46}{"count",6}{"least",8}{"median",8}{"most",8}{"failed",8}");
         foreach (IGrouping<string, double?> figure in _samples.GroupBy(one => one.Figure, one => one.Seconds))
         {
             double[] times = [.. figure.OfType<double>().Order().DefaultIfEmpty(double.NaN)];
-            clock.Say(string.Create(
+            clock.Log(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{figure.Key,-46}{figure.Count(),6}{times[0],8:0.00}{times[times.Length / 2],8:0.00}{times[^1],8:0.00}"
                 + $"{figure.Count(static one => one is null),8}"));
@@ -47,14 +47,14 @@ internal sealed class FailoverBench(MachinePark park, RunClock clock)
     private async Task MeasureAsync(FaultKind kind)
     {
         // Also so that no master does this for the first time while it is measured.
-        foreach (MasterMachine master in park.Masters)
+        foreach (MasterMachine master in testbed.Masters)
         {
             await ScheduleAsync(master, WriteAsync(master));
         }
 
-        MasterMachine leader = await _leadership.GatherAsync(Leadership.Scheduler);
-        MasterMachine other = park.Masters.Where(master => master != leader).ElementAt(Random.Shared.Next(2));
-        var fault = new Fault(kind, [park.Masters.ToList().IndexOf(leader)], TimeSpan.Zero, TimeSpan.Zero);
+        MasterMachine leader = await _leadership.ColocateAsync(Leadership.Scheduler);
+        MasterMachine other = testbed.Masters.Where(master => master != leader).ElementAt(Random.Shared.Next(2));
+        var fault = new Fault(kind, [testbed.Masters.ToList().IndexOf(leader)], TimeSpan.Zero, TimeSpan.Zero);
         // At any point between two heartbeats and two renewals of the lease.
         await Task.Delay(TimeSpan.FromSeconds(1 + Random.Shared.NextDouble()));
         _faults.Begin(fault);
@@ -68,21 +68,22 @@ internal sealed class FailoverBench(MachinePark park, RunClock clock)
         _samples.AddRange(figures.Zip(times, (figure, time) => ($"{kind}: {figure}", time)));
         IEnumerable<string> texts = times.Select(
             static time => time?.ToString("0.00 s", CultureInfo.InvariantCulture) ?? "failed");
-        clock.Say($"{kind} {leader.Name}, asking {other.Name}: "
+        clock.Log($"{kind} {leader.Name}, asking {other.Name}: "
             + string.Join(", ", figures.Zip(texts, static (figure, text) => $"{figure} {text}")));
         await _faults.EndAsync(fault);
         began = clock.Now;
-        await park.WaitForMastersAsync();
+        await testbed.WaitForMastersAsync();
         _samples.Add(($"{kind}: from its end until all serve", (clock.Now - began).TotalSeconds));
         await WorkloadUser.RemoveAllAsync(other.Api);
     }
 
     private ObjectMeta NewName() =>
-        new() { Namespace = WorkloadUser.Space, Name = $"probe-{Interlocked.Increment(ref _numbers)}" };
+        new() { Namespace = WorkloadUser.NamespaceName, Name = $"probe-{Interlocked.Increment(ref _numbers)}" };
 
     private async Task<bool> WriteOnceAsync(MasterMachine master) =>
-        await Patience.TryAsync(late => master.Api.CreateAsync(new ConfigMap { Metadata = NewName() }, late), AnswerMax)
-            is not null;
+        await Polling.TryAsync(
+            cancellation => master.Api.CreateAsync(new ConfigMap { Metadata = NewName() }, cancellation),
+            RequestTimeout) is not null;
 
     /// <summary>Sends write after write, without waiting for the earlier ones, until one is answered.</summary>
     private async Task<bool> WriteAsync(MasterMachine master)
@@ -90,10 +91,10 @@ internal sealed class FailoverBench(MachinePark park, RunClock clock)
         var answered = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         async Task TryAsync() => _ = await WriteOnceAsync(master) && answered.TrySetResult(true);
 
-        for (TimeSpan end = clock.Now + AnswerMax; !answered.Task.IsCompleted && clock.Now < end;)
+        for (TimeSpan end = clock.Now + RequestTimeout; !answered.Task.IsCompleted && clock.Now < end;)
         {
             _ = TryAsync();
-            await Task.WhenAny(answered.Task, Task.Delay(TryPause));
+            await Task.WhenAny(answered.Task, Task.Delay(AttemptInterval));
         }
 
         return answered.Task.IsCompleted;
@@ -105,8 +106,9 @@ internal sealed class FailoverBench(MachinePark park, RunClock clock)
         await written;
         var pod = new Pod { Metadata = NewName(), Spec = WorkloadUser.TemplateOf("probe").Spec };
         await WorkloadUser.ApplyAsync(master.Api, pod);
-        await Patience.UntilAsync("a pod is scheduled", async late =>
-            (await master.Api.GetAsync<Pod>(WorkloadUser.Space, pod.Metadata.Name, late)).Spec.NodeName.Length > 0);
+        await Polling.UntilAsync("a pod is scheduled", async cancellation =>
+            (await master.Api.GetAsync<Pod>(WorkloadUser.NamespaceName, pod.Metadata.Name, cancellation))
+                .Spec.NodeName.Length > 0);
         return true;
     }
 }

@@ -29,7 +29,7 @@ internal static class MastersCommands
         DefaultValueFactory = static _ => $".state/chaos/{DateTime.Now:yyyyMMdd-HHmmss}",
     };
 
-    private delegate Task<bool> Work(ParseResult line, MachinePark park, RunClock clock, CancellationToken stopping);
+    private delegate Task<bool> Work(ParseResult line, Testbed testbed, RunClock clock, CancellationToken stopping);
 
     /// <param name="shared">The options that runs against a store have too.</param>
     /// <param name="read">Reads them.</param>
@@ -38,33 +38,33 @@ internal static class MastersCommands
         Option<int> rounds = new("--rounds") { Description = "of each fault", DefaultValueFactory = static _ => 5 };
         return
         [
-            Create("masters", "faults against three masters and their nodes", shared, (line, park, clock, stopping) =>
+            Create("masters", "faults against masters and their nodes", shared, (line, testbed, clock, stopping) =>
             {
-                clock.Say($"seed {read(line).Seed}");
-                return new MastersRun(read(line), park, clock).RunAsync(stopping);
+                clock.Log($"seed {read(line).Seed}");
+                return new MastersRun(read(line), testbed, clock).RunAsync(stopping);
             }),
-            Create("rollout", "shows a rollout while the leading master is killed", [], (_, park, clock, stopping) =>
-                new RolloutShow(park, clock).RunAsync().WaitAsync(stopping)),
-            Create("failover", "measures joins and the loss of a master", [rounds], (line, park, clock, stopping) =>
-                new FailoverBench(park, clock).RunAsync(line.GetValue(rounds), stopping)),
+            Create("rollout", "shows a rollout while the leading master is killed", [], (_, testbed, clock, stopping) =>
+                new RolloutDemo(testbed, clock).RunAsync().WaitAsync(stopping)),
+            Create("failover", "measures joins and the loss of a master", [rounds], (line, testbed, clock, stopping) =>
+                new FailoverBench(testbed, clock).RunAsync(line.GetValue(rounds), stopping)),
         ];
     }
 
     /// <summary>Runs a command in an enclosure. Data stays only if something went wrong.</summary>
-    public static async Task<int> EncloseAsync(
+    public static async Task<int> RunInSandboxAsync(
         IEnumerable<string> words, string folder, Action<string> print, CancellationToken stopping)
     {
-        string? obstacle = Enclosure.Obstacle
+        string? unsupported = Sandbox.UnsupportedReason
             ?? (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()
                 ? $"{folder} is not empty: name another --folder"
                 : null);
-        if (obstacle is not null)
+        if (unsupported is not null)
         {
-            print(obstacle);
+            print(unsupported);
             return 1;
         }
 
-        int code = await Enclosure.RunAsync(words, print, stopping);
+        int code = await Sandbox.RunAsync(words, print, stopping);
         string report = Path.Combine(folder, ReportPage.FileName);
         if (code != 0)
         {
@@ -92,8 +92,8 @@ internal static class MastersCommands
             string folder = Path.GetFullPath(line.GetRequiredValue(Folder));
             string[] chosen = line.GetResult(Folder) is { Implicit: false } ? [] : [Folder.Name, folder];
             string[] words = [.. line.Tokens.Select(static one => one.Value), .. chosen];
-            return Enclosure.IsInside ? RunAsync(line, folder, work)
-                : EncloseAsync(words, folder, Console.WriteLine, stopping);
+            return Sandbox.IsInside ? RunAsync(line, folder, work)
+                : RunInSandboxAsync(words, folder, Console.WriteLine, stopping);
         });
         return command;
     }
@@ -101,12 +101,12 @@ internal static class MastersCommands
     private static async Task<int> RunAsync(ParseResult line, string folder, Work work)
     {
         using var stopping = new CancellationTokenSource();
-        _ = Enclosure.FurnishAsync(folder).ContinueWith(_ => stopping.Cancel(), TaskScheduler.Default);
+        _ = Sandbox.SetUpAsync(folder).ContinueWith(_ => stopping.Cancel(), TaskScheduler.Default);
         var clock = new RunClock(Console.WriteLine);
         int nodes = line.GetValue(Nodes);
-        if (nodes > 0 && NodeRuntime.Obstacle is { } obstacle)
+        if (nodes > 0 && NodeRuntime.UnsupportedReason is { } unsupported)
         {
-            clock.Say($"{obstacle}: only masters run, and the first one simulates nodes");
+            clock.Log($"{unsupported}: only masters run, and the first one simulates nodes");
             nodes = 0;
         }
 
@@ -115,14 +115,14 @@ internal static class MastersCommands
             .Select(static word => File.Exists(word) ? Path.GetFullPath(word) : word);
         try
         {
-            using var park = new MachinePark([.. program], nodes, clock);
-            await park.StartAsync().WaitAsync(stopping.Token);
-            return await work(line, park, clock, stopping.Token) ? 0 : 1;
+            using var testbed = new Testbed([.. program], nodes, clock);
+            await testbed.StartAsync().WaitAsync(stopping.Token);
+            return await work(line, testbed, clock, stopping.Token) ? 0 : 1;
         }
         catch (Exception exception) when (exception is MemberEndedException or TimeoutException
             or InvalidOperationException or OperationCanceledException)
         {
-            clock.Say(stopping.IsCancellationRequested ? "stopped" : exception.Message);
+            clock.Log(stopping.IsCancellationRequested ? "stopped" : exception.Message);
             return 1;
         }
     }

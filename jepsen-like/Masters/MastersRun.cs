@@ -1,7 +1,7 @@
 using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters.Checking;
 using Keelson.Chaos.Masters.Clients;
 using Keelson.Chaos.Masters.History;
-using Keelson.Chaos.Masters.Judging;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.Chaos.Masters.Reporting;
 using Keelson.Chaos.Servers;
@@ -9,13 +9,13 @@ using Keelson.Chaos.Servers;
 namespace Keelson.Chaos.Masters;
 
 /// <summary>Clients, workloads and faults against a control plane, and then the verdict and the report.</summary>
-internal sealed class MastersRun(ChaosOptions options, MachinePark park, RunClock clock)
+internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock clock)
 {
-    private readonly ObjectCrowd _crowd = new(options, park.Masters, clock);
-    private readonly WorkloadUser _workloads = new(park.Masters, options);
-    private readonly RuntimeObserver _runtimes = new(park.Runtimes, clock);
-    private readonly FaultRunner _ofMasters = new(park.Servers, park.Network, clock);
-    private readonly FaultRunner _ofNodes = new(park.Servers, park.Network, clock) { Power = park };
+    private readonly ObjectWorkload _objects = new(options, testbed.Masters, clock);
+    private readonly WorkloadUser _workloads = new(testbed.Masters, options);
+    private readonly RuntimeObserver _runtimes = new(testbed.Runtimes, clock);
+    private readonly FaultRunner _masterFaults = new(testbed.Servers, testbed.Network, clock);
+    private readonly FaultRunner _nodeFaults = new(testbed.Servers, testbed.Network, clock) { Power = testbed };
     private readonly List<string> _unsettled = [];
 
     /// <summary>
@@ -25,7 +25,7 @@ internal sealed class MastersRun(ChaosOptions options, MachinePark park, RunCloc
     public static (IReadOnlyList<Fault> OfMasters, IReadOnlyList<Fault> OfNodes) Plan(ChaosOptions options, int nodes)
     {
         IEnumerable<Fault> ofMasters = FaultPlan.Make(
-            options with { Members = MachinePark.MasterCount }, canCut: true, static _ => (Wait: 3, Length: 2));
+            options with { Members = Testbed.MasterCount }, canCut: true, static _ => (Wait: 3, Length: 2));
         IEnumerable<Fault> ofNodes = nodes == 0 ? [] : FaultPlan.Make(
             options with { Members = nodes, Seed = options.Seed + 1 },
             canCut: true,
@@ -35,7 +35,7 @@ internal sealed class MastersRun(ChaosOptions options, MachinePark park, RunCloc
             [.. ofMasters],
             [
                 .. ofNodes.Select(static fault =>
-                    fault with { Members = [.. fault.Members.Select(static node => MachinePark.MasterCount + node)] }),
+                    fault with { Members = [.. fault.Members.Select(static node => Testbed.MasterCount + node)] }),
             ]);
     }
 
@@ -44,25 +44,26 @@ internal sealed class MastersRun(ChaosOptions options, MachinePark park, RunCloc
     {
         RunHistory history = await RecordAsync(stopping);
         int unknown = history.Calls.Count(static one => one.Outcome == ObjectOutcome.Unknown);
-        clock.Say($"{history.Calls.Count} calls, {unknown} of them without an answer, "
+        clock.Log($"{history.Calls.Count} calls, {unknown} of them without an answer, "
             + $"{history.Watches.Sum(static one => one.Events.Count)} events, "
             + $"{history.Containers.Count} containers of the StatefulSet: judging");
-        IReadOnlyList<BrokenPromise> broken = PlaneJudge.Decide(history);
+        IReadOnlyList<Anomaly> anomalies = ControlPlaneChecker.Check(history);
         await File.WriteAllTextAsync(
-            Path.Combine(Enclosure.Folder, ReportPage.FileName),
-            new ReportPage(history, broken, [.. park.Servers.Select(static one => one.Name)], options.Seed).Render(),
+            Path.Combine(Sandbox.Folder, ReportPage.FileName),
+            new ReportPage(
+                history, anomalies, [.. testbed.Servers.Select(static one => one.Name)], options.Seed).Render(),
             CancellationToken.None);
-        foreach (BrokenPromise first in broken.DistinctBy(static one => one.Promise))
+        foreach (Anomaly first in anomalies.DistinctBy(static one => one.Guarantee))
         {
-            clock.Say($"BROKEN PROMISE {first}");
+            clock.Log($"BROKEN PROMISE {first}");
         }
 
-        if (park.Runtimes.Count > 0 && _unsettled.Count == 0)
+        if (testbed.Runtimes.Count > 0 && _unsettled.Count == 0)
         {
-            await WorkloadUser.RemoveAllAsync(park.Masters[0].Api);
+            await WorkloadUser.RemoveAllAsync(testbed.Masters[0].Api);
         }
 
-        return broken.Count == 0;
+        return anomalies.Count == 0;
     }
 
     private async Task<RunHistory> RecordAsync(CancellationToken stopping)
@@ -70,26 +71,26 @@ internal sealed class MastersRun(ChaosOptions options, MachinePark park, RunCloc
         using var calling = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using var watching = new CancellationTokenSource();
         await _workloads.CreateAsync();
-        Task<List<LeaderSample>> leaders = new Leadership(park.Masters).FollowAsync(clock, watching.Token);
-        Task looks = _runtimes.RunAsync(watching.Token);
-        (Task calls, Task watches) = await _crowd.StartAsync(calling.Token, watching.Token);
+        Task<List<LeaderSample>> leaders = new Leadership(testbed.Masters).FollowAsync(clock, watching.Token);
+        Task polling = _runtimes.RunAsync(watching.Token);
+        (Task calls, Task watches) = await _objects.StartAsync(calling.Token, watching.Token);
         Task changes = _workloads.RunAsync(calling.Token);
-        (IReadOnlyList<Fault> ofMasters, IReadOnlyList<Fault> ofNodes) = Plan(options, park.Runtimes.Count);
+        (IReadOnlyList<Fault> ofMasters, IReadOnlyList<Fault> ofNodes) = Plan(options, testbed.Runtimes.Count);
         await Task.WhenAll(
-            NoteAsync(() => _ofMasters.RunAsync(ofMasters, stopping)),
-            NoteAsync(() => _ofNodes.RunAsync(ofNodes, stopping)),
-            Patience.RestAsync(options.Duration, stopping));
+            RecordFailureAsync(() => _masterFaults.RunAsync(ofMasters, stopping)),
+            RecordFailureAsync(() => _nodeFaults.RunAsync(ofNodes, stopping)),
+            Polling.SleepAsync(options.Duration, stopping));
         TimeSpan healed = clock.Now;
         await calling.CancelAsync();
         await Task.WhenAll(calls, changes);
-        clock.Say("no more faults: everything has to recover");
-        await (_unsettled.Count == 0 ? NoteAsync(RecoverAsync) : Task.CompletedTask);
+        clock.Log("no more faults: everything has to recover");
+        await (_unsettled.Count == 0 ? RecordFailureAsync(RecoverAsync) : Task.CompletedTask);
         await watching.CancelAsync();
-        await Task.WhenAll(leaders, looks, watches);
-        return _crowd.Record() with
+        await Task.WhenAll(leaders, polling, watches);
+        return _objects.Record() with
         {
             Containers = [.. _runtimes.Spans.Where(static one => one.Pod.Split('-')[0] == WorkloadUser.SetName)],
-            Faults = [.. _ofMasters.Spans, .. _ofNodes.Spans],
+            Faults = [.. _masterFaults.Spans, .. _nodeFaults.Spans],
             Leaders = await leaders,
             Unsettled = _unsettled,
             Healed = healed,
@@ -98,7 +99,7 @@ internal sealed class MastersRun(ChaosOptions options, MachinePark park, RunCloc
     }
 
     /// <summary>A server that ends or never comes back is a finding. The rest is still judged.</summary>
-    private async Task NoteAsync(Func<Task> step)
+    private async Task RecordFailureAsync(Func<Task> step)
     {
         try
         {
@@ -115,16 +116,16 @@ internal sealed class MastersRun(ChaosOptions options, MachinePark park, RunCloc
 
     private async Task RecoverAsync()
     {
-        await park.WaitForMastersAsync();
-        await _crowd.SeeTheEndAsync();
-        await Patience.UntilAsync("the workloads run as they were asked for", async late =>
+        await testbed.WaitForMastersAsync();
+        await _objects.WaitForFinalWriteAsync();
+        await Polling.UntilAsync("the workloads run as they were asked for", async cancellation =>
         {
-            foreach (ServerProcess server in park.Servers)
+            foreach (ServerProcess server in testbed.Servers)
             {
                 server.RequireRunning();
             }
 
-            PlaneState state = await WorkloadUser.ReadAsync(park.Masters[0].Api, late);
+            ControlPlaneState state = await WorkloadUser.ReadAsync(testbed.Masters[0].Api, cancellation);
             _unsettled.Clear();
             _unsettled.AddRange((state with { Running = _runtimes.Running }).FindUnsettled());
             return _unsettled.Count == 0;

@@ -8,13 +8,13 @@ internal sealed class Flood : IDisposable
 {
     /// <summary>Of one connection.</summary>
     private const int CallsInFlight = 48;
-    private const int DeafCount = 6;
+    private const int StalledCount = 6;
 
     private static readonly Shape ReadShape = new(6, 2);
 
     private readonly Driver _writing;
     private readonly Driver _reading;
-    private readonly DeafClients _deaf;
+    private readonly StalledReaders _stalled;
     private string? _endOfReading;
 
     public Flood(IReadOnlyList<Member> members, int writers)
@@ -24,7 +24,7 @@ internal sealed class Flood : IDisposable
         Writes = new FloodWrites(shape.Slots);
         _writing = new Driver(OptionsOf(target, shape), Writes);
         _reading = new Driver(OptionsOf(target, ReadShape), new FloodReads());
-        _deaf = new DeafClients(target.EndPoints, DeafCount);
+        _stalled = new StalledReaders(target.EndPoints, StalledCount);
     }
 
     public FloodWrites Writes { get; }
@@ -34,19 +34,19 @@ internal sealed class Flood : IDisposable
     {
         _writing.Start();
         _reading.Start();
-        await _deaf.RunAsync(stopping);
-        _deaf.Dispose();
+        await _stalled.RunAsync(stopping);
+        _stalled.Dispose();
         await Task.WhenAll(
             Task.Run(StopReading, CancellationToken.None), Task.Run(_writing.Stop, CancellationToken.None));
     }
 
     public override string ToString() =>
         $"{Describe("writes", _writing)}; {Describe("reads of everything", _reading)}; clients that never read lost "
-        + $"{_deaf.ThrownOut} connections{_endOfReading}";
+        + $"{_stalled.Disconnects} connections{_endOfReading}";
 
     public void Dispose()
     {
-        _deaf.Dispose();
+        _stalled.Dispose();
         _reading.Dispose();
         _writing.Dispose();
     }

@@ -18,7 +18,7 @@ internal sealed class FloodWrites(int slots) : IWorkload
 
     private readonly long[] _sent = new long[slots];
     private readonly long[] _answered = new long[slots];
-    private readonly long[] _least = new long[slots];
+    private readonly long[] _acknowledged = new long[slots];
 
     public string Name => "flood";
 
@@ -44,7 +44,7 @@ internal sealed class FloodWrites(int slots) : IWorkload
         if (_answered[slot] == _sent[slot] - 1)
         {
             _answered[slot] = _sent[slot];
-            _least[slot] = _sent[slot];
+            _acknowledged[slot] = _sent[slot];
         }
 
         return EtcdReply.TryHeader(reply, out _);
@@ -52,9 +52,9 @@ internal sealed class FloodWrites(int slots) : IWorkload
 
     /// <summary>Keys whose last acknowledged write is missing. To be asked when no call is in flight.</summary>
     /// <param name="read">The number in the value of each key.</param>
-    public int CountLost(IReadOnlyDictionary<string, long> read) => Enumerable.Range(0, _least.Length).Count(
+    public int CountLost(IReadOnlyDictionary<string, long> read) => Enumerable.Range(0, _acknowledged.Length).Count(
         slot => read.GetValueOrDefault(string.Create(CultureInfo.InvariantCulture, $"{KeyPrefix}{slot:D10}"))
-            < _least[slot]);
+            < _acknowledged[slot]);
 
     public static long NumberIn(ReadOnlySpan<byte> value) =>
         Utf8Parser.TryParse(value[..Digits], out long number, out _) ? number : -1;

@@ -13,7 +13,7 @@ internal sealed class LockUser(EtcdChannel member, int number)
     private const int TtlSeconds = 10;
 
     private static readonly ByteString Name = ByteString.CopyFromUtf8("lock");
-    private static readonly TimeSpan RenewalPause = TimeSpan.FromSeconds(TtlSeconds / 3.0);
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(TtlSeconds / 3.0);
     private static readonly TimeSpan HoldingTime = TimeSpan.FromMilliseconds(50);
 
     private static readonly Method<LockRequest, LockResponse> Lock =
@@ -27,7 +27,7 @@ internal sealed class LockUser(EtcdChannel member, int number)
     private readonly LeaseId _lease = new(1_000 + number);
 
     /// <summary>How often it had the lock.</summary>
-    public int Turns { get; private set; }
+    public int Acquisitions { get; private set; }
 
     /// <summary>What went wrong, such as a lease that ended although it was kept alive.</summary>
     public List<string> Faults { get; } = [];
@@ -37,7 +37,7 @@ internal sealed class LockUser(EtcdChannel member, int number)
         Note(await _client.LeaseGrantAsync(_lease, TtlSeconds, CancellationToken.None));
         using var ended = new CancellationTokenSource();
         Task renewing = RenewAsync(ended.Token);
-        await TakeTurnsAsync(stopping);
+        await LockRepeatedlyAsync(stopping);
         await ended.CancelAsync();
         await renewing;
     }
@@ -48,11 +48,11 @@ internal sealed class LockUser(EtcdChannel member, int number)
         {
             RpcResult<LeaseReply> renewed = await _client.LeaseKeepAliveAsync(_lease, CancellationToken.None);
             Note(renewed.Value is { TtlSeconds: <= 0 } ? EtcdErrors.LeaseNotFound : renewed);
-            await Task.Delay(RenewalPause, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RenewalInterval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task TakeTurnsAsync(CancellationToken stopping)
+    private async Task LockRepeatedlyAsync(CancellationToken stopping)
     {
         while (!stopping.IsCancellationRequested)
         {
@@ -65,7 +65,7 @@ internal sealed class LockUser(EtcdChannel member, int number)
             await Task.Delay(HoldingTime, CancellationToken.None);
             if (taken.Value is { } held)
             {
-                Turns++;
+                Acquisitions++;
                 Note(await member.CallAsync(
                     Unlock, new UnlockRequest { Key = held.Key }, EtcdCallOptions.None, CancellationToken.None));
             }

@@ -9,7 +9,7 @@ internal sealed class MemberObserver(Member member) : IDisposable
     /// <summary>So many failures in a row are a fault: with fewer, kubeadm's etcd goes on as well.</summary>
     private const int FailuresMax = 8;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     // What Kubernetes gives to the health checks of etcd.
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(15) };
@@ -28,7 +28,7 @@ internal sealed class MemberObserver(Member member) : IDisposable
         {
             AnonymousBytesMax = Math.Max(AnonymousBytesMax, ProcessSample.Take(member.Process.Id).AnonymousBytes);
             await CheckHealthAsync();
-            await Task.Delay(Pause, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(PollInterval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

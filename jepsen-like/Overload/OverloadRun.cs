@@ -32,30 +32,30 @@ internal sealed class OverloadRun(ChaosOptions options, Action<string> report)
         // In hexadecimal digits; a native program ignores the number if it begins with 0x.
         using Cluster cluster = await Cluster.StartAsync(
             options with { Server = ["env", $"DOTNET_GCHeapHardLimit={HeapBytesMax:x}", .. options.Server] });
-        using var bystanders = new Bystanders(cluster.Members);
+        using var lightClients = new LightClients(cluster.Members);
         using var flood = new Flood(cluster.Members, options.Clients);
         using var stalls = new StallMeter();
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Task flooding = flood.RunAsync(ended.Token);
-        Say($"{options.Clients} clients write at once, others read everything, and some never read an answer");
-        await bystanders.RunAsync(options.Duration, stopping);
+        Log($"{options.Clients} clients write at once, others read everything, and some never read an answer");
+        await lightClients.RunAsync(options.Duration, stopping);
         TimeSpan stall = stalls.Longest;
         await ended.CancelAsync();
         await flooding;
-        Say($"{flood}");
-        TimeSpan recovery = await bystanders.UntilQuickAsync();
-        Describe(bystanders, stall, recovery);
-        return bystanders.Faults.FirstOrDefault()
-            ?? Judge(bystanders, stall, recovery)
+        Log($"{flood}");
+        TimeSpan recovery = await lightClients.UntilFastAsync();
+        Describe(lightClients, stall, recovery);
+        return lightClients.Faults.FirstOrDefault()
+            ?? Check(lightClients, stall, recovery)
             ?? await FindLossAsync(cluster, flood.Writes);
     }
 
-    private static string? Judge(Bystanders bystanders, TimeSpan stall, TimeSpan recovery) => bystanders switch
+    private static string? Check(LightClients lightClients, TimeSpan stall, TimeSpan recovery) => lightClients switch
     {
-        { AnonymousBytesMax: > MemoryBytesMax } => $"a member needed {bystanders.AnonymousBytesMax} bytes of memory",
-        { Turns: 0 } => "nobody got the lock",
+        { AnonymousBytesMax: > MemoryBytesMax } => $"a member needed {lightClients.AnonymousBytesMax} bytes of memory",
+        { Acquisitions: 0 } => "nobody got the lock",
         { Terms: > 1 } when stall < ElectionTimeout / 2 => "the leader changed",
-        _ when bystanders.Latencies.Percentile(99) > LatencyMax.TotalNanoseconds =>
+        _ when lightClients.Latencies.Percentile(99) > LatencyMax.TotalNanoseconds =>
             $"one call in a hundred of a paced client took longer than {LatencyMax}",
         _ when recovery > RecoveryMax => $"after the flood it took {recovery} until calls were quick again",
         _ => null,
@@ -83,17 +83,18 @@ internal sealed class OverloadRun(ChaosOptions options, Action<string> report)
         return null;
     }
 
-    private void Describe(Bystanders bystanders, TimeSpan stall, TimeSpan recovery)
+    private void Describe(LightClients lightClients, TimeSpan stall, TimeSpan recovery)
     {
-        Say($"{bystanders.Latencies.Count} calls of paced clients: median "
-            + $"{bystanders.Latencies.Percentile(50) / 1_000_000} ms, p99 "
-            + $"{bystanders.Latencies.Percentile(99) / 1_000_000} ms; quick again after "
+        Log($"{lightClients.Latencies.Count} calls of paced clients: median "
+            + $"{lightClients.Latencies.Percentile(50) / 1_000_000} ms, p99 "
+            + $"{lightClients.Latencies.Percentile(99) / 1_000_000} ms; quick again after "
             + $"{recovery.TotalMilliseconds:0} ms");
-        Say($"{bystanders.Turns} turns with the lock, {bystanders.Terms} terms, {bystanders.AnonymousBytesMax >> 20} "
-            + $"MiB at most; the machine stood still for {stall.TotalMilliseconds:0} ms");
+        Log($"{lightClients.Acquisitions} turns with the lock, {lightClients.Terms} terms, "
+            + $"{lightClients.AnonymousBytesMax >> 20} MiB at most; "
+            + $"the machine stood still for {stall.TotalMilliseconds:0} ms");
     }
 
-    private void Say(string text) =>
+    private void Log(string text) =>
         report(string.Create(
             CultureInfo.InvariantCulture, $"{Stopwatch.GetElapsedTime(_began).TotalSeconds,6:0.0} s  {text}"));
 }

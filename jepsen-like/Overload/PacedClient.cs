@@ -14,7 +14,7 @@ namespace Keelson.Chaos.Overload;
 /// </summary>
 internal sealed class PacedClient(EtcdChannel member, int number)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly EtcdClient _client = new(member, EtcdCallOptions.None with { Timeout = Timeout });
@@ -35,7 +35,7 @@ internal sealed class PacedClient(EtcdChannel member, int number)
         while (!stopping.IsCancellationRequested)
         {
             await WriteAndReadAsync();
-            await Task.Delay(Pause, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -5,15 +5,15 @@ namespace Keelson.Chaos.Servers;
 /// <summary>All members, as real processes.</summary>
 internal sealed class Cluster : IDisposable
 {
-    private static readonly TimeSpan ReadyTime = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ReadyTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private Cluster(ChaosOptions options)
     {
         Network = MemberNetwork.Create(options.Members);
         Members =
         [
-            .. Network.Members.Select((plan, member) => new Member(options, plan, Network.EntryOf(member))),
+            .. Network.Members.Select((plan, member) => new Member(options, plan, Network.CommandPrefixOf(member))),
         ];
     }
 
@@ -56,18 +56,18 @@ internal sealed class Cluster : IDisposable
     /// <exception cref="TimeoutException">A member does not serve although there is no fault any more.</exception>
     public async Task WaitUntilReadyAsync()
     {
-        using var late = new CancellationTokenSource(ReadyTime);
+        using var timeout = new CancellationTokenSource(ReadyTimeout);
         foreach (Member member in Members)
         {
             while (!await member.IsReadyAsync())
             {
-                if (late.IsCancellationRequested)
+                if (timeout.IsCancellationRequested)
                 {
                     throw new TimeoutException(
-                        $"{member.Plan.Name} does not serve {ReadyTime.TotalSeconds} s after the last fault");
+                        $"{member.Plan.Name} does not serve {ReadyTimeout.TotalSeconds} s after the last fault");
                 }
 
-                await Task.Delay(LookPause);
+                await Task.Delay(PollInterval);
             }
         }
     }

@@ -9,15 +9,15 @@ internal sealed class Member : IDisposable
 
     /// <param name="options">Which program, and where its data belongs.</param>
     /// <param name="plan">Its name and addresses.</param>
-    /// <param name="entry">What stands before its command: see <see cref="MemberNetwork.EntryOf"/>.</param>
-    public Member(ChaosOptions options, MemberPlan plan, string[] entry)
+    /// <param name="prefix">What stands before its command: see <see cref="MemberNetwork.CommandPrefixOf"/>.</param>
+    public Member(ChaosOptions options, MemberPlan plan, string[] prefix)
     {
         Folder = Directory.CreateDirectory(Path.Combine(options.Folder, plan.Name)).FullName;
         int starts = 0;
         Plan = plan;
         Process = new ServerProcess(plan.Name, $"{Folder}.log", () =>
         [
-            .. entry,
+            .. prefix,
             .. starts++ % 2 == 0 ? options.Server : options.OtherServer ?? options.Server,
             .. plan.Arguments(Folder),
         ]);

@@ -14,7 +14,7 @@ internal sealed class MemberNetwork : IDisposable
     private const int PeerPort = 2380;
 
     /// <summary>No card has it. Unlike a route that refuses, it tells the sender nothing.</summary>
-    private const string Nowhere = "02:00:00:00:00:00";
+    private const string BlackholeMac = "02:00:00:00:00:00";
 
     private static int _count;
 
@@ -53,21 +53,21 @@ internal sealed class MemberNetwork : IDisposable
     }
 
     /// <summary>What stands before a member's command, so that it runs in its namespace.</summary>
-    public string[] EntryOf(int member) => CanCut ? ["ip", "netns", "exec", RoomOf(member)] : [];
+    public string[] CommandPrefixOf(int member) => CanCut ? ["ip", "netns", "exec", NamespaceOf(member)] : [];
 
     /// <summary>The file of a member's namespace, for <c>nsenter</c>.</summary>
-    public string PathOf(int member) => $"/run/netns/{RoomOf(member)}";
+    public string PathOf(int member) => $"/run/netns/{NamespaceOf(member)}";
 
     /// <summary>Gives a member a default route, by which programs find their own address.</summary>
     public void AddGateway(int member) =>
-        Tool.Run("ip", "-n", RoomOf(member), "route", "add", "default", "via", $"{_prefix}1");
+        Tool.Run("ip", "-n", NamespaceOf(member), "route", "add", "default", "via", $"{_prefix}1");
 
     /// <summary>From now on nothing that <paramref name="from"/> sends arrives at <paramref name="to"/>.</summary>
     public void Cut(int from, int to) => CountCut(from, to, 1);
 
     public void Heal(int from, int to) => CountCut(from, to, -1);
 
-    public void Unplug(int member) => Tool.Run("ip", "link", "set", RoomOf(member), "down");
+    public void Unplug(int member) => Tool.Run("ip", "link", "set", NamespaceOf(member), "down");
 
     /// <summary>
     /// Gives a member the network of a machine that has just started: no bridges, rules or connections. What is cut
@@ -77,9 +77,9 @@ internal sealed class MemberNetwork : IDisposable
     {
         lock (_cuts)
         {
-            Tool.Run("ip", "link", "delete", RoomOf(member));
-            Tool.Run("ip", "netns", "delete", RoomOf(member));
-            MakeRoom(member);
+            Tool.Run("ip", "link", "delete", NamespaceOf(member));
+            Tool.Run("ip", "netns", "delete", NamespaceOf(member));
+            CreateNamespace(member);
             AddGateway(member);
             foreach ((int from, int to) in _cuts.Keys.Where(link => link.From == member && _cuts[link] > 0).ToArray())
             {
@@ -92,8 +92,8 @@ internal sealed class MemberNetwork : IDisposable
     {
         for (int member = 0; CanCut && member < Members.Count; member++)
         {
-            Tool.TryRun("ip", "link", "delete", RoomOf(member));
-            Tool.TryRun("ip", "netns", "delete", RoomOf(member));
+            Tool.TryRun("ip", "link", "delete", NamespaceOf(member));
+            Tool.TryRun("ip", "netns", "delete", NamespaceOf(member));
         }
 
         if (CanCut)
@@ -105,7 +105,7 @@ internal sealed class MemberNetwork : IDisposable
     private static string NameOf(int member) => $"m{member + 1}";
 
     /// <summary>Also the name of the link that leads there.</summary>
-    private string RoomOf(int member) => $"{_bridge}-{member + 1}";
+    private string NamespaceOf(int member) => $"{_bridge}-{member + 1}";
 
     private void Build(int count)
     {
@@ -123,7 +123,7 @@ internal sealed class MemberNetwork : IDisposable
         {
             Tool.Run("ip", "address", "add", $"{_prefix}1/24", "dev", _bridge);
             Tool.Run("ip", "link", "set", _bridge, "up");
-            Array.ForEach(all, MakeRoom);
+            Array.ForEach(all, CreateNamespace);
         }
     }
 
@@ -140,20 +140,20 @@ internal sealed class MemberNetwork : IDisposable
             int count = _cuts[(from, to)] = _cuts.GetValueOrDefault((from, to)) + change;
             string[] entry = [$"{Members[to].Client.Address}", "dev", "eth0"];
             string[] words =
-                count > 0 ? ["replace", .. entry, "lladdr", Nowhere, "nud", "permanent"] : ["delete", .. entry];
-            Tool.Run("ip", ["-n", RoomOf(from), "neighbour", .. words]);
+                count > 0 ? ["replace", .. entry, "lladdr", BlackholeMac, "nud", "permanent"] : ["delete", .. entry];
+            Tool.Run("ip", ["-n", NamespaceOf(from), "neighbour", .. words]);
         }
     }
 
-    private void MakeRoom(int member)
+    private void CreateNamespace(int member)
     {
-        string room = RoomOf(member);
-        Tool.Run("ip", "netns", "add", room);
-        Tool.Run("ip", "link", "add", room, "type", "veth", "peer", "name", "eth0", "netns", room);
-        Tool.Run("ip", "link", "set", room, "master", _bridge, "up");
-        Tool.Run("ip", "-n", room, "address", "add", $"{Members[member].Client.Address}/24", "dev", "eth0");
+        string ns = NamespaceOf(member);
+        Tool.Run("ip", "netns", "add", ns);
+        Tool.Run("ip", "link", "add", ns, "type", "veth", "peer", "name", "eth0", "netns", ns);
+        Tool.Run("ip", "link", "set", ns, "master", _bridge, "up");
+        Tool.Run("ip", "-n", ns, "address", "add", $"{Members[member].Client.Address}/24", "dev", "eth0");
         // As a card keeps its address, so that others find it again at once.
-        Tool.Run("ip", "-n", room, "link", "set", "eth0", "address", $"02:00:00:00:01:{member:x2}", "up");
-        Tool.Run("ip", "-n", room, "link", "set", "lo", "up");
+        Tool.Run("ip", "-n", ns, "link", "set", "eth0", "address", $"02:00:00:00:01:{member:x2}", "up");
+        Tool.Run("ip", "-n", ns, "link", "set", "lo", "up");
     }
 }

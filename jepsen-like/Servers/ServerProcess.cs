@@ -11,14 +11,14 @@ internal sealed class ServerProcess(string name, string log, Func<string[]> comm
     private readonly Lock _gate = new();
     private Process? _process;
     private string _reason = "";
-    private volatile bool _hasSaidReady;
+    private volatile bool _hasLoggedReady;
 
     public string Name => name;
 
     public int Id => _process!.Id;
 
     /// <summary>Whether it has printed the line "ready" since its last start.</summary>
-    public bool HasSaidReady => _hasSaidReady;
+    public bool HasLoggedReady => _hasLoggedReady;
 
     /// <summary>Starts it on the data that it has.</summary>
     /// <exception cref="MemberEndedException">There is no such program.</exception>
@@ -27,7 +27,7 @@ internal sealed class ServerProcess(string name, string log, Func<string[]> comm
         string[] words = command();
         _process?.Dispose();
         _reason = "";
-        _hasSaidReady = false;
+        _hasLoggedReady = false;
         _process = Launch(
             new ProcessStartInfo(words[0], words[1..]) { RedirectStandardOutput = true, RedirectStandardError = true });
         _process.OutputDataReceived += (_, line) => ReadOutput(line.Data);
@@ -98,7 +98,7 @@ internal sealed class ServerProcess(string name, string log, Func<string[]> comm
     private void ReadOutput(string? line)
     {
         Log(line);
-        _hasSaidReady |= line == "ready";
+        _hasLoggedReady |= line == "ready";
     }
 
     private void ReadError(string? line)

@@ -5,12 +5,13 @@ using Keelson.Objects;
 namespace Keelson.Samples.Operator;
 
 [CustomKind<GreetingJson>("example.com/v1")]
-internal sealed partial class Greeting : CustomResource<Greeting, Greeting.Wish, Greeting.Report>
+internal sealed partial class Greeting : CustomResource<Greeting, Greeting.GreetingSpec, Greeting.GreetingStatus>
 {
-    internal sealed record Wish([CustomField(Column = "Whom", MaxLength = 80)] string Whom, string Word = "ahoy");
+    internal sealed record GreetingSpec(
+        [CustomField(Column = "Whom", MaxLength = 80)] string Whom, string Word = "ahoy");
 
-    internal sealed record Report([CustomField(Column = "Said")] string Said);
+    internal sealed record GreetingStatus([CustomField(Column = "Said")] string Said);
 
-    [JsonSerializable(typeof(Wish)), JsonSerializable(typeof(Report))]
+    [JsonSerializable(typeof(GreetingSpec)), JsonSerializable(typeof(GreetingStatus))]
     private sealed partial class GreetingJson : JsonSerializerContext;
 }

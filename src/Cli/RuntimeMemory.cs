@@ -10,7 +10,7 @@ internal static class RuntimeMemory
     private const long SmallBytes = 1L << 30;
 
     /// <summary>Must be called before anything reads the available memory.</summary>
-    public static void LeaveHeadroom()
+    public static void LimitHeap()
     {
         long heap = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         if (heap < SmallBytes)

@@ -36,11 +36,11 @@ internal sealed class FamilyRules
         Table.Replace(_chains, _chains = [.. ServiceChains.Of(Node.Family, pods)]);
     }
 
-    public void SetService(string space, string name, Service? service, IReadOnlyList<EndpointSlice> slices) =>
-        Services.Set($"service {space}/{name}", ServicePlan.Of(service, slices, Node));
+    public void SetService(string ns, string name, Service? service, IReadOnlyList<EndpointSlice> slices) =>
+        Services.Set($"service {ns}/{name}", ServicePlan.Of(service, slices, Node));
 
-    public void SetHostPorts(string space, string name, Pod? pod) =>
-        Services.Set($"pod {space}/{name}", HostPortPlan.Of(pod, Node));
+    public void SetHostPorts(string ns, string name, Pod? pod) =>
+        Services.Set($"pod {ns}/{name}", HostPortPlan.Of(pod, Node));
 
     public void SetPolicies(PolicyInputs inputs) => Table.Replace(_policies, _policies = PolicyPlan.Of(inputs, Node));
 }

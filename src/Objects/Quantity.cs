@@ -16,7 +16,7 @@ public readonly struct Quantity : IEquatable<Quantity>, IComparable<Quantity>
     private static readonly Int128 One = 1_000_000_000;
 
     /// <summary>The largest integer that <see cref="Parse"/> takes, in billionths. Sums saturate at it.</summary>
-    private static readonly Int128 ParsedMax = Int128.Parse(new string('9', 29), CultureInfo.InvariantCulture) * One;
+    private static readonly Int128 NanosMax = Int128.Parse(new string('9', 29), CultureInfo.InvariantCulture) * One;
 
     private readonly Int128 _nanos;
 
@@ -100,8 +100,8 @@ public readonly struct Quantity : IEquatable<Quantity>, IComparable<Quantity>
     internal static Quantity OfNanos(Int128 nanos, QuantityFormat format) => new(nanos, format);
 
     private static Int128 Sum(Int128 left, Int128 right) =>
-        right > 0 && left > ParsedMax - right ? ParsedMax
-        : right < 0 && left < -ParsedMax - right ? -ParsedMax
+        right > 0 && left > NanosMax - right ? NanosMax
+        : right < 0 && left < -NanosMax - right ? -NanosMax
         : left + right;
 
     private static long DivideUp(Int128 value, Int128 unit)

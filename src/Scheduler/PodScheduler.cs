@@ -38,9 +38,9 @@ public sealed class PodScheduler
             static (scheduler, node) => scheduler.PutNode(node),
             static (scheduler, node) => scheduler.RemoveNode(node.Metadata.Name)));
         informers.For<Namespace>().AddHandler(_changes.HandlerOf<Namespace>(
-            static space => $"namespace/{space.Metadata.Name}",
-            static (scheduler, space) => scheduler.PutNamespace(space.Metadata.Name, space.Metadata.Labels),
-            static (scheduler, space) => scheduler.PutNamespace(space.Metadata.Name, null)));
+            static ns => $"namespace/{ns.Metadata.Name}",
+            static (scheduler, ns) => scheduler.PutNamespace(ns.Metadata.Name, ns.Metadata.Labels),
+            static (scheduler, ns) => scheduler.PutNamespace(ns.Metadata.Name, null)));
         informers.For<Pod>().AddHandler(_changes.HandlerOf<Pod>(
             static pod => $"pod/{pod.Metadata.Uid}",
             (scheduler, pod) => scheduler.PutPod(pod, Now),

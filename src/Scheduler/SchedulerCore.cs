@@ -55,8 +55,8 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         _reservations.TouchNode(node);
     }
 
-    public void PutNamespace(string space, IReadOnlyDictionary<string, string>? labels) =>
-        _cluster.Counts.PutNamespace(space, labels);
+    public void PutNamespace(string ns, IReadOnlyDictionary<string, string>? labels) =>
+        _cluster.Counts.PutNamespace(ns, labels);
 
     public void ClaimChanged(ObjectKey claim)
     {

@@ -53,15 +53,15 @@ internal sealed class Siblings(
     private LabelSelector? FindOwn(Pod pod, Dictionary<string, string> labels)
     {
         OwnerReference? owner = pod.Metadata.OwnerReferences?.Find(static owner => owner.Controller == true);
-        string space = pod.Metadata.Namespace;
+        string ns = pod.Metadata.Namespace;
         switch (owner?.Kind)
         {
             case "ReplicaSet":
-                return replicaSets.Find(space, owner.Name)?.Spec.Selector;
+                return replicaSets.Find(ns, owner.Name)?.Spec.Selector;
             case "StatefulSet":
-                return statefulSets.Find(space, owner.Name)?.Spec.Selector;
+                return statefulSets.Find(ns, owner.Name)?.Spec.Selector;
             case "ReplicationController":
-                Add(labels, replicationControllers.Find(space, owner.Name)?.Spec.Selector ?? []);
+                Add(labels, replicationControllers.Find(ns, owner.Name)?.Spec.Selector ?? []);
                 return null;
             default:
                 return null;

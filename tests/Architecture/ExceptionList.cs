@@ -36,11 +36,11 @@ internal sealed class ExceptionList
     }
 
     /// <summary>Returns violations that are not listed, and entries that are outdated.</summary>
-    public IReadOnlyList<string> Judge(IEnumerable<Offence> offences)
+    public IReadOnlyList<string> Check(IEnumerable<RuleViolation> offences)
     {
         List<string> complaints = [];
         List<Entry> open = [.. _entries];
-        foreach (Offence offence in offences)
+        foreach (RuleViolation offence in offences)
         {
             Entry? entry = open.Find(candidate => candidate.Covers(offence));
             if (entry is null)
@@ -64,7 +64,7 @@ internal sealed class ExceptionList
     {
         public string Text => $"{Rule} {Path} {Subject}";
 
-        public bool Covers(Offence offence) =>
+        public bool Covers(RuleViolation offence) =>
             offence.Rule == Rule && offence.Path == Path && offence.Subject == Subject && offence.Size <= Size;
     }
 }

@@ -139,16 +139,16 @@ public sealed class RuleTests
     public void ExceptionList_ListedAndFoundSize_MayOnlyShrink(int listed, int found, int complaints)
     {
         var list = ExceptionList.Parse($"function-lines src/A.cs A.M {listed} # a table, best read whole\n");
-        Offence offence = new("function-lines", "src/A.cs", 1, "A.M") { Advice = "split", Size = found };
+        RuleViolation offence = new("function-lines", "src/A.cs", 1, "A.M") { Advice = "split", Size = found };
         // A larger violation is not covered, and its entry becomes outdated.
-        Assert.That(list.Judge([offence]), Has.Count.EqualTo(found > listed ? complaints + 1 : complaints));
+        Assert.That(list.Check([offence]), Has.Count.EqualTo(found > listed ? complaints + 1 : complaints));
     }
 
     [Test]
     public void ExceptionList_NothingOffends_AsksForRemoval()
     {
         var list = ExceptionList.Parse("function-lines src/A.cs A.M 80 # a table that reads best in one piece\n");
-        Assert.That(list.Judge([]), Has.Count.EqualTo(1).And.Some.Contains("remove the line"));
+        Assert.That(list.Check([]), Has.Count.EqualTo(1).And.Some.Contains("remove the line"));
     }
 
     [Test]

@@ -44,10 +44,10 @@ internal sealed class SourceFile
             || Path.StartsWith("src/Raft/", StringComparison.Ordinal)
             || Path.StartsWith("src/Store/", StringComparison.Ordinal))
         && !Path.StartsWith("src/Store/Host/", StringComparison.Ordinal)
-        && !IsEmbeddingFace;
+        && !IsEmbeddingApi;
 
     /// <summary>What embedders call: it awaits Host's work under the library's own name.</summary>
-    private bool IsEmbeddingFace => Folder.Length == 0
+    private bool IsEmbeddingApi => Folder.Length == 0
         && Project == "Keelson.Store"
         && Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "StoreCollection"
             or "RenewedLease" or "StoreLock" or "StoreLockOptions" or "LockQueue" or "CallerContext"
@@ -71,6 +71,6 @@ internal sealed class SourceFile
 
     public int LineOf(SyntaxTrivia trivia) => Tree.GetLineSpan(trivia.Span).StartLinePosition.Line + 1;
 
-    public Offence Offend(string rule, int line, string subject, string advice) =>
+    public RuleViolation ViolationAt(string rule, int line, string subject, string advice) =>
         new(rule, Path, line, subject) { Advice = advice };
 }

@@ -9,8 +9,8 @@ public sealed class StyleTests
     public void Sources_AllFiles_FollowTheStyle()
     {
         Assert.That(Repository.Sources, Has.Count.GreaterThan(20), "the repository's sources were not found");
-        IEnumerable<Offence> offences = Repository.Sources.Where(file => !IsGenerated(file)).SelectMany(AllRules);
-        Complain(ExceptionList.Parse(Repository.ReadText(ExceptionList.Path)).Judge(offences));
+        IEnumerable<RuleViolation> offences = Repository.Sources.Where(file => !IsGenerated(file)).SelectMany(AllRules);
+        Complain(ExceptionList.Parse(Repository.ReadText(ExceptionList.Path)).Check(offences));
     }
 
     [Test]
@@ -31,12 +31,12 @@ public sealed class StyleTests
         Complain(files.SelectMany(Promises).ToList());
     }
 
-    private static IEnumerable<Offence> AllRules(SourceFile file) =>
+    private static IEnumerable<RuleViolation> AllRules(SourceFile file) =>
         SizeRules.All(file).Concat(NamingRules.All(file)).Concat(CommentRules.All(file)).Concat(CoreRules.All(file));
 
     private static IEnumerable<string> Promises(string path) =>
         Repository.ReadText(path).Split('\n')
-            .Select((text, index) => (Advice: CommentRules.Promise(text), Line: index + 1))
+            .Select((text, index) => (Advice: CommentRules.AdviceFor(text), Line: index + 1))
             .Where(line => line.Advice is not null)
             .Select(line => $"{path}:{line.Line}: {line.Advice}");
 

@@ -80,7 +80,7 @@ public sealed class ChaosRunTests
     public void Kill_OfAMemberThatEndedByItself_Fails()
     {
         string[] server = ["sh", "-c", "printf '{a log line}\nno such flag\nUsage:\n' >&2; exit 3"];
-        using var member = new Member(Options with { Server = server }, MemberPlan.Make(1)[0], entry: []);
+        using var member = new Member(Options with { Server = server }, MemberPlan.Make(1)[0], prefix: []);
         member.Process.Start();
         Assert.That(WaitUntilReadyAsync, Throws.TypeOf<MemberEndedException>());
         Assert.That(

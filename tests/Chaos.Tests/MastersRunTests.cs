@@ -17,7 +17,7 @@ internal sealed class MastersRunTests
     [Test]
     public async Task Run_WithFaults_KeepsAllPromises_AndLeavesAReport()
     {
-        if (Enclosure.Obstacle is { } obstacle)
+        if (Sandbox.UnsupportedReason is { } obstacle)
         {
             Assert.Ignore(obstacle);
         }
@@ -30,7 +30,7 @@ internal sealed class MastersRunTests
         ];
         List<string> lines = [];
 
-        int code = await MastersCommands.EncloseAsync(words, folder, lines.Add, CancellationToken.None);
+        int code = await MastersCommands.RunInSandboxAsync(words, folder, lines.Add, CancellationToken.None);
 
         Assert.That(code, Is.Zero, string.Join('\n', lines));
         Assert.That(

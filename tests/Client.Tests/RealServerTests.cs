@@ -41,7 +41,7 @@ public sealed class RealServerTests(bool isInProcess)
         };
         var selection = new ListOptions { LabelSelector = "test=informer" };
         SharedInformer<ConfigMap> maps = informers.For<ConfigMap>("default", selection);
-        var handler = new NotedHandler();
+        var handler = new RecordingHandler();
         maps.AddHandler(handler);
         await _client.CreateAsync(NewMap("early", "1"), _limit.Token);
         informers.Start();

@@ -78,7 +78,7 @@ public sealed partial class ClusterTests
         bytes[bytes.AsSpan().IndexOf(Encoding.ASCII.GetBytes(Value))] ^= 1;
         File.WriteAllBytes(file, bytes);
         Assert.That(
-            cluster.StartInVain(damaged, "--initial-corrupt-check").Errors,
+            cluster.StartExpectingExit(damaged, "--initial-corrupt-check").Errors,
             Does.Contain("found data inconsistency with peers"));
 
         cluster.Start(damaged);

@@ -80,7 +80,7 @@ public sealed class EtcdDirectoryTests
 
         cluster.Stop(0);
         cluster.Program = Ours;
-        Assert.That(cluster.StartInVain(0).Errors, Does.Contain("an etcd that has run there since"));
+        Assert.That(cluster.StartExpectingExit(0).Errors, Does.Contain("an etcd that has run there since"));
         Directory.Delete(Path.Combine(cluster.DirectoryOf(0), "member"), recursive: true);
         cluster.Start(0);
         Assert.That(cluster.Etcdctl("get", "key").RequireSuccess(), Is.EqualTo("key\n2\n"));
@@ -97,7 +97,7 @@ public sealed class EtcdDirectoryTests
         Run(cluster, "put a 1", "put a 2");
         cluster.Stop(0);
         cluster.Program = Ours;
-        Assert.That(cluster.StartInVain(0).Errors, Does.Contain("has keys of the v2 API"));
+        Assert.That(cluster.StartExpectingExit(0).Errors, Does.Contain("has keys of the v2 API"));
         cluster.Start(0, "--v2-deprecation=write-only-drop-data");
     }
 
@@ -115,7 +115,7 @@ public sealed class EtcdDirectoryTests
         File.WriteAllText(Path.Combine(data, "etcd-files"), "begun\n1\n");
         File.WriteAllText(Path.Combine(data, "root-0"), "half written");
         cluster.Program = Ours;
-        Assert.That(cluster.StartInVain(0).Errors, Does.Contain("name its directory with --wal-dir"));
+        Assert.That(cluster.StartExpectingExit(0).Errors, Does.Contain("name its directory with --wal-dir"));
         cluster.Start(0, "--wal-dir", $"{data}.wal");
         Assert.That(cluster.Etcdctl("get", "a").RequireSuccess(), Is.EqualTo("a\n1\n"));
     }

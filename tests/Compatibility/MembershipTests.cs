@@ -43,7 +43,7 @@ public sealed class MembershipTests
         cluster.Persist(gone, "member", "remove", cluster.IdOf(other, gone));
         Assert.That(cluster.WaitForEnd(gone).ExitCode, Is.Zero);
         cluster.Etcdctl([other], "put", "k", "w").RequireSuccess();
-        CommandResult again = cluster.StartInVain(gone);
+        CommandResult again = cluster.StartExpectingExit(gone);
         Assert.That(again.ExitCode, Is.Zero);
         Assert.That(again.Errors, Does.Contain(RemovedText).And.Not.Contain("ready to serve"));
     }
@@ -59,7 +59,7 @@ public sealed class MembershipTests
         string id = cluster.IdOf(0, 2);
         cluster.Kill(2);
         cluster.Empty(2);
-        CommandResult refused = cluster.StartInVain(2);
+        CommandResult refused = cluster.StartExpectingExit(2);
         Assert.That(refused.ExitCode, Is.Not.Zero);
         Assert.That(refused.Errors, Does.Contain($"member {id} has already been bootstrapped"));
         cluster.Persist(0, "member", "remove", id);
@@ -88,7 +88,7 @@ public sealed class MembershipTests
     {
         using ClusterProcesses cluster = ClusterProcesses.StartFirst(ClusterProcesses.FreeEndpoints(3));
         cluster.Etcdctl([0], "put", "k", "v").RequireSuccess();
-        CommandResult refused = cluster.StartInVain(1);
+        CommandResult refused = cluster.StartExpectingExit(1);
         Assert.That(refused.ExitCode, Is.EqualTo(1));
         Assert.That(refused.Errors, Does.Contain("cluster ID mismatch").And.Contain("member add` comes first"));
         cluster.Join(0, 1);
@@ -124,7 +124,7 @@ public sealed class MembershipTests
         string others = cluster.DirectoryOf(2);
         Directory.Move(own, $"{own}.own");
         Directory.Move(others, own);
-        CommandResult refused = cluster.StartInVain(1);
+        CommandResult refused = cluster.StartExpectingExit(1);
         Assert.That(refused.ExitCode, Is.EqualTo(1));
         Assert.That(refused.Errors, Does.Contain("is the directory of member m2").And.Contain("those of member m1"));
         Directory.Move(own, others);
@@ -170,7 +170,7 @@ public sealed class MembershipTests
         cluster.Start(0, "--force-new-cluster");
         Assert.That(cluster.Etcdctl([0], "get", "k", "--print-value-only").Output.Trim(), Is.EqualTo("v"));
         Assert.That(cluster.Etcdctl([0], "member", "list").Output.Trim().Split('\n'), Has.Length.EqualTo(1));
-        CommandResult lost = cluster.StartInVain(1);
+        CommandResult lost = cluster.StartExpectingExit(1);
         Assert.That(lost.Errors, Does.Contain(RemovedText));
         cluster.Join(0, 1);
         Assert.That(cluster.Etcdctl([1], "get", "k", "--print-value-only").Output.Trim(), Is.EqualTo("v"));

@@ -97,7 +97,7 @@ public sealed partial class MovingTests
         link.Break();
         etcd.Etcdctl("put", "a", "1", "--user", "root:secret").RequireSuccess();
         Assert.That(mirror.WaitForErrors("trying again"));
-        link.Mend();
+        link.Repair();
         Assert.That(() => store.Etcdctl("get", "a").Output, Is.EqualTo("a\n1\n").After(20_000, 100));
     }
 

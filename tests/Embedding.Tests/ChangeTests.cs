@@ -43,7 +43,7 @@ public sealed class ChangeTests : StoreFixture
                 each % 3 == 1 ? caller.Token : CancellationToken.None).AsTask()),
         ];
         await caller.CancelAsync();
-        await SoonAsync(Task.WhenAll(changes).ContinueWith(static _ => { }, TaskScheduler.Default));
+        await WithTimeoutAsync(Task.WhenAll(changes).ContinueWith(static _ => { }, TaskScheduler.Default));
         int failed = changes.Count(static change => change.IsFaulted);
         Assert.That(failed, Is.InRange(33, 34));
         Assert.That(changes.Where(static (_, each) => each % 3 == 2), Has.All.Property("IsCompletedSuccessfully").True);

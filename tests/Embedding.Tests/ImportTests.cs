@@ -9,7 +9,7 @@ public sealed class ImportTests : StoreFixture
     public async Task Import_OfManyKeys_WritesAllAndSaysSo()
     {
         var reported = new Reports();
-        long written = await SoonAsync(Store.ImportAsync(Numbers(0, 12_345), reported));
+        long written = await WithTimeoutAsync(Store.ImportAsync(Numbers(0, 12_345), reported));
         Assert.That(written, Is.EqualTo(12_345));
         Assert.That(Store.Range(KeyRange.All).Count, Is.EqualTo(12_345));
         Assert.That(Store.Get("12344")?.Value.ToString(), Is.EqualTo("value 12344"));
@@ -23,7 +23,7 @@ public sealed class ImportTests : StoreFixture
     {
         IEnumerable<KeyValuePair<Bytes, Bytes>> entries =
             Enumerable.Range(0, 1000).Select(static each => new KeyValuePair<Bytes, Bytes>($"{each % 7}", $"{each}"));
-        Assert.That(await SoonAsync(Store.ImportAsync(entries)), Is.EqualTo(1000));
+        Assert.That(await WithTimeoutAsync(Store.ImportAsync(entries)), Is.EqualTo(1000));
         Assert.That(
             Store.Range(KeyRange.All).KeyValues.Select(static each => each.Value.ToString()),
             Is.EqualTo(new[] { "994", "995", "996", "997", "998", "999", "993" }));
@@ -35,7 +35,7 @@ public sealed class ImportTests : StoreFixture
         IEnumerable<KeyValuePair<Bytes, Bytes>> entries =
             Enumerable.Range(0, 9000)
                 .Select(static each => new KeyValuePair<Bytes, Bytes>($"{each % 3000:D4}", $"{each}"));
-        Assert.That(await SoonAsync(Store.ImportAsync(entries)), Is.EqualTo(9000));
+        Assert.That(await WithTimeoutAsync(Store.ImportAsync(entries)), Is.EqualTo(9000));
         Assert.That(
             Store.Range(KeyRange.All).KeyValues.Select(static each => each.Value.ToString()),
             Is.EqualTo(Enumerable.Range(6000, 3000).Select(static each => $"{each}")));
@@ -46,7 +46,7 @@ public sealed class ImportTests : StoreFixture
     {
         byte[] large = new byte[3 << 20];
         var entries = Enumerable.Range(0, 30).Select(each => new KeyValuePair<Bytes, Bytes>($"{each}", large));
-        Assert.That(await SoonAsync(Store.ImportAsync(entries)), Is.EqualTo(30));
+        Assert.That(await WithTimeoutAsync(Store.ImportAsync(entries)), Is.EqualTo(30));
         Assert.That(Store.Get("29")?.Value.Length, Is.EqualTo(large.Length));
     }
 
@@ -58,7 +58,7 @@ public sealed class ImportTests : StoreFixture
         await using var small = KeyValueStore.OpenInMemory(
             new StoreOptions { TransactionOperationsMax = operations, RequestBytesMax = bytes });
         var reported = new Reports();
-        Assert.That(await SoonAsync(small.ImportAsync(Numbers(0, 5000), reported)), Is.EqualTo(5000));
+        Assert.That(await WithTimeoutAsync(small.ImportAsync(Numbers(0, 5000), reported)), Is.EqualTo(5000));
         Assert.That(small.Range(KeyRange.All).Count, Is.EqualTo(5000));
         Assert.That(reported.Values, Is.Ordered.Ascending);
         Assert.That(reported.Values[^1], Is.EqualTo(5000));
@@ -69,7 +69,7 @@ public sealed class ImportTests : StoreFixture
     {
         IEnumerable<KeyValuePair<Bytes, Bytes>> entries = [.. Numbers(0, 500), new("", "no key"), .. Numbers(500, 500)];
         Assert.That(
-            () => SoonAsync(Store.ImportAsync(entries)),
+            () => WithTimeoutAsync(Store.ImportAsync(entries)),
             Throws.TypeOf<StoreException>().With.Property(nameof(StoreException.Error)).EqualTo(StoreError.EmptyKey));
         Assert.That(Store.Range(KeyRange.All).Count, Is.GreaterThanOrEqualTo(500).And.LessThan(1000));
     }
@@ -89,7 +89,7 @@ public sealed class ImportTests : StoreFixture
                 return each;
             });
         Assert.That(
-            () => SoonAsync(Store.ImportAsync(endless, cancellationToken: cancellation.Token)),
+            () => WithTimeoutAsync(Store.ImportAsync(endless, cancellationToken: cancellation.Token)),
             Throws.InstanceOf<OperationCanceledException>());
     }
 

@@ -22,7 +22,7 @@ public sealed class LockTests : StoreFixture
 
         Assert.That(entered, Is.Empty);
         await first.DisposeAsync();
-        await SoonAsync(Task.WhenAll(candidates));
+        await WithTimeoutAsync(Task.WhenAll(candidates));
         Assert.That(entered.Select(static each => each.Candidate), Is.EqualTo(new[] { 0, 1, 2, 3, 4 }));
         IEnumerable<long> tokens = entered.Select(static each => each.Token);
         Assert.That(tokens, Is.Ordered.And.Unique.And.All.GreaterThan(first.FencingToken.Value));
@@ -61,7 +61,7 @@ public sealed class LockTests : StoreFixture
         Task<StoreLock> waiting = Store.AcquireLockAsync("job", cancellationToken: patience.Token).AsTask();
         await WaitUntilAsync(() => Candidates("job") == 2);
         await patience.CancelAsync();
-        Assert.That(async () => await SoonAsync(waiting), Throws.InstanceOf<OperationCanceledException>());
+        Assert.That(async () => await WithTimeoutAsync(waiting), Throws.InstanceOf<OperationCanceledException>());
         Assert.That((Candidates("job"), held.Lost.IsCancellationRequested), Is.EqualTo((1, false)));
     }
 
@@ -76,7 +76,7 @@ public sealed class LockTests : StoreFixture
         await WaitUntilAsync(() => Candidates("job") == 2);
         Assert.That(waiting.IsCompleted, Is.False);
         await held.DisposeAsync();
-        await using StoreLock next = await SoonAsync(waiting);
+        await using StoreLock next = await WithTimeoutAsync(waiting);
         Assert.That(next.Key, Is.Not.EqualTo(place.Key));
     }
 
@@ -96,7 +96,7 @@ public sealed class LockTests : StoreFixture
     public async Task RunAsLeader_AfterALoss_LeadsAgain()
     {
         int terms = 0;
-        await SoonAsync(Store.RunAsLeaderAsync(
+        await WithTimeoutAsync(Store.RunAsLeaderAsync(
             "mailer",
             async (leadership, cancellation) =>
             {
@@ -119,8 +119,8 @@ public sealed class LockTests : StoreFixture
         await WaitUntilAsync(() => Candidates("mailer") == 1);
         Task next = Store.RunAsLeaderAsync("mailer", static (_, _) => throw new InvalidOperationException("broken"));
         await stop.CancelAsync();
-        Assert.That(async () => await SoonAsync(leading), Throws.InstanceOf<OperationCanceledException>());
-        Assert.That(async () => await SoonAsync(next), Throws.InvalidOperationException);
+        Assert.That(async () => await WithTimeoutAsync(leading), Throws.InstanceOf<OperationCanceledException>());
+        Assert.That(async () => await WithTimeoutAsync(next), Throws.InvalidOperationException);
         Assert.That(Candidates("mailer"), Is.Zero);
     }
 
@@ -133,7 +133,7 @@ public sealed class LockTests : StoreFixture
         await WaitUntilAsync(() => store.Range(KeyRange.Prefix("mailer/")).Count == 2);
         await store.DisposeAsync();
         Assert.That(
-            async () => await SoonAsync(next),
+            async () => await WithTimeoutAsync(next),
             Throws.TypeOf<StoreException>().With.Message.EqualTo("the store is stopped: it was closed")
                 .Or.TypeOf<ObjectDisposedException>());
     }
@@ -143,7 +143,7 @@ public sealed class LockTests : StoreFixture
     {
         using var over = new CancellationTokenSource();
         Task saboteur = RevokeSomeAsync(new Random(seed), over.Token);
-        int[] written = await SoonAsync(Task.WhenAll(Enumerable.Range(0, 5).Select(_ => CountAsync(rounds: 8))));
+        int[] written = await WithTimeoutAsync(Task.WhenAll(Enumerable.Range(0, 5).Select(_ => CountAsync(rounds: 8))));
         await over.CancelAsync();
         await saboteur;
         Assert.That(Store.Get("count")?.Value.ToString(), Is.EqualTo($"{written.Sum()}"));

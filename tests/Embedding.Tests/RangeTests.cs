@@ -123,7 +123,7 @@ public sealed class RangeTests : StoreFixture
         foreach (IAsyncEnumerable<WatchBatch> watch in watches)
         {
             Assert.That(
-                async () => await SoonAsync(watch.GetAsyncEnumerator().MoveNextAsync().AsTask()),
+                async () => await WithTimeoutAsync(watch.GetAsyncEnumerator().MoveNextAsync().AsTask()),
                 Throws.InstanceOf<OperationCanceledException>());
         }
     }

@@ -15,7 +15,7 @@ public abstract class StoreFixture : IAsyncDisposable
     }
 
     /// <summary>Ends with the test's patience, so that a test that waits for nothing fails.</summary>
-    protected static async Task<T> SoonAsync<T>(Task<T> task) => await task.WaitAsync(TimeSpan.FromSeconds(30));
+    protected static async Task<T> WithTimeoutAsync<T>(Task<T> task) => await task.WaitAsync(TimeSpan.FromSeconds(30));
 
-    protected static async Task SoonAsync(Task task) => await task.WaitAsync(TimeSpan.FromSeconds(30));
+    protected static async Task WithTimeoutAsync(Task task) => await task.WaitAsync(TimeSpan.FromSeconds(30));
 }

@@ -55,7 +55,7 @@ internal static class Program
         ulong first = File.Exists(state) ? ulong.Parse(File.ReadAllText(state), CultureInfo.InvariantCulture) : 1;
         var driver = new FuzzDriver(target);
         var progress = new FuzzProgress(driver, target, duration);
-        FuzzFault? fault = driver.Run(first, progress.GoesOn);
+        FuzzFault? fault = driver.Run(first, progress.ShouldContinue);
         Directory.CreateDirectory(StateFolder);
         // A failed seed is repeated first until its fault is fixed.
         File.WriteAllText(state, (driver.Seed + (fault is null ? 1UL : 0)).ToString(CultureInfo.InvariantCulture));

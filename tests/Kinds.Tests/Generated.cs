@@ -11,7 +11,7 @@ internal static class Generated
     public static string Code(params string[] lines)
     {
         TypeCatalog catalog = Catalog(lines);
-        IEnumerable<string> code = catalog.Types.GroupBy(type => type.Home)
+        IEnumerable<string> code = catalog.Types.GroupBy(type => type.GroupVersion)
             .SelectMany(group => GroupEmitter.Emit(catalog, group).Split('\n'));
         return string.Join('\n', code.Select(line => line.Trim()));
     }

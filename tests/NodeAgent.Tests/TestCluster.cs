@@ -86,7 +86,7 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>A page of a node, through the API server.</summary>
-    public async Task<string> AskNodeAsync(string node, string path)
+    public async Task<string> GetFromNodeAsync(string node, string path)
     {
         using var request = new HttpRequestMessage(
             HttpMethod.Get, $"{_server.Address}/api/v1/nodes/{node}/proxy{path}");

@@ -29,8 +29,8 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
 
         Add(3, Normalize([.. fitting.Select(node => CountTaints(pod, node, "PreferNoSchedule"))], isReversed: true));
         Add(2, Normalize([.. fitting.Select(node => Preference(pod, node))], isReversed: false));
-        Add(2, RateSpread(pod, fitting));
-        Add(2, RateNeighbours(pod, fitting));
+        Add(2, ScoreSpread(pod, fitting));
+        Add(2, ScoreAffinity(pod, fitting));
         return [.. fitting.Where((_, index) => sums[index] == sums.Max()).Select(node => node.Metadata.Name)];
 
         void Add(int weight, long[] scores)
@@ -83,7 +83,7 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
         && new[] { "cpu", "memory" }.All(resource => Request(pod, resource) == 0
             || PodsOn(node).Append(pod).Sum(one => Request(one, resource)) <= Allocatable(node, resource))
         && (pod.Spec.TopologySpreadConstraints ?? []).All(rule => Spreads(pod, node, rule))
-        && HasRoomBeside(pod, node);
+        && FitsAntiAffinity(pod, node);
 
     private IEnumerable<Pod> PodsOn(Node node) =>
         running.Where(one => one.Node == node.Metadata.Name).Select(one => one.Pod);
@@ -116,7 +116,7 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
     private static List<PodAffinityTerm> Refused(Pod pod) =>
         pod.Spec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
 
-    private bool HasRoomBeside(Pod pod, Node node) =>
+    private bool FitsAntiAffinity(Pod pod, Node node) =>
         Refused(pod).All(term => !PodsNear(node, term.TopologyKey).Any(other => Has(term.LabelSelector, other)))
         && running.All(one => Refused(one.Pod).All(term =>
             !Has(term.LabelSelector, pod) || !PodsNear(node, term.TopologyKey).Contains(one.Pod)));
@@ -138,7 +138,7 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
         return (long)((1 - Math.Abs((shares[0] - shares[1]) / 2)) * 100);
     }
 
-    private long[] RateSpread(Pod pod, Node[] fitting)
+    private long[] ScoreSpread(Pod pod, Node[] fitting)
     {
         TopologySpreadConstraint[] rules =
         [
@@ -151,7 +151,7 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
 
         Node[] counted = [.. fitting.Where(node => rules.All(rule => Domain(node, rule.TopologyKey) is not null))];
         Dictionary<Node, long> scores = counted.ToDictionary(node => node, node => (long)Math.Round(
-            rules.Sum(rule => RateSpread(pod, node, rule, counted)), MidpointRounding.AwayFromZero));
+            rules.Sum(rule => ScoreSpread(pod, node, rule, counted)), MidpointRounding.AwayFromZero));
         long highest = scores.Values.DefaultIfEmpty().Max();
         long lowest = scores.Values.DefaultIfEmpty().Min();
         return
@@ -162,7 +162,7 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
         ];
     }
 
-    private double RateSpread(Pod pod, Node node, TopologySpreadConstraint rule, Node[] counted)
+    private double ScoreSpread(Pod pod, Node node, TopologySpreadConstraint rule, Node[] counted)
     {
         TopologySpreadConstraint[] wishes =
             [.. pod.Spec.TopologySpreadConstraints!.Where(other => other.WhenUnsatisfiable == "ScheduleAnyway")];
@@ -176,12 +176,12 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
         return (pods * Math.Log(domains + 2)) + rule.MaxSkew - 1;
     }
 
-    private long[] RateNeighbours(Pod pod, Node[] fitting)
+    private long[] ScoreAffinity(Pod pod, Node[] fitting)
     {
         long[] sums = [.. fitting.Select(node =>
-            Wishes(pod).Sum(wish => wish.Weight * PodsNear(node, wish.Term.TopologyKey).Count(
+            Preferences(pod).Sum(wish => wish.Weight * PodsNear(node, wish.Term.TopologyKey).Count(
                 other => Has(wish.Term.LabelSelector, other)))
-            + running.Sum(one => Wishes(one.Pod).Where(wish => Has(wish.Term.LabelSelector, pod)
+            + running.Sum(one => Preferences(one.Pod).Where(wish => Has(wish.Term.LabelSelector, pod)
                 && PodsNear(node, wish.Term.TopologyKey).Contains(one.Pod)).Sum(wish => wish.Weight)))];
         long highest = Math.Max(0, sums.Max());
         long lowest = Math.Min(0, sums.Min());
@@ -190,7 +190,7 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
             : [.. sums.Select(sum => (long)(100 * ((double)(sum - lowest) / (highest - lowest))))];
     }
 
-    private static IEnumerable<(PodAffinityTerm Term, long Weight)> Wishes(Pod pod) =>
+    private static IEnumerable<(PodAffinityTerm Term, long Weight)> Preferences(Pod pod) =>
         (pod.Spec.Affinity?.PodAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? [])
             .Select(wish => (wish.PodAffinityTerm, (long)wish.Weight))
             .Concat((pod.Spec.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? [])

@@ -45,7 +45,7 @@ internal static class CanaryReport
             string? found = null;
             while (found is null && needed[attempt] < SeedsMax)
             {
-                found = run((ulong)((attempt * SeedsMax) + ++needed[attempt])).Complaint;
+                found = run((ulong)((attempt * SeedsMax) + ++needed[attempt])).Violation;
             }
 
             complaint = found?.Split('\n')[0] ?? complaint;

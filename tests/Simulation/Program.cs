@@ -54,8 +54,8 @@ internal static class Program
     private static int Replay(string kind, ulong seed)
     {
         SeedReport report = Kinds[kind](seed);
-        Console.WriteLine(report.Complaint is null ? $"{kind}: {report}" : $"{report.Journal}\n{kind}: {report}");
-        return report.Complaint is null ? 0 : 1;
+        Console.WriteLine(report.Violation is null ? $"{kind}: {report}" : $"{report.Journal}\n{kind}: {report}");
+        return report.Violation is null ? 0 : 1;
     }
 
     private static int RunSeeds(string kind, TimeSpan duration, int workers)
@@ -79,10 +79,10 @@ internal static class Program
     private static SeedReport RunSeed(string kind, ulong seed)
     {
         SeedReport report = Kinds[kind](seed);
-        return report.Complaint is null && seed % TwiceEvery == 0 ? Compare(report, Kinds[kind](seed)) : report;
+        return report.Violation is null && seed % TwiceEvery == 0 ? Compare(report, Kinds[kind](seed)) : report;
     }
 
     private static SeedReport Compare(SeedReport first, SeedReport second) => first.TraceHash == second.TraceHash
         ? first
-        : first with { Complaint = $"run twice it did not do the same: {first.TraceHash:x} and {second.TraceHash:x}" };
+        : first with { Violation = $"run twice it did not do the same: {first.TraceHash:x} and {second.TraceHash:x}" };
 }

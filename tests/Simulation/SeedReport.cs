@@ -6,7 +6,7 @@ namespace Keelson.Simulation;
 internal sealed record SeedReport(ulong Seed, string Settings)
 {
     /// <summary>The violation; null if there is none.</summary>
-    public string? Complaint { get; init; }
+    public string? Violation { get; init; }
 
     /// <summary>The last events before a violation.</summary>
     public string Journal { get; init; } = "";
@@ -45,9 +45,9 @@ internal sealed record SeedReport(ulong Seed, string Settings)
             .Select(fault => $"{fault} {faults[(int)fault]}"));
 
     public override string ToString() =>
-        $"seed {Seed}: {(Complaint is null ? "kept all promises" : "FAILED")}, trace {TraceHash:x16}, "
+        $"seed {Seed}: {(Violation is null ? "kept all promises" : "FAILED")}, trace {TraceHash:x16}, "
         + $"{VirtualMicroseconds / 1_000_000} s, {Events} events, {Calls.Answered} of {Calls.All} calls answered, "
         + $"{WatchItems} watch items, {ExpiredLeases} leases expired, {Boots} starts, {Terms} terms, "
         + $"{States} states installed, {Changes} changes of members, faults: {Describe(Faults)}"
-        + (Complaint is null ? "" : $"\n{Settings}\n{Complaint}");
+        + (Violation is null ? "" : $"\n{Settings}\n{Violation}");
 }

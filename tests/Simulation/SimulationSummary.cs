@@ -10,13 +10,13 @@ namespace Keelson.Simulation;
 /// </summary>
 internal sealed class SimulationSummary(string kind, SeedLedger ledger, TimeSpan duration)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly ulong _first = ledger.Next;
     private readonly long[] _faults = new long[Enum.GetValues<NodeFault>().Length];
-    private TimeSpan _next = Pause;
+    private TimeSpan _next = ProgressInterval;
     private long _seeds;
     private long _virtualSeconds;
     private long _events;
@@ -55,13 +55,13 @@ internal sealed class SimulationSummary(string kind, SeedLedger ledger, TimeSpan
                 _faults[fault] += report.Faults[fault];
             }
 
-            if (report.Complaint is not null)
+            if (report.Violation is not null)
             {
                 Failed.Add(report.Seed);
                 Console.WriteLine($"{report}\nreplay: make simulate KIND={kind} SEED={report.Seed}");
             }
 
-            SayProgress();
+            ReportProgress();
         }
     }
 
@@ -75,12 +75,12 @@ internal sealed class SimulationSummary(string kind, SeedLedger ledger, TimeSpan
         {Verdict}
         """);
 
-    private void SayProgress()
+    private void ReportProgress()
     {
         TimeSpan elapsed = _watch.Elapsed;
         if (elapsed >= _next)
         {
-            _next = elapsed + Pause;
+            _next = elapsed + ProgressInterval;
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{kind}: {elapsed.TotalSeconds:F0} of {duration.TotalSeconds:F0} s: {_seeds} seeds, "

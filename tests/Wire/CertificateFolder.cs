@@ -11,7 +11,7 @@ namespace Keelson.Wire;
 /// </summary>
 public sealed class CertificateFolder : IDisposable
 {
-    private static readonly TimeSpan Life = TimeSpan.FromDays(1);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(1);
 
     private readonly string _path = Directory.CreateTempSubdirectory("keelson-certificates-").FullName;
     private Authority _authority;
@@ -56,7 +56,7 @@ public sealed class CertificateFolder : IDisposable
         }
 
         X509Certificate2 made = _authority.Sign(
-            new X500DistinguishedName($"CN={name}"), purpose, names.Build(), DateTimeOffset.Now, life ?? Life);
+            new X500DistinguishedName($"CN={name}"), purpose, names.Build(), DateTimeOffset.Now, life ?? Lifetime);
         PrivateFiles.Write(PathOf($"{name}.crt"), made.ExportCertificatePem());
         PrivateFiles.Write(PathOf($"{name}.key"), made.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
         return made;
@@ -72,7 +72,7 @@ public sealed class CertificateFolder : IDisposable
             _authority.Certificate.SubjectName,
             X509SignatureGenerator.CreateForECDsa(_authority.Certificate.GetECDsaPrivateKey()!),
             DateTimeOffset.Now.AddMinutes(-1),
-            DateTimeOffset.Now + Life,
+            DateTimeOffset.Now + Lifetime,
             [1, 2, 3]);
         PrivateFiles.Write(PathOf($"{name}.crt"), signed.ExportCertificatePem());
         PrivateFiles.Write(PathOf($"{name}.key"), key.ExportPkcs8PrivateKeyPem());
@@ -87,7 +87,7 @@ public sealed class CertificateFolder : IDisposable
         using X509Certificate2 root = CreateAuthority("root", null);
         using X509Certificate2 intermediate = CreateAuthority("intermediate", root);
         using X509Certificate2 made = Authority.Of(intermediate).Sign(
-            new X500DistinguishedName($"CN={name}"), "", null, DateTimeOffset.Now, Life);
+            new X500DistinguishedName($"CN={name}"), "", null, DateTimeOffset.Now, Lifetime);
         PrivateFiles.Write(AuthorityFile, File.ReadAllText(AuthorityFile) + "\n" + root.ExportCertificatePem());
         PrivateFiles.Write(
             PathOf($"{name}.crt"), made.ExportCertificatePem() + "\n" + intermediate.ExportCertificatePem());
@@ -103,11 +103,11 @@ public sealed class CertificateFolder : IDisposable
         DateTimeOffset now = DateTimeOffset.Now;
         if (signer is null)
         {
-            return request.CreateSelfSigned(now - Life, now + Life + Life);
+            return request.CreateSelfSigned(now - Lifetime, now + Lifetime + Lifetime);
         }
 
         byte[] serial = Guid.NewGuid().ToByteArray();
-        using X509Certificate2 signed = request.Create(signer, now - Life, now + Life + Life, serial);
+        using X509Certificate2 signed = request.Create(signer, now - Lifetime, now + Lifetime + Lifetime, serial);
         return signed.CopyWithPrivateKey(key);
     }
 

@@ -13,7 +13,7 @@ internal sealed class CreateCase : IApiCase
     public async Task<IReadOnlyList<Figure>> MeasureAsync(Stage stage)
     {
         PodServer server = await stage.ServeAsync(CaseTable.UsualPods);
-        Figure figure = new(Name, "create a pod", server.Filling.MicrosecondsEach, "us") { Goal = GoalMicroseconds };
-        return [figure.With(server.Filling.Latencies)];
+        Figure figure = new(Name, "create a pod", server.FillCost.MicrosecondsEach, "us") { Goal = GoalMicroseconds };
+        return [figure.With(server.FillCost.Latencies)];
     }
 }

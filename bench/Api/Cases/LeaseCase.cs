@@ -28,7 +28,7 @@ internal sealed class LeaseCase : IApiCase
             Rate = RenewalsPerSecond,
         };
         await load.RunAsync(0, Leases, CreateAsync);
-        Spending spent = await server.MeasureWarmAsync(() => load.RunAsync(0, renewals, RenewAsync));
+        LoadCost spent = await server.MeasureWarmAsync(() => load.RunAsync(0, renewals, RenewAsync));
 
         // Computed from the cost of each: a busy machine that sends fewer must not make the server look faster.
         double percent = spent.MicrosecondsEach * RenewalsPerSecond / 1e6 * 100;

@@ -28,7 +28,7 @@ internal sealed class RequestCase(string name, string figure, double goal) : IAp
         long requests = Math.Max(RequestsMin, (long)(stage.CpuSeconds * 1e6 / goal));
         RequestLoad load = new(server.Connections) { InFlight = InFlight };
         long first = -requests;
-        Spending spent = await server.MeasureWarmAsync(() => load.RunAsync(first += requests, requests, SendAsync));
+        LoadCost spent = await server.MeasureWarmAsync(() => load.RunAsync(first += requests, requests, SendAsync));
         bool isLarge = goal >= MicrosecondsPerMillisecond;
         double divisor = isLarge ? MicrosecondsPerMillisecond : 1;
         Figure measured = new(name, figure, spent.MicrosecondsEach / divisor, isLarge ? "ms" : "us")

@@ -14,7 +14,7 @@ internal sealed class TenantCase : IApiCase
     private const double GoalFactor = 2;
 
     /// <summary>Until a load has reached its full strength, or has ended.</summary>
-    private static readonly TimeSpan Lead = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RampTime = TimeSpan.FromSeconds(1);
 
     public string Name => "tenants";
 
@@ -31,14 +31,14 @@ internal sealed class TenantCase : IApiCase
             Screen.Progress($"{Name}: {way.Name}");
             using var stop = new CancellationTokenSource();
             Task load = way.RunAsync(server.Access, stop.Token);
-            await Task.Delay(Lead);
+            await Task.Delay(RampTime);
             figures.Add(Describe($"beside {way.Name}", await ReadAsNeighbourAsync(server)) with
             {
                 Goal = GoalFactor * alone.Value,
             });
             await stop.CancelAsync();
             await load;
-            await Task.Delay(Lead);
+            await Task.Delay(RampTime);
         }
 
         // Its pods and leases are not those that other cases expect.

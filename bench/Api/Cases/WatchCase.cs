@@ -25,7 +25,7 @@ internal sealed class WatchCase(string name, int connections, double rate) : IAp
     private const double EventMicroseconds = 10;
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     public string Name => name;
 
@@ -43,7 +43,7 @@ internal sealed class WatchCase(string name, int connections, double rate) : IAp
         await ChangeAsync(server, counter, 0, WarmUpEvents);
         await server.SettleAsync();
         counter.ForgetLatencies();
-        Spending spent = await server.MeasureAsync(async () =>
+        LoadCost spent = await server.MeasureAsync(async () =>
         {
             await ChangeAsync(server, counter, WarmUpEvents, events);
             return counter.Latencies;
@@ -103,7 +103,7 @@ internal sealed class WatchCase(string name, int connections, double rate) : IAp
         using CancellationTokenSource timeout = new(AnswerTimeout);
         while (counter.Seen < (first + events) * Watches)
         {
-            await Task.Delay(Pause, timeout.Token);
+            await Task.Delay(PollInterval, timeout.Token);
         }
     }
 }

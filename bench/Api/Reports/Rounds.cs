@@ -8,9 +8,9 @@ internal static class Rounds
     public static List<Figure> Combine(IReadOnlyList<IReadOnlyList<Figure>> rounds) =>
         rounds.Count == 1
             ? [.. rounds[0]]
-            : [.. rounds[0].Select((_, index) => Middle([.. rounds.Select(round => round[index])]))];
+            : [.. rounds[0].Select((_, index) => Median([.. rounds.Select(round => round[index])]))];
 
-    private static Figure Middle(List<Figure> figures)
+    private static Figure Median(List<Figure> figures)
     {
         figures.Sort(static (left, right) => left.Value.CompareTo(right.Value));
         return figures[figures.Count / 2] with { Lowest = figures[0].Value };

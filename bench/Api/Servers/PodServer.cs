@@ -13,7 +13,7 @@ internal sealed class PodServer : IDisposable
     private const int WarmUps = 5;
 
     /// <summary>A server that uses less of a core than this is idle.</summary>
-    private const double IdleShare = 0.05;
+    private const double IdleCpuRatio = 0.05;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
 
@@ -36,7 +36,7 @@ internal sealed class PodServer : IDisposable
     public IReadOnlyList<ApiConnection> Connections { get; }
 
     /// <summary>Cost of creating the last pods; the first ones warmed up the server.</summary>
-    public Spending Filling { get; private set; }
+    public LoadCost FillCost { get; private set; }
 
     /// <summary>Starts on an empty directory, and fills it.</summary>
     /// <param name="program">Keelson.</param>
@@ -89,7 +89,7 @@ internal sealed class PodServer : IDisposable
         {
             await Task.Delay(Interval);
             ProcessSample now = Sample();
-            if (now.CpuSeconds - last.CpuSeconds <= Interval.TotalSeconds * IdleShare)
+            if (now.CpuSeconds - last.CpuSeconds <= Interval.TotalSeconds * IdleCpuRatio)
             {
                 return now;
             }
@@ -100,7 +100,7 @@ internal sealed class PodServer : IDisposable
 
     /// <summary>Measures requests after warming up with the same ones.</summary>
     /// <param name="work">Sends them; called several times.</param>
-    public async Task<Spending> MeasureWarmAsync(Func<Task<Histogram>> work)
+    public async Task<LoadCost> MeasureWarmAsync(Func<Task<Histogram>> work)
     {
         for (int round = 0; round < WarmUps; round++)
         {
@@ -112,11 +112,11 @@ internal sealed class PodServer : IDisposable
     }
 
     /// <summary>Measures the cost of requests over all processes.</summary>
-    public async Task<Spending> MeasureAsync(Func<Task<Histogram>> work)
+    public async Task<LoadCost> MeasureAsync(Func<Task<Histogram>> work)
     {
         ProcessSample before = Sample();
         Histogram latencies = await work();
-        return new Spending(Sample().CpuSeconds - before.CpuSeconds, latencies);
+        return new LoadCost(Sample().CpuSeconds - before.CpuSeconds, latencies);
     }
 
     public void Dispose()
@@ -136,7 +136,7 @@ internal sealed class PodServer : IDisposable
         int part = Pods / (WarmUps + 1);
         int next = 0;
         RequestLoad load = new(Connections) { InFlight = ConnectionsMax };
-        Filling = await MeasureWarmAsync(async () =>
+        FillCost = await MeasureWarmAsync(async () =>
         {
             int first = next;
             next = Pods - first < 2 * part ? Pods : first + part;

@@ -46,7 +46,7 @@ internal sealed class BareCase : ICase
             }
         }
 
-        Answer.Require(rows == Sample.Keys);
+        ResultCheck.Require(rows == Sample.Keys);
     }
 
     /// <summary>Keys and values one after the other, with a sync for each batch.</summary>

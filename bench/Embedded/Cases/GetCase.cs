@@ -32,7 +32,7 @@ internal sealed class GetCase : ICase
     {
         foreach (byte[] key in keys)
         {
-            Answer.Require(store.Get(key).Length == Sample.ValueBytes);
+            ResultCheck.Require(store.Get(key).Length == Sample.ValueBytes);
         }
     }
 
@@ -40,7 +40,7 @@ internal sealed class GetCase : ICase
     {
         foreach (byte[] key in keys)
         {
-            Answer.Require(store.Get(key, buffer) == Sample.ValueBytes);
+            ResultCheck.Require(store.Get(key, buffer) == Sample.ValueBytes);
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class OpenCase : ICase
         byte[] key = Sample.Key(Sample.ManyKeys / 2);
         IEmbeddedStore? store = null;
         Cost cost = Cost.Of(() => store = kind.Open(folder));
-        Cost read = Cost.Of(() => Answer.Require(store!.Get(key).Length == Sample.ValueBytes));
+        Cost read = Cost.Of(() => ResultCheck.Require(store!.Get(key).Length == Sample.ValueBytes));
         store!.Dispose();
         values[Figure.Open] = cost.CpuMilliseconds;
         values[Figure.OpenTime] = cost.WallMilliseconds;

@@ -11,7 +11,7 @@ namespace Keelson.Bench.Embedded.Cases;
 /// <param name="warm">Receives them again once the runtime has compiled what runs often; null without.</param>
 internal sealed class PutCase(int tasks, Figure figure, Figure? warm = null) : ICase
 {
-    private const int KeysOfTask = 16;
+    private const int KeysPerTask = 16;
 
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(2);
 
@@ -20,7 +20,7 @@ internal sealed class PutCase(int tasks, Figure figure, Figure? warm = null) : I
         // Stores without asynchronous calls need a thread for each task.
         ThreadPool.SetMinThreads(tasks, 1);
         using IEmbeddedStore store = kind.Open(folder);
-        Item[][] items = [.. Sample.Items(tasks * KeysOfTask).Chunk(KeysOfTask)];
+        Item[][] items = [.. Sample.Items(tasks * KeysPerTask).Chunk(KeysPerTask)];
         await store.PutAsync(items[0][0]);
         values[figure] = await PutAsync(store, items);
         if (warm is { } later)

@@ -16,5 +16,5 @@ internal sealed class ScanCase : ICase
         return Task.CompletedTask;
     }
 
-    private static void Scan(IEmbeddedStore store) => Answer.Require(store.Scan() == Sample.Keys);
+    private static void Scan(IEmbeddedStore store) => ResultCheck.Require(store.Scan() == Sample.Keys);
 }

@@ -10,7 +10,7 @@ internal sealed record Goal(string Text, Func<IReadOnlyDictionary<string, double
 {
     private const string Own = "Keelson";
 
-    public static Goal AtMost(double most) => new($"≤ {Screen.Number(most)}", values => values[Own] <= most);
+    public static Goal AtMost(double max) => new($"≤ {Screen.Number(max)}", values => values[Own] <= max);
 
     /// <summary>At most what that store needs.</summary>
     public static Goal OfStore(string name) =>

@@ -5,7 +5,7 @@ namespace Keelson.Bench.Embedded.Stores;
 /// <summary>RocksDB, whose writes ask for a sync.</summary>
 internal sealed class RocksStore : IEmbeddedStore
 {
-    private const int ImportedAtOnce = 10_000;
+    private const int ImportBatchKeys = 10_000;
 
     private readonly WriteOptions _durable = new WriteOptions().SetSync(true);
     private readonly RocksDb _store;
@@ -34,7 +34,7 @@ internal sealed class RocksStore : IEmbeddedStore
 
     public Task ImportAsync(IEnumerable<Item> items)
     {
-        foreach (Item[] part in items.Chunk(ImportedAtOnce))
+        foreach (Item[] part in items.Chunk(ImportBatchKeys))
         {
             PutAll(part);
         }

@@ -6,7 +6,7 @@ namespace Keelson.Bench.Embedded.Stores;
 /// <remarks>A connection serves one thread at a time; several would only wait for the file's lock instead.</remarks>
 internal sealed class SqliteStore : IEmbeddedStore
 {
-    private const int ImportedAtOnce = 10_000;
+    private const int ImportBatchKeys = 10_000;
 
     private readonly Lock _lock = new();
     private readonly SqliteConnection _connection;
@@ -49,7 +49,7 @@ internal sealed class SqliteStore : IEmbeddedStore
 
     public Task ImportAsync(IEnumerable<Item> items)
     {
-        foreach (Item[] part in items.Chunk(ImportedAtOnce))
+        foreach (Item[] part in items.Chunk(ImportBatchKeys))
         {
             PutAll(part);
         }

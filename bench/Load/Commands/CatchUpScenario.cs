@@ -14,8 +14,8 @@ internal static class CatchUpScenario
     private const double WindowSecondsMin = 10;
     private const string Applied = "etcd_server_proposals_applied_total";
     private static readonly Shape FillShape = new(4, 64);
-    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan CatchUpTime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
 
     public static int Run(Values values)
     {
@@ -81,13 +81,13 @@ internal static class CatchUpScenario
         away.Start();
         while (!(away.Metric(Applied) >= goal))
         {
-            if (Stopwatch.GetElapsedTime(began) > CatchUpTime)
+            if (Stopwatch.GetElapsedTime(began) > CatchUpTimeout)
             {
-                throw new TimeoutException($"{away.Name} has not caught up after {CatchUpTime}: it has applied "
+                throw new TimeoutException($"{away.Name} has not caught up after {CatchUpTimeout}: it has applied "
                     + $"{away.Metric(Applied)} of {goal}\n{away.LastLines()}");
             }
 
-            Thread.Sleep(LookPause);
+            Thread.Sleep(PollInterval);
         }
 
         return Stopwatch.GetElapsedTime(began);

@@ -24,20 +24,20 @@ internal static class CompareCommand
     {
         WorkloadPlan plan = values.Plan(workload);
         bool reuse = !plan.Make().ChangesData;
-        Dictionary<string, ClusterProcess> standing = [];
+        Dictionary<string, ClusterProcess> clusters = [];
         (List<Measurement> A, List<Measurement> B) rounds = ([], []);
         try
         {
             for (int round = 1; round <= values.Rounds; round++)
             {
                 Screen.Progress($"{plan.Name} {plan.Shape}, round {round} of {values.Rounds}");
-                rounds.A.Add(Round(values, plan, "A" + values.A.Name, reuse ? standing : null));
-                rounds.B.Add(Round(values, plan, "B" + values.B.Name, reuse ? standing : null));
+                rounds.A.Add(Round(values, plan, "A" + values.A.Name, reuse ? clusters : null));
+                rounds.B.Add(Round(values, plan, "B" + values.B.Name, reuse ? clusters : null));
             }
         }
         finally
         {
-            foreach (ClusterProcess server in standing.Values)
+            foreach (ClusterProcess server in clusters.Values)
             {
                 server.Dispose();
             }
@@ -67,10 +67,10 @@ internal static class CompareCommand
 
     // A server whose data is only read keeps running between its rounds; idle it costs the other one nothing.
     private static Measurement Round(
-        Values values, WorkloadPlan plan, string side, Dictionary<string, ClusterProcess>? standing)
+        Values values, WorkloadPlan plan, string side, Dictionary<string, ClusterProcess>? clusters)
     {
         ServerKind kind = side[0] == 'A' ? values.A : values.B;
-        if (standing is not null && standing.TryGetValue(side, out ClusterProcess? running))
+        if (clusters is not null && clusters.TryGetValue(side, out ClusterProcess? running))
         {
             return Measured(running, values, plan);
         }
@@ -80,12 +80,12 @@ internal static class CompareCommand
         {
             Session.Prepare(server.Target(Route.Leader), plan);
             Measurement measurement = Measured(server, values, plan);
-            standing?.Add(side, server);
+            clusters?.Add(side, server);
             return measurement;
         }
         finally
         {
-            if (standing?.ContainsKey(side) != true)
+            if (clusters?.ContainsKey(side) != true)
             {
                 server.Dispose();
             }

@@ -11,7 +11,7 @@ internal static class MemoryScenario
     private const int DefaultKeys = 1_000_000;
 
     // Collectors and checkpoints have come to rest by then.
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(60);
 
     public static int Run(Values values)
     {
@@ -34,8 +34,8 @@ internal static class MemoryScenario
         Session.Prepare(server.Target, plan);
         ProcessSample full = server.Sample();
         Session.Verify(server.Target, plan.MakeKeys());
-        Screen.Progress($"memory: {kind.Name} rests for {Rest.TotalSeconds} s");
-        Thread.Sleep(Rest);
+        Screen.Progress($"memory: {kind.Name} rests for {SettleTime.TotalSeconds} s");
+        Thread.Sleep(SettleTime);
         ProcessSample loaded = server.Sample();
         return new Facts
         {

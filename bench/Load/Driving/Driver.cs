@@ -12,10 +12,10 @@ namespace Keelson.Bench.Load.Driving;
 internal sealed class Driver : IStreamHandler, IDisposable
 {
     // Tags of a workload's standing streams lie above all slots' tags.
-    private const int StandingTag = 1 << 20;
+    private const int WatchTag = 1 << 20;
 
     private static readonly TimeSpan IdleWait = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan ReadyTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReadyTimeout = TimeSpan.FromSeconds(30);
 
     private readonly DriverOptions _options;
     private readonly IWorkload _workload;
@@ -107,9 +107,9 @@ internal sealed class Driver : IStreamHandler, IDisposable
 
     public void OnMessage(GrpcConnection connection, int tag, ReadOnlySpan<byte> message)
     {
-        if (tag >= StandingTag)
+        if (tag >= WatchTag)
         {
-            OnStanding(message);
+            OnWatch(message);
             return;
         }
 
@@ -134,7 +134,7 @@ internal sealed class Driver : IStreamHandler, IDisposable
 
     public void OnEnd(GrpcConnection connection, int tag, StreamEnd end)
     {
-        if (tag >= StandingTag || _slots[tag].Stream != 0)
+        if (tag >= WatchTag || _slots[tag].Stream != 0)
         {
             throw new IOException($"the server ended a stream that should stay open: {end.Text}");
         }
@@ -169,10 +169,10 @@ internal sealed class Driver : IStreamHandler, IDisposable
         Release(tag);
     }
 
-    private void OnStanding(ReadOnlySpan<byte> message)
+    private void OnWatch(ReadOnlySpan<byte> message)
     {
         long now = Stopwatch.GetTimestamp();
-        int operations = _workload.AcceptStanding(message, out long started);
+        int operations = _workload.AcceptWatch(message, out long started);
         if (_recording && operations > 0)
         {
             Latencies.Record(Nanoseconds(now - started));
@@ -184,7 +184,7 @@ internal sealed class Driver : IStreamHandler, IDisposable
     private void Complete(int tag)
     {
         Slot slot = _slots[tag];
-        if (_workload.StandingStreams == 0)
+        if (_workload.WatchStreams == 0)
         {
             if (_recording)
             {
@@ -210,7 +210,7 @@ internal sealed class Driver : IStreamHandler, IDisposable
         try
         {
             Connect();
-            OpenStanding();
+            OpenWatches();
             if (_options.Rate > 0)
             {
                 _pacer = new Pacer(_options.Rate, Stopwatch.GetTimestamp(), Stopwatch.Frequency);
@@ -244,17 +244,17 @@ internal sealed class Driver : IStreamHandler, IDisposable
         }
     }
 
-    private void OpenStanding()
+    private void OpenWatches()
     {
-        for (int index = 0; index < _workload.StandingStreams; index++)
+        for (int index = 0; index < _workload.WatchStreams; index++)
         {
             GrpcConnection connection = _connections[index % _connections.Count];
-            int length = _workload.OpenStanding(index, _message);
-            connection.Open(RpcMethod.Watch, StandingTag + index, _message.AsSpan(0, length));
+            int length = _workload.OpenWatch(index, _message);
+            connection.Open(RpcMethod.Watch, WatchTag + index, _message.AsSpan(0, length));
         }
 
         FlushAll();
-        long deadline = Stopwatch.GetTimestamp() + (long)(ReadyTime.TotalSeconds * Stopwatch.Frequency);
+        long deadline = Stopwatch.GetTimestamp() + (long)(ReadyTimeout.TotalSeconds * Stopwatch.Frequency);
         while (!_workload.IsReady)
         {
             if (Stopwatch.GetTimestamp() > deadline)

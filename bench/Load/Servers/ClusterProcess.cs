@@ -7,8 +7,8 @@ namespace Keelson.Bench.Load.Servers;
 internal sealed class ClusterProcess : IDisposable
 {
     private const string IsLeader = "etcd_server_is_leader";
-    private static readonly TimeSpan LeaderTime = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly ServerKind _kind;
 
@@ -39,12 +39,12 @@ internal sealed class ClusterProcess : IDisposable
                 return leaders[0];
             }
 
-            if (Stopwatch.GetElapsedTime(began) > LeaderTime)
+            if (Stopwatch.GetElapsedTime(began) > LeaderTimeout)
             {
                 throw new TimeoutException($"{leaders.Count} members of {Name} lead:\n{LastLines()}");
             }
 
-            Thread.Sleep(LookPause);
+            Thread.Sleep(PollInterval);
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed class ClusterProcess : IDisposable
     public Target Target(Route route)
     {
         ServerProcess[] running = [.. Members.Where(member => member.IsRunning)];
-        IEnumerable<ServerProcess> asked = route switch
+        IEnumerable<ServerProcess> targets = route switch
         {
             _ when running.Length == 1 => running,
             Route.Leader => [FindLeader()],
@@ -67,7 +67,7 @@ internal sealed class ClusterProcess : IDisposable
             _ => running,
         };
         return new Target(
-            Name, [.. asked.Select(member => member.Client)], [.. running.Select(member => member.Member)])
+            Name, [.. targets.Select(member => member.Client)], [.. running.Select(member => member.Member)])
         {
             LastLines = LastLines,
         };

@@ -8,9 +8,9 @@ namespace Keelson.Bench.Load.Servers;
 /// <summary>One server, running or not, with a data directory of its own.</summary>
 internal sealed class ServerProcess : IDisposable
 {
-    private static readonly TimeSpan ReadyTime = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan ProbePause = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan ReadyTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(2);
 
     // A run that is interrupted must not leave servers or data behind. Also the lock of every clean-up: the program may
     // be ending on one thread while another one still clears up.
@@ -118,12 +118,12 @@ internal sealed class ServerProcess : IDisposable
                 throw new IOException($"{Name} ended before it was ready:\n{LastLines()}");
             }
 
-            if (Stopwatch.GetElapsedTime(began) > ReadyTime)
+            if (Stopwatch.GetElapsedTime(began) > ReadyTimeout)
             {
                 throw new IOException($"{Name} did not become ready:\n{LastLines()}");
             }
 
-            Thread.Sleep(ProbePause);
+            Thread.Sleep(ProbeInterval);
         }
     }
 
@@ -137,9 +137,9 @@ internal sealed class ServerProcess : IDisposable
             signal.WaitForExit();
         }
 
-        if (!process.WaitForExit(StopTime))
+        if (!process.WaitForExit(StopTimeout))
         {
-            throw new IOException($"{Name} did not stop within {StopTime}:\n{LastLines()}");
+            throw new IOException($"{Name} did not stop within {StopTimeout}:\n{LastLines()}");
         }
 
         return Stopwatch.GetElapsedTime(began);

@@ -38,16 +38,16 @@ internal sealed class SyncCounter
         switch (call[..Math.Max(0, call.IndexOf('(', StringComparison.Ordinal))])
         {
             case "openat" when call.EndsWith("<unfinished ...>", StringComparison.Ordinal):
-                _opening[thread] = AsksForSync(call);
+                _opening[thread] = RequestsSync(call);
                 break;
             case "openat":
-                Opened(call, AsksForSync(call));
+                Opened(call, RequestsSync(call));
                 break;
             case "close":
                 _durable.Remove(Descriptor(call));
                 break;
             case "pwrite64" or "pwritev2":
-                Count += _durable.Contains(Descriptor(call)) || AsksForSync(call) ? 1 : 0;
+                Count += _durable.Contains(Descriptor(call)) || RequestsSync(call) ? 1 : 0;
                 break;
             case "fsync" or "fdatasync" or "sync_file_range" or "msync":
                 Count++;
@@ -57,7 +57,7 @@ internal sealed class SyncCounter
         }
     }
 
-    private static bool AsksForSync(string call) =>
+    private static bool RequestsSync(string call) =>
         call.Contains("O_DSYNC", StringComparison.Ordinal) || call.Contains("O_SYNC", StringComparison.Ordinal)
         || call.Contains("RWF_DSYNC", StringComparison.Ordinal) || call.Contains("RWF_SYNC", StringComparison.Ordinal);
 

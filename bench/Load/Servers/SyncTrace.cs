@@ -9,9 +9,9 @@ namespace Keelson.Bench.Load.Servers;
 internal sealed class SyncTrace : IDisposable
 {
     private const string Calls = "fsync,fdatasync,sync_file_range,msync,pwrite64,pwritev2,openat,close";
-    private static readonly TimeSpan AttachTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AttachTimeout = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan ProbePause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly Process _trace;
     private readonly SyncCounter _counter;
@@ -101,14 +101,14 @@ internal sealed class SyncTrace : IDisposable
     private static bool HasAttached(Process trace, int process)
     {
         long began = Stopwatch.GetTimestamp();
-        while (!trace.HasExited && Stopwatch.GetElapsedTime(began) < AttachTime)
+        while (!trace.HasExited && Stopwatch.GetElapsedTime(began) < AttachTimeout)
         {
             if (ProcessSample.ParseField(File.ReadAllText($"/proc/{process}/status"), "TracerPid:") != 0)
             {
                 return true;
             }
 
-            Thread.Sleep(ProbePause);
+            Thread.Sleep(ProbeInterval);
         }
 
         return false;

@@ -35,7 +35,7 @@ internal sealed class GrpcConnection : IDisposable
     private readonly OutputBuffer _output = new();
     private readonly Dictionary<int, StreamState> _streams = [];
     private readonly Stack<StreamState> _unused = [];
-    private readonly MessageRest _rest = new();
+    private readonly MessageRemainder _remainder = new();
     private byte[] _input = new byte[256 << 10];
     private int _inputStart;
     private int _inputEnd;
@@ -54,7 +54,7 @@ internal sealed class GrpcConnection : IDisposable
         Socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         Socket.Connect(server);
         Socket.Blocking = false;
-        Greet();
+        SendPreface();
     }
 
     public Socket Socket { get; }
@@ -67,7 +67,7 @@ internal sealed class GrpcConnection : IDisposable
     public void Dispose() => Socket.Dispose();
 
     /// <summary>False while the end of a message waits for the peer's windows: no other one may begin.</summary>
-    public bool CanSend => _rest.IsEmpty;
+    public bool CanSend => _remainder.IsEmpty;
 
     /// <summary>Starts a call with its first message; a unary one is then complete on our side.</summary>
     public int Open(RpcMethod method, int tag, ReadOnlySpan<byte> message)
@@ -108,7 +108,7 @@ internal sealed class GrpcConnection : IDisposable
             _unused.Push(state);
             BinaryPrimitives.WriteInt32BigEndian(
                 Frame(new FrameHeader(4, FrameType.ResetStream, FrameFlags.None, stream)), error);
-            SendRest();
+            SendRemainder();
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed class GrpcConnection : IDisposable
     {
         if (_inputEnd == _input.Length)
         {
-            MakeRoom();
+            CompactOrGrow();
         }
 
         int count = Socket.Receive(_input.AsSpan(_inputEnd), SocketFlags.None, out SocketError error);
@@ -142,7 +142,7 @@ internal sealed class GrpcConnection : IDisposable
         Parse();
     }
 
-    private void Greet()
+    private void SendPreface()
     {
         "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.CopyTo(_output.Append(24));
         Span<byte> settings = Frame(new FrameHeader(12, FrameType.Settings, FrameFlags.None, 0));
@@ -156,10 +156,10 @@ internal sealed class GrpcConnection : IDisposable
 
     private Span<byte> Frame(FrameHeader header)
     {
-        Span<byte> room = _output.Append(FrameHeader.Bytes + header.Length);
-        _unflushedBytes += room.Length;
-        header.Write(room);
-        return room[FrameHeader.Bytes..];
+        Span<byte> destination = _output.Append(FrameHeader.Bytes + header.Length);
+        _unflushedBytes += destination.Length;
+        header.Write(destination);
+        return destination[FrameHeader.Bytes..];
     }
 
     private void Data(int stream, StreamState state, ReadOnlySpan<byte> message, FrameFlags flags)
@@ -177,36 +177,36 @@ internal sealed class GrpcConnection : IDisposable
             return;
         }
 
-        Prefix(_rest.Begin(stream, flags, length), message);
-        SendRest();
+        Prefix(_remainder.Begin(stream, flags, length), message);
+        SendRemainder();
     }
 
-    private static void Prefix(Span<byte> room, ReadOnlySpan<byte> message)
+    private static void Prefix(Span<byte> destination, ReadOnlySpan<byte> message)
     {
-        room[0] = 0;
-        BinaryPrimitives.WriteInt32BigEndian(room[1..], message.Length);
-        message.CopyTo(room[GrpcPrefixBytes..]);
+        destination[0] = 0;
+        BinaryPrimitives.WriteInt32BigEndian(destination[1..], message.Length);
+        message.CopyTo(destination[GrpcPrefixBytes..]);
     }
 
     // A message larger than the peer's windows leaves in as many frames as they open for.
-    private void SendRest()
+    private void SendRemainder()
     {
-        while (!_rest.IsEmpty && _streams.TryGetValue(_rest.Stream, out StreamState? state))
+        while (!_remainder.IsEmpty && _streams.TryGetValue(_remainder.Stream, out StreamState? state))
         {
-            int length = (int)Math.Min(Math.Min(_rest.Bytes.Length, SendFrameBytesMax), WindowOf(state));
+            int length = (int)Math.Min(Math.Min(_remainder.Bytes.Length, SendFrameBytesMax), WindowOf(state));
             if (length <= 0)
             {
                 return;
             }
 
             UseWindow(state, length);
-            FrameFlags flags = length == _rest.Bytes.Length ? _rest.Flags : FrameFlags.None;
-            _rest.Bytes[..length].CopyTo(Frame(new FrameHeader(length, FrameType.Data, flags, _rest.Stream)));
-            _rest.Sent(length);
+            FrameFlags flags = length == _remainder.Bytes.Length ? _remainder.Flags : FrameFlags.None;
+            _remainder.Bytes[..length].CopyTo(Frame(new FrameHeader(length, FrameType.Data, flags, _remainder.Stream)));
+            _remainder.Sent(length);
         }
 
         // The call has ended, so the rest is discarded.
-        _rest.Sent(_rest.Bytes.Length);
+        _remainder.Sent(_remainder.Bytes.Length);
     }
 
     private long WindowOf(StreamState state) => Math.Min(_sendWindow, state.SendWindow);
@@ -221,7 +221,7 @@ internal sealed class GrpcConnection : IDisposable
         BinaryPrimitives.WriteInt32BigEndian(
             Frame(new FrameHeader(4, FrameType.WindowUpdate, FrameFlags.None, stream)), (int)bytes);
 
-    private void MakeRoom()
+    private void CompactOrGrow()
     {
         int used = _inputEnd - _inputStart;
         byte[] target = used > _input.Length / 2 ? new byte[_input.Length * 2] : _input;
@@ -336,7 +336,7 @@ internal sealed class GrpcConnection : IDisposable
         Messages(state, payload);
         if (header.EndsStream)
         {
-            End(header.Stream, state.WantsStatus ? StreamEnd.OfTrailers([]) : StreamEnd.InOrder);
+            End(header.Stream, state.WantsStatus ? StreamEnd.OfTrailers([]) : StreamEnd.Success);
         }
     }
 
@@ -392,7 +392,7 @@ internal sealed class GrpcConnection : IDisposable
         if (_streams.Remove(stream, out StreamState? state))
         {
             _unused.Push(state);
-            SendRest();
+            SendRemainder();
             _handler.OnEnd(this, state.Tag, end);
         }
     }
@@ -426,7 +426,7 @@ internal sealed class GrpcConnection : IDisposable
             state.SendWindow += change;
         }
 
-        SendRest();
+        SendRemainder();
     }
 
     private void OnWindowUpdate(int stream, int bytes)
@@ -440,6 +440,6 @@ internal sealed class GrpcConnection : IDisposable
             state.SendWindow += bytes;
         }
 
-        SendRest();
+        SendRemainder();
     }
 }

@@ -18,7 +18,7 @@ internal sealed class HeaderBlocks
     /// <returns>The stream that has ended; 0 when none has.</returns>
     public int Take(FrameHeader header, ReadOnlySpan<byte> payload, bool wantsEnd, out StreamEnd end)
     {
-        end = StreamEnd.InOrder;
+        end = StreamEnd.Success;
         if (header.Type == FrameType.Headers)
         {
             _begun = header;

@@ -19,12 +19,12 @@ internal sealed class OutputBuffer
     {
         if (_end + length > _bytes.Length)
         {
-            MakeRoom(length);
+            CompactOrGrow(length);
         }
 
-        Span<byte> room = _bytes.AsSpan(_end, length);
+        Span<byte> destination = _bytes.AsSpan(_end, length);
         _end += length;
-        return room;
+        return destination;
     }
 
     /// <summary>Sends what the socket takes; true when nothing is left.</summary>
@@ -51,7 +51,7 @@ internal sealed class OutputBuffer
         return true;
     }
 
-    private void MakeRoom(int length)
+    private void CompactOrGrow(int length)
     {
         int used = _end - _start;
         if (used + length > BytesMax)

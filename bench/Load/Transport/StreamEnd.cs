@@ -15,7 +15,7 @@ internal readonly record struct StreamEnd(bool IsOK, string Text)
         "INTERNAL", "UNAVAILABLE", "DATA_LOSS", "UNAUTHENTICATED",
     ];
 
-    public static readonly StreamEnd InOrder = new(true, Codes[0]);
+    public static readonly StreamEnd Success = new(true, Codes[0]);
 
     /// <param name="error">As in RFC 9113, section 7.</param>
     public static StreamEnd OfReset(int error) => new(false, $"the server reset the stream, HTTP/2 error {error}");

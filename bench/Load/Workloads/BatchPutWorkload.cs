@@ -9,7 +9,7 @@ namespace Keelson.Bench.Load.Workloads;
 internal sealed class BatchPutWorkload : IWorkload
 {
     private const int PutsMax = 128;
-    private const int BytesAimed = 512 << 10;
+    private const int TargetBytes = 512 << 10;
 
     private readonly KeySpace _keys;
     private readonly int _putsPerTxn;
@@ -18,7 +18,7 @@ internal sealed class BatchPutWorkload : IWorkload
     public BatchPutWorkload(KeySpace keys)
     {
         _keys = keys;
-        _putsPerTxn = Math.Clamp(BytesAimed / PutBytes, 1, PutsMax);
+        _putsPerTxn = Math.Clamp(TargetBytes / PutBytes, 1, PutsMax);
     }
 
     /// <summary>What every other key is attached to; 0 for nothing.</summary>

@@ -21,7 +21,7 @@ internal interface IWorkload
     bool CancelsStreams => false;
 
     /// <summary>Watch streams that stand beside the calls; then their events are the operations.</summary>
-    int StandingStreams => 0;
+    int WatchStreams => 0;
 
     /// <summary>All standing streams are confirmed.</summary>
     bool IsReady => true;
@@ -36,10 +36,10 @@ internal interface IWorkload
     bool Accept(int slot, ReadOnlySpan<byte> reply);
 
     /// <summary>Writes the request that opens a standing stream; its length.</summary>
-    int OpenStanding(int index, Span<byte> message) => 0;
+    int OpenWatch(int index, Span<byte> message) => 0;
 
     /// <summary>The events in a message of a standing stream, and when the newest was put (Stopwatch ticks).</summary>
-    int AcceptStanding(ReadOnlySpan<byte> message, out long started)
+    int AcceptWatch(ReadOnlySpan<byte> message, out long started)
     {
         started = 0;
         return 0;

@@ -11,14 +11,14 @@ internal sealed class ListWorkload : IWorkload
     private readonly KeySpace _keys;
     private readonly int _pageKeys;
     private readonly Cursor[] _cursors;
-    private readonly byte[] _behindLast;
+    private readonly byte[] _afterLast;
 
     /// <summary>0 keys a page counts only.</summary>
     public ListWorkload(KeySpace keys, int pageKeys, int slots)
     {
         _keys = keys;
         _pageKeys = pageKeys;
-        _behindLast = new byte[keys.KeyBytes + 1];
+        _afterLast = new byte[keys.KeyBytes + 1];
         _cursors = new Cursor[slots];
         for (int slot = 0; slot < slots; slot++)
         {
@@ -41,7 +41,7 @@ internal sealed class ListWorkload : IWorkload
     {
         ref Cursor cursor = ref _cursors[slot];
         Page page = new(_pageKeys, cursor.Revision, _pageKeys == 0);
-        ReadOnlySpan<byte> from = _pageKeys == 0 || cursor.Next == 0 ? KeySpace.Prefix : Behind(cursor.Next - 1);
+        ReadOnlySpan<byte> from = _pageKeys == 0 || cursor.Next == 0 ? KeySpace.Prefix : KeyAfter(cursor.Next - 1);
         length = EtcdRequest.List(message, from, _keys.PrefixEnd, page);
         return RpcMethod.Range;
     }
@@ -67,10 +67,10 @@ internal sealed class ListWorkload : IWorkload
         return right;
     }
 
-    private byte[] Behind(int number)
+    private byte[] KeyAfter(int number)
     {
-        _keys.Key(number).CopyTo(_behindLast);
-        return _behindLast;
+        _keys.Key(number).CopyTo(_afterLast);
+        return _afterLast;
     }
 
     private record struct Cursor(int Next, long Revision);

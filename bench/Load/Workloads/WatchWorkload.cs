@@ -25,18 +25,18 @@ internal sealed class WatchWorkload : IWorkload
     {
         _keys = keys;
         _value = [.. keys.Value];
-        StandingStreams = streams;
+        WatchStreams = streams;
     }
 
     public string Name => "watch";
 
     public bool ChangesData => true;
 
-    public int StandingStreams { get; }
+    public int WatchStreams { get; }
 
-    public bool IsReady => _created == StandingStreams;
+    public bool IsReady => _created == WatchStreams;
 
-    public bool MayIssue => (_published * StandingStreams) - _delivered < (long)PutsAheadMax * StandingStreams;
+    public bool MayIssue => (_published * WatchStreams) - _delivered < (long)PutsAheadMax * WatchStreams;
 
     public int RequestBytesMax => _keys.KeyBytes + _value.Length + EtcdRequest.OverheadBytesMax;
 
@@ -50,10 +50,10 @@ internal sealed class WatchWorkload : IWorkload
 
     public bool Accept(int slot, ReadOnlySpan<byte> reply) => EtcdReply.TryHeader(reply, out _);
 
-    public int OpenStanding(int index, Span<byte> message) =>
+    public int OpenWatch(int index, Span<byte> message) =>
         EtcdRequest.Watch(message, KeySpace.Prefix, _keys.PrefixEnd);
 
-    public int AcceptStanding(ReadOnlySpan<byte> message, out long started)
+    public int AcceptWatch(ReadOnlySpan<byte> message, out long started)
     {
         started = 0;
         int events = 0;

@@ -27,12 +27,12 @@ public class AccessBenchmarks
     [Benchmark]
     public bool Refuse() => Decide("space-501");
 
-    private bool Decide(string space) => _policy.Decide(new AccessRequest(_user, "get")
+    private bool Decide(string ns) => _policy.Decide(new AccessRequest(_user, "get")
     {
         IsResource = true,
         Resource = "pods",
         Subresource = "log",
-        Namespace = space,
+        Namespace = ns,
         Name = "web",
     }).IsAllowed;
 }

@@ -63,14 +63,14 @@ public class NameBenchmarks
     }
 
     [Benchmark]
-    public int OfService() => Ask(ServiceQuery, ResponseCode.NoError);
+    public int OfService() => Query(ServiceQuery, ResponseCode.NoError);
 
     /// <summary>What a pod's search path makes of each name outside the cluster, before it tries the name.</summary>
     [Benchmark]
-    public int Missing() => Ask(MissingQuery, ResponseCode.NXDomain);
+    public int Missing() => Query(MissingQuery, ResponseCode.NXDomain);
 
     [Benchmark]
-    public int FromCache() => Ask(OutsideQuery, ResponseCode.NoError);
+    public int FromCache() => Query(OutsideQuery, ResponseCode.NoError);
 
     private static byte[] QueryOf(string name) =>
         StreamFrames.Of(new DnsMessage { Question = new Question(name, RecordType.A) })[sizeof(ushort)..];
@@ -89,7 +89,7 @@ public class NameBenchmarks
         _client.Connect(server);
     }
 
-    private int Ask(byte[] query, ResponseCode expected)
+    private int Query(byte[] query, ResponseCode expected)
     {
         _client.Send(query);
         int length = _client.Receive(_response);

@@ -10,7 +10,7 @@ public class TreeBenchmarks
 {
     private const int Keys = 100_000;
     private const int Built = 10_000;
-    private const int Turn = 1000;
+    private const int Operations = 1000;
 
     private readonly byte[][] _keys = [.. Enumerable.Range(0, Keys).Select(MicroData.Key)];
     private readonly int[] _order = MicroData.Shuffled(Keys);
@@ -45,10 +45,10 @@ public class TreeBenchmarks
     public long InsertSequential() => Build(random: false);
 
     /// <summary>A batch of a thousand updates in place, its copies of pages included.</summary>
-    [Benchmark(OperationsPerInvoke = Turn)]
+    [Benchmark(OperationsPerInvoke = Operations)]
     public void Update()
     {
-        for (int step = 0; step < Turn; step++)
+        for (int step = 0; step < Operations; step++)
         {
             int index = _order[_next++ % Keys];
             _tree!.Replace(_keys[index], Revision(index), _payload, live: true);
@@ -58,13 +58,13 @@ public class TreeBenchmarks
         _root = _tree!.Root;
     }
 
-    [Benchmark(OperationsPerInvoke = Turn)]
+    [Benchmark(OperationsPerInvoke = Operations)]
     public long Get()
     {
         using EpochPin pin = _epochs.Enter();
         var cursor = new TreeCursor(_pages!);
         long found = 0;
-        for (int step = 0; step < Turn; step++)
+        for (int step = 0; step < Operations; step++)
         {
             cursor.Seek(_root, _keys[_order[_next++ % Keys]], new ChangeRevision(long.MaxValue, int.MaxValue));
             found += cursor.Revision.Main;
@@ -73,12 +73,12 @@ public class TreeBenchmarks
         return found;
     }
 
-    [Benchmark(OperationsPerInvoke = Turn)]
+    [Benchmark(OperationsPerInvoke = Operations)]
     public long Count()
     {
         using EpochPin pin = _epochs.Enter();
         long found = 0;
-        for (int step = 0; step < Turn; step++)
+        for (int step = 0; step < Operations; step++)
         {
             byte[] start = _keys[_order[_next++ % Keys]];
             found += TreeCounter.CountLive(_pages!, _root, start, [], toEnd: true);

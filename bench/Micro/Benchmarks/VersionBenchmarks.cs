@@ -10,7 +10,7 @@ public class VersionBenchmarks
 {
     private const int Keys = 10_000;
     private const int VersionsOfEach = 100;
-    private const int Turn = 1000;
+    private const int Operations = 1000;
 
     /// <summary>Puts under one root: what 64 callers make of a batch.</summary>
     private const int Batch = 25;
@@ -38,8 +38,8 @@ public class VersionBenchmarks
     public void Free() => _pages?.Dispose();
 
     /// <summary>A put to a random key, its share of the batch's copies of pages included.</summary>
-    [Benchmark(OperationsPerInvoke = Turn)]
-    public void PutVersion() => Run(Turn);
+    [Benchmark(OperationsPerInvoke = Operations)]
+    public void PutVersion() => Run(Operations);
 
     private void Run(int count)
     {

@@ -33,7 +33,7 @@ internal static class DescribedFields
         : catalog.Find(owner, field) is { HasJsonByHand: false } target ? target.Name
         : "json";
 
-    private static string MergingOf(FieldMerging merging) => MergingWords.Join(
+    private static string MergingOf(FieldMerging merging) => MergeMarkerText.Join(
         merging.PatchKey,
         merging.RetainsKeys,
         merging.ListKeys,

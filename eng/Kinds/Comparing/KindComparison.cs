@@ -16,14 +16,15 @@ internal sealed class KindComparison
     /// Versions of which all kinds are there. The document of one group also has a few types of others, never their
     /// lists.
     /// </summary>
-    private readonly HashSet<string> _completeHomes;
+    private readonly HashSet<string> _completeVersions;
 
     public KindComparison(TypeCatalog catalog, IEnumerable<UpstreamType> upstream)
     {
         _catalog = catalog;
         // Documents of different groups repeat shared types.
         _upstream = upstream.DistinctBy(static type => type.Key).ToDictionary(static type => type.Key);
-        _completeHomes = [.. _upstream.Values.Where(static type => type.IsList).Select(static type => type.Key.Home)];
+        _completeVersions =
+            [.. _upstream.Values.Where(static type => type.IsList).Select(static type => type.Key.ApiVersion)];
     }
 
     /// <summary>A heading for each file or group, followed by indented differences.</summary>
@@ -31,9 +32,9 @@ internal sealed class KindComparison
     {
         IEnumerable<string> changed = _catalog.Types.GroupBy(static type => type.Path)
             .SelectMany(file => Section(file.Key, file.SelectMany(Compare)));
-        IEnumerable<string> added = Missing().GroupBy(static type => type.Key.Home)
+        IEnumerable<string> added = Missing().GroupBy(static type => type.Key.ApiVersion)
             .SelectMany(static home => Section(home.Key, home.SelectMany(Add)));
-        return changed.Concat(added).Concat(Section("versions that are not described", UnknownHomes()));
+        return changed.Concat(added).Concat(Section("versions that are not described", UnknownVersions()));
     }
 
     private static IEnumerable<string> Section(string heading, IEnumerable<string> lines)
@@ -48,7 +49,9 @@ internal sealed class KindComparison
         if (!_upstream.TryGetValue(key, out UpstreamType? upstream))
         {
             // Other types go with the fields that have them.
-            return type.Resource is not null && _completeHomes.Contains(key.Home) ? [$"- kind {type.Name}"] : [];
+            return type.Resource is not null && _completeVersions.Contains(key.ApiVersion)
+                ? [$"- kind {type.Name}"]
+                : [];
         }
 
         Dictionary<string, FieldForm> ours = DescribedFields.Of(_catalog, type);
@@ -108,9 +111,9 @@ internal sealed class KindComparison
     private IEnumerable<UpstreamType> Missing()
     {
         HashSet<TypeKey> described = [.. _catalog.Types.Select(TypeKey.Of)];
-        HashSet<string> homes = [.. described.Select(static key => key.Home)];
+        HashSet<string> homes = [.. described.Select(static key => key.ApiVersion)];
         return _upstream.Values.Where(type =>
-            homes.Contains(type.Key.Home) && !described.Contains(type.Key) && !type.IsList);
+            homes.Contains(type.Key.ApiVersion) && !described.Contains(type.Key) && !type.IsList);
     }
 
     private static IEnumerable<string> Add(UpstreamType type) =>
@@ -119,8 +122,8 @@ internal sealed class KindComparison
             .. type.Fields.Select(static field => $"    {field.Key} {field.Value}"),
         ];
 
-    private IEnumerable<string> UnknownHomes() =>
-        _upstream.Keys.Select(static key => key.Home)
-            .Except(_catalog.Types.Select(static type => TypeKey.Of(type).Home))
+    private IEnumerable<string> UnknownVersions() =>
+        _upstream.Keys.Select(static key => key.ApiVersion)
+            .Except(_catalog.Types.Select(static type => TypeKey.Of(type).ApiVersion))
             .Order(StringComparer.Ordinal);
 }

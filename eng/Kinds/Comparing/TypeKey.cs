@@ -8,10 +8,10 @@ internal readonly record struct TypeKey(string Group, string Version, string Nam
     /// <summary>False for types that belong to no group version.</summary>
     public bool IsVersioned => Version is ['v', >= '0' and <= '9', ..];
 
-    public string Home => $"{Group}/{Version}";
+    public string ApiVersion => $"{Group}/{Version}";
 
     public static TypeKey Of(DescribedType type) =>
-        new(type.Home.Group.Split('.')[0], type.Home.Version, type.Name);
+        new(type.GroupVersion.Group.Split('.')[0], type.GroupVersion.Version, type.Name);
 
     /// <param name="definition">"io.k8s.api.rbac.v1.Role".</param>
     public static TypeKey Parse(string definition) => definition.Split('.') is [.., var group, var version, var name]

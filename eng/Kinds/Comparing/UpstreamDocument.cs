@@ -85,7 +85,7 @@ internal static class UpstreamDocument
         string strategy = (string?)field[Strategy] ?? "";
         string? patchKey = strategy.Contains("merge", StringComparison.Ordinal) ? (string?)field[MergeKey] ?? "" : null;
         string kind = (string?)field[ListType] ?? (string?)field[MapType] ?? "";
-        return MergingWords.Join(
+        return MergeMarkerText.Join(
             patchKey,
             strategy.Contains("retainKeys", StringComparison.Ordinal),
             Texts(field[ListKeys]),

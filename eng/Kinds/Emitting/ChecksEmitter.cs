@@ -68,8 +68,8 @@ internal static class ChecksEmitter
     private static string IsAbsent(Member member) => member switch
     {
         { Field.Shape: not FieldShape.Single } => $"{member.Name} is not {{ Count: > 0 }}",
-        { Scalar.CSharp: "string", IsAlwaysThere: false } => $"string.IsNullOrEmpty({member.Name})",
-        { IsAlwaysThere: true, Scalar: { } scalar } => $"{member.Name} == {scalar.Zero}",
+        { Scalar.CSharp: "string", IsNeverNull: false } => $"string.IsNullOrEmpty({member.Name})",
+        { IsNeverNull: true, Scalar: { } scalar } => $"{member.Name} == {scalar.Zero}",
         _ => $"{member.Name} is null",
     };
 
@@ -88,7 +88,7 @@ internal static class ChecksEmitter
             return;
         }
 
-        string absent = !member.IsAlwaysThere ? "null or " : member.Field.Presence == Presence.Plain ? "\"\" or " : "";
+        string absent = !member.IsNeverNull ? "null or " : member.Field.Presence == Presence.Plain ? "\"\" or " : "";
         code.Block($"{otherwise}if ({member.Name} is not ({absent}{pattern}))", () =>
             code.Line($"faults.NotSupported({path}, {member.Name}, {names});"));
     }
@@ -96,12 +96,12 @@ internal static class ChecksEmitter
     private static void CheckNumber(CodeText code, Member member, string path, string otherwise)
     {
         FieldChecks checks = member.Field.Checks;
-        string least = checks.Minimum is { } minimum ? $"< {minimum}" : "";
-        string most = checks.Maximum is { } maximum ? $"> {maximum}" : "";
-        string both = string.Join(" or ", new[] { least, most }.Where(part => part.Length > 0));
-        string value = member.IsAlwaysThere ? member.Name : $"{member.Name}.Value";
+        string belowMin = checks.Minimum is { } minimum ? $"< {minimum}" : "";
+        string aboveMax = checks.Maximum is { } maximum ? $"> {maximum}" : "";
+        string both = string.Join(" or ", new[] { belowMin, aboveMax }.Where(part => part.Length > 0));
+        string value = member.IsNeverNull ? member.Name : $"{member.Name}.Value";
         // Zero means "not set" for fields that omit it.
-        bool mayBeZero = member is { IsAlwaysThere: true, Field.Presence: Presence.Plain };
+        bool mayBeZero = member is { IsNeverNull: true, Field.Presence: Presence.Plain };
         string condition = mayBeZero ? $"{member.Name} is not 0 and ({both})" : $"{member.Name} is {both}";
         string detail = checks switch
         {
@@ -119,7 +119,7 @@ internal static class ChecksEmitter
         switch (member.Field.Shape)
         {
             case FieldShape.Single:
-                code.Line($"{member.Name}{(member.IsAlwaysThere ? "" : "?")}.CheckFields({path}, faults);");
+                code.Line($"{member.Name}{(member.IsNeverNull ? "" : "?")}.CheckFields({path}, faults);");
                 break;
             case FieldShape.List:
                 code.Block($"for (int index = 0; index < ({member.Name}?.Count ?? 0); index++)", () =>

@@ -88,8 +88,8 @@ internal sealed class ClassEmitter
         string columns = _type.HasObjectMeta ? ColumnsEmitter.ListMethod : "static () => []";
         _code.Line($"public static KindDescription Definition {{ get; }} = new(ReadJson, ReadMessage, {columns})");
         _code.Line("{");
-        _code.Line($"    Group = {CodeText.Literal(_type.Home.WireGroup)},");
-        _code.Line($"    Version = {CodeText.Literal(_type.Home.Version)},");
+        _code.Line($"    Group = {CodeText.Literal(_type.GroupVersion.WireGroup)},");
+        _code.Line($"    Version = {CodeText.Literal(_type.GroupVersion.Version)},");
         _code.Line($"    Name = {CodeText.Literal(_type.Name)},");
         _code.Line($"    Plural = {CodeText.Literal(names.Plural)},");
         _code.Line($"    ShortNames = [{string.Join(", ", names.ShortNames.Select(CodeText.Literal))}],");

@@ -30,11 +30,11 @@ internal sealed class ColumnsEmitter
         IEnumerable<DescribedColumn> described = _kind.Columns.Count > 0
             ? _kind.Columns
             : Plain.Select(name => new DescribedColumn { Line = _kind.Line, Name = name, Owner = "metadata" });
-        List<PlacedColumn> columns = [.. described.Select(Place)];
+        List<ResolvedColumn> columns = [.. described.Select(Resolve)];
         _code.Line();
         _code.Line($"private static {Functions}.ColumnDefinition[] {ListMethod}() =>");
         _code.Line("[");
-        foreach (PlacedColumn column in columns)
+        foreach (ResolvedColumn column in columns)
         {
             _code.Line($"    {DefinitionOf(column)},");
         }
@@ -43,10 +43,10 @@ internal sealed class ColumnsEmitter
         _code.Line();
         _code.Block($"internal override void WriteCells({Functions}.TableRow row)", () =>
         {
-            foreach (PlacedColumn column in columns)
+            foreach (ResolvedColumn column in columns)
             {
                 // If the function does not exist, the compiler reports the error in the description.
-                _code.Line($"#line {column.Described.Line} \"{column.Home.Path}\"");
+                _code.Line($"#line {column.Described.Line} \"{column.DeclaringType.Path}\"");
                 _code.Line($"row.Add({CellOf(column)});");
             }
 
@@ -54,11 +54,11 @@ internal sealed class ColumnsEmitter
         });
     }
 
-    private PlacedColumn Place(DescribedColumn column)
+    private ResolvedColumn Resolve(DescribedColumn column)
     {
         if (column.Owner is null)
         {
-            return new PlacedColumn(column, _kind, "", column.IsWide);
+            return new ResolvedColumn(column, _kind, "", column.IsWide);
         }
 
         DescribedType? owner = MemberPath.Find(_catalog, _kind, column.Owner)?.Last.Object;
@@ -66,10 +66,10 @@ internal sealed class ColumnsEmitter
         return shared is null
             ? throw new DescriptionException(
                 _kind.Path, column.Line, $"\"{column.Owner}\" describes no column \"{column.Name}\"")
-            : new PlacedColumn(shared, owner!, column.Owner, column.IsWide);
+            : new ResolvedColumn(shared, owner!, column.Owner, column.IsWide);
     }
 
-    private static string DefinitionOf(PlacedColumn column)
+    private static string DefinitionOf(ResolvedColumn column)
     {
         DescribedColumn described = column.Described;
         string facts = string.Join(", ", new[] { described.Name, described.Type, described.Documentation }.Select(
@@ -77,7 +77,7 @@ internal sealed class ColumnsEmitter
         return $"new({facts}) {{ Format = \"{described.Format}\", IsWide = {(column.IsWide ? "true" : "false")} }}";
     }
 
-    private string CellOf(PlacedColumn column)
+    private string CellOf(ResolvedColumn column)
     {
         DescribedColumn described = column.Described;
         return described.Function is null
@@ -86,7 +86,7 @@ internal sealed class ColumnsEmitter
                 path => ArgumentOf(column, path)))})";
     }
 
-    private string ArgumentOf(PlacedColumn column, string path) => path switch
+    private string ArgumentOf(ResolvedColumn column, string path) => path switch
     {
         "now" => "row.Now",
         "this" => column.Prefix.Length == 0 ? "this" : FieldAt(column, "").Code,
@@ -110,17 +110,18 @@ internal sealed class ColumnsEmitter
             : $"{Functions}.CellText.Or({code}, {literal})";
     }
 
-    private MemberPath FieldAt(PlacedColumn column, string path)
+    private MemberPath FieldAt(ResolvedColumn column, string path)
     {
         string full = string.Join('.', new[] { column.Prefix, path }.Where(part => part.Length > 0));
         return MemberPath.Find(_catalog, _kind, full) ?? throw new DescriptionException(
-            column.Home.Path, column.Described.Line, $"{column.Home.Name} has no field \"{path}\"");
+            column.DeclaringType.Path, column.Described.Line, $"{column.DeclaringType.Name} has no field \"{path}\"");
     }
 
     /// <summary>A column of the kind.</summary>
     /// <param name="Described">Its description.</param>
-    /// <param name="Home">The type that describes the column.</param>
+    /// <param name="DeclaringType">The type that describes the column.</param>
     /// <param name="Prefix">Path from the kind to an object of that type; empty for the kind itself.</param>
     /// <param name="IsWide">As the kind defines it.</param>
-    private sealed record PlacedColumn(DescribedColumn Described, DescribedType Home, string Prefix, bool IsWide);
+    private sealed record ResolvedColumn(
+        DescribedColumn Described, DescribedType DeclaringType, string Prefix, bool IsWide);
 }

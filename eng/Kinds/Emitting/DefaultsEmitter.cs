@@ -36,9 +36,9 @@ internal static class DefaultsEmitter
 
     private static void SetOwn(CodeText code, DescribedType type, Member member)
     {
-        if (member.Field.IsOff)
+        if (member.Field.IsDisabled)
         {
-            code.Line(member.IsAlwaysThere
+            code.Line(member.IsNeverNull
                 ? throw new DescriptionException(
                     type.Path, member.Field.Line, $"{member.Field.Name} cannot be off: it is never absent")
                 : $"{member.Name} = null;");
@@ -54,14 +54,14 @@ internal static class DefaultsEmitter
         string text = member.Field.Default!;
         string? value = member.Object is null ? member.Scalar!.Literal(text) : text == "{}" ? "new()" : null;
         bool isList = member.Field.Shape == FieldShape.List;
-        bool isNeverAbsent = member.IsAlwaysThere && member.Object is not null;
+        bool isNeverAbsent = member.IsNeverNull && member.Object is not null;
         if (value is null || member.Field.Shape == FieldShape.Map || isNeverAbsent)
         {
             throw new DescriptionException(
                 type.Path, member.Field.Line, $"\"{text}\" can be no default of {member.Field.Name}");
         }
 
-        if (!member.IsAlwaysThere && !isList)
+        if (!member.IsNeverNull && !isList)
         {
             code.Line($"{member.Name} ??= {value};");
             return;
@@ -75,7 +75,7 @@ internal static class DefaultsEmitter
     {
         if (member.Field.Shape == FieldShape.Single)
         {
-            code.Line($"{member.Name}{(member.IsAlwaysThere ? "" : "?")}.SetDefaults();");
+            code.Line($"{member.Name}{(member.IsNeverNull ? "" : "?")}.SetDefaults();");
             return;
         }
 

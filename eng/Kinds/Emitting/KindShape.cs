@@ -23,13 +23,13 @@ internal static class KindShape
     {
         if (type.Shape > 0 || type.DefaultsByHand is not null)
         {
-            yield return $"{type.Home}.{type.Name} {type.Shape} {type.DefaultsByHand}";
+            yield return $"{type.GroupVersion}.{type.Name} {type.Shape} {type.DefaultsByHand}";
         }
 
         foreach (DescribedField field in type.Fields.Where(field => field.HasDefault))
         {
-            string? value = field.IsOff ? "off" : field.Default;
-            yield return $"{type.Home}.{type.Name}.{field.Name} {field.IsRoundedToMilli} {value}";
+            string? value = field.IsDisabled ? "off" : field.Default;
+            yield return $"{type.GroupVersion}.{type.Name}.{field.Name} {field.IsRoundedToMilli} {value}";
         }
     }
 }

@@ -42,18 +42,18 @@ internal sealed class Member
     private bool IsSingle => _field.Shape == FieldShape.Single;
 
     /// <summary>The field is never null.</summary>
-    public bool IsAlwaysThere =>
+    public bool IsNeverNull =>
         IsSingle && _field.Presence != Presence.Optional && (IsObject || _scalar!.Zero is not null);
 
     /// <summary>Protobuf has the field even if it is zero or empty.</summary>
-    public bool IsAlwaysEncoded => IsAlwaysThere
+    public bool IsAlwaysEncoded => IsNeverNull
         || (IsSingle && _field.Presence != Presence.Optional && _scalar is { IsNullableByCodec: true });
 
     private string Type => _field.Shape switch
     {
         FieldShape.List => $"List<{Item}>?",
         FieldShape.Map => $"Dictionary<string, {Item}>?",
-        _ => IsAlwaysThere ? _element : $"{_element}?",
+        _ => IsNeverNull ? _element : $"{_element}?",
     };
 
     /// <summary>The type of an element of a list or map.</summary>
@@ -67,7 +67,7 @@ internal sealed class Member
     public void Declare(CodeText code)
     {
         string initializer =
-            !IsAlwaysThere ? "" : IsObject ? " = new();" : _scalar!.CSharp == "string" ? " = \"\";" : "";
+            !IsNeverNull ? "" : IsObject ? " = new();" : _scalar!.CSharp == "string" ? " = \"\";" : "";
         code.Line();
         code.Summary(_field.Documentation);
         code.Line($"public {Type} {Name} {{ get; set; }}{initializer}");
@@ -121,7 +121,7 @@ internal sealed class Member
     {
         FieldShape.List => $"ListCodec.Clone({Name}{CloneElement})",
         FieldShape.Map => $"MapCodec.Clone({Name}{CloneElement})",
-        _ when IsObject => IsAlwaysThere ? $"{Name}.Clone()" : $"{Name}?.Clone()",
+        _ when IsObject => IsNeverNull ? $"{Name}.Clone()" : $"{Name}?.Clone()",
         _ => Name,
     };
 
@@ -139,7 +139,7 @@ internal sealed class Member
 
     /// <summary>An expression for the value after a null check.</summary>
     private string Value =>
-        IsAlwaysThere || IsObject || _scalar is { IsNullableByCodec: true }
+        IsNeverNull || IsObject || _scalar is { IsNullableByCodec: true }
             || _scalar?.CSharp is "string" or "byte[]" or "List<string>"
         ? Name
         : $"{Name}.Value";
@@ -182,7 +182,7 @@ internal sealed class Member
             _ => $"{_codec}.WriteJson(json, {Value});",
         };
         code.Line($"json.Property(\"\\\"{JsonName}\\\":\"u8);");
-        bool maybeNull = (_field.Presence == Presence.Always || _field.IsAlwaysWritten) && !IsAlwaysThere && !(
+        bool maybeNull = (_field.Presence == Presence.Always || _field.IsAlwaysWritten) && !IsNeverNull && !(
             IsSingle && _scalar is { IsNullableByCodec: true });
         if (!maybeNull)
         {

@@ -10,7 +10,7 @@ internal sealed record MemberPath(string Code, Member Last, bool CanBeNull)
     public Scalar? Scalar => Last.Field.Shape == FieldShape.Single ? Last.Scalar : null;
 
     /// <summary>The operator for accessing a member of the value.</summary>
-    public string Dot => Last.IsAlwaysThere ? "." : "?.";
+    public string Dot => Last.IsNeverNull ? "." : "?.";
 
     /// <param name="catalog">All types.</param>
     /// <param name="type">The type of the object.</param>
@@ -31,7 +31,7 @@ internal sealed record MemberPath(string Code, Member Last, bool CanBeNull)
             }
 
             string code = found is null ? member.Name : $"{found.Code}{found.Dot}{member.Name}";
-            found = new MemberPath(code, member, !member.IsAlwaysThere || found?.CanBeNull == true);
+            found = new MemberPath(code, member, !member.IsNeverNull || found?.CanBeNull == true);
             owner = member.Field.Shape == FieldShape.Single ? member.Object : null;
         }
 

@@ -5,7 +5,8 @@ internal static class TableEmitter
 {
     public static void Emit(CodeText code, TypeCatalog catalog, DescribedType type)
     {
-        code.Line($"private static readonly TypeTable OwnTable = new(\"{type.Home}\", \"{type.Name}\", static () =>");
+        code.Line(
+            $"private static readonly TypeTable OwnTable = new(\"{type.GroupVersion}\", \"{type.Name}\", static () =>");
         code.Line("[");
         EmitRows(code, catalog, type, type, []);
         code.Line("])");

@@ -40,10 +40,10 @@ internal sealed record DescribedField : IDocumented
     public bool IsRoundedToMilli { get; init; }
 
     /// <summary>Belongs to a disabled feature; values from clients are dropped.</summary>
-    public bool IsOff { get; init; }
+    public bool IsDisabled { get; init; }
 
     /// <summary>Applying defaults changes the field.</summary>
-    public bool HasDefault => Default is not null || IsRoundedToMilli || IsOff;
+    public bool HasDefault => Default is not null || IsRoundedToMilli || IsDisabled;
 
     /// <summary>Limits of the value.</summary>
     public FieldChecks Checks { get; init; } = FieldChecks.None;

@@ -7,7 +7,7 @@ internal sealed class DescribedType : IDocumented
 
     public required int Line { get; init; }
 
-    public required GroupVersion Home { get; init; }
+    public required GroupVersion GroupVersion { get; init; }
 
     public required string Name { get; init; }
 
@@ -51,5 +51,5 @@ internal sealed class DescribedType : IDocumented
     public string Documentation { get; set; } = "";
 
     /// <summary>The full name in C#.</summary>
-    public string FullName => $"global::Keelson.Objects.{Home.Namespace}.{Name}";
+    public string FullName => $"global::Keelson.Objects.{GroupVersion.Namespace}.{Name}";
 }

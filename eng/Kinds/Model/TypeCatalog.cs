@@ -13,9 +13,10 @@ internal sealed class TypeCatalog
         Types = types;
         foreach (DescribedType type in types)
         {
-            if (!_byName.TryAdd((type.Home, type.Name), type))
+            if (!_byName.TryAdd((type.GroupVersion, type.Name), type))
             {
-                throw new DescriptionException(type.Path, type.Line, $"{type.Name} is described twice in {type.Home}");
+                throw new DescriptionException(
+                    type.Path, type.Line, $"{type.Name} is described twice in {type.GroupVersion}");
             }
         }
     }
@@ -35,7 +36,7 @@ internal sealed class TypeCatalog
         int dot = name.LastIndexOf('.');
         return dot >= 0 && GroupVersion.TryParse(name[..dot]) is { } named
             ? Find(named, name[(dot + 1)..])
-            : Find(user.Home, name) ?? Find(GroupVersion.Meta, name) ?? Find(GroupVersion.Core, name);
+            : Find(user.GroupVersion, name) ?? Find(GroupVersion.Meta, name) ?? Find(GroupVersion.Core, name);
     }
 
     /// <summary>The type and all types that it contains, directly or indirectly.</summary>
@@ -71,5 +72,6 @@ internal sealed class TypeCatalog
         }
     }
 
-    private DescribedType? Find(GroupVersion home, string name) => _byName.GetValueOrDefault((home, name));
+    private DescribedType? Find(GroupVersion groupVersion, string name) =>
+        _byName.GetValueOrDefault((groupVersion, name));
 }

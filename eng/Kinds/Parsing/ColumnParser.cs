@@ -9,7 +9,7 @@ internal static class ColumnParser
         + "CLASS.FUNCTION(FIELD,...)\", the last two with integer, boolean, date, format(NAME) or else(TEXT)";
 
     /// <summary>The metadata type describes the columns that most tables have.</summary>
-    private const string UsualOwner = "metadata";
+    private const string DefaultOwner = "metadata";
 
     /// <returns>Null if the line describes no column.</returns>
     public static DescribedColumn? Parse(SourceLine line)
@@ -19,7 +19,7 @@ internal static class ColumnParser
         {
             [{ Length: > 0 } heading, var value] => ParseValue(Begin(line, heading), value.Split(' ')),
             [_] when text.Split(" of ") is [{ Length: > 0 } heading, .. var owner] and { Length: < 3 } =>
-                Begin(line, heading) with { Owner = owner is [var path] ? path : UsualOwner },
+                Begin(line, heading) with { Owner = owner is [var path] ? path : DefaultOwner },
             _ => null,
         };
     }

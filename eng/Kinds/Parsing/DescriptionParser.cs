@@ -8,7 +8,7 @@ internal sealed class DescriptionParser
 
     private readonly string _path;
     private readonly List<DescribedType> _types = [];
-    private GroupVersion? _home;
+    private GroupVersion? _groupVersion;
     private SourceLine _line;
 
     /// <summary>The member that following documentation lines belong to.</summary>
@@ -64,8 +64,8 @@ internal sealed class DescriptionParser
         _member = null;
         switch (_line.Words)
         {
-            case ["group", var name] when GroupVersion.TryParse(name) is { } home:
-                _home = home;
+            case ["group", var name] when GroupVersion.TryParse(name) is { } groupVersion:
+                _groupVersion = groupVersion;
                 break;
             case ["type", var name]:
                 Begin(name, isKind: false, resource: null);
@@ -85,7 +85,7 @@ internal sealed class DescriptionParser
     {
         Path = _path,
         Line = _line.Number,
-        Home = _home ?? throw Fault("expected \"group NAME/VERSION\" first"),
+        GroupVersion = _groupVersion ?? throw Fault("expected \"group NAME/VERSION\" first"),
         Name = name,
         IsKind = isKind,
         Resource = resource,
@@ -204,11 +204,11 @@ internal sealed class DescriptionParser
         {
             ("default", [_, ..]) => field with { Default = string.Join(',', arguments) },
             ("milli", []) => field with { IsRoundedToMilli = true },
-            ("off", []) => field with { IsOff = true },
+            ("off", []) => field with { IsDisabled = true },
             ("nonempty", []) => field with { Checks = field.Checks with { IsNeeded = true } },
             ("enum", [_, ..]) => field with { Checks = field.Checks with { Allowed = arguments } },
-            ("min", [var least]) => field with { Checks = field.Checks with { Minimum = ReadNumber(least) } },
-            ("max", [var most]) => field with { Checks = field.Checks with { Maximum = ReadNumber(most) } },
+            ("min", [var min]) => field with { Checks = field.Checks with { Minimum = ReadNumber(min) } },
+            ("max", [var max]) => field with { Checks = field.Checks with { Maximum = ReadNumber(max) } },
             ("positive", []) => field with { Checks = field.Checks with { Minimum = 1, IsPositive = true } },
             ("unchecked", []) => field with { IsUnchecked = true },
             ("omitzero", []) => field with { OmitsZero = true },

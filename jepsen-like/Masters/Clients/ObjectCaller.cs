@@ -9,21 +9,21 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Chaos.Masters.Clients;
 
 /// <summary>Makes calls about the ConfigMaps of a namespace, and records them.</summary>
-/// <param name="space">The namespace.</param>
+/// <param name="ns">The namespace.</param>
 /// <param name="clock">The run's.</param>
 /// <param name="hasStaleLists">A planted error: lists ask for any version, and are judged as the latest.</param>
-internal sealed class ObjectCaller(string space, RunClock clock, bool hasStaleLists = false)
+internal sealed class ObjectCaller(string ns, RunClock clock, bool hasStaleLists = false)
 {
     /// <summary>The controllers put a ConfigMap of their own into each namespace.</summary>
     public const string Label = "chaos";
 
     private const string Key = "value";
 
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentQueue<ObjectCall> _calls = [];
 
-    public string Space => space;
+    public string NamespaceName => ns;
 
     public IReadOnlyCollection<ObjectCall> Calls => _calls;
 
@@ -35,13 +35,13 @@ internal sealed class ObjectCaller(string space, RunClock clock, bool hasStaleLi
     /// <summary>Returns the call with its answer.</summary>
     public async Task<ObjectCall> CallAsync(MasterMachine master, ObjectCall call)
     {
-        using var late = new CancellationTokenSource(AnswerMax);
+        using var timeout = new CancellationTokenSource(RequestTimeout);
         call = call with { Master = master.Name, Began = clock.Now };
         try
         {
-            call = await SendAsync(master.Api, call with { Outcome = ObjectOutcome.Done }, late.Token);
+            call = await SendAsync(master.Api, call with { Outcome = ObjectOutcome.Done }, timeout.Token);
         }
-        catch (Exception exception) when (Patience.IsUsual(exception))
+        catch (Exception exception) when (Polling.IsExpected(exception))
         {
             call = exception switch
             {
@@ -49,7 +49,7 @@ internal sealed class ObjectCaller(string space, RunClock clock, bool hasStaleLi
                 ApiException { IsAlreadyExists: true } => call with { Outcome = ObjectOutcome.AlreadyExists },
                 ApiException { IsConflict: true } => call with { Outcome = ObjectOutcome.Conflict },
                 ApiException refusal => call with { Error = $"{refusal.Code} {refusal.Reason}" },
-                OperationCanceledException => call with { Error = $"silent for {AnswerMax.TotalSeconds} s" },
+                OperationCanceledException => call with { Error = $"silent for {RequestTimeout.TotalSeconds} s" },
                 _ => call with { Error = "no connection" },
             };
         }
@@ -60,35 +60,35 @@ internal sealed class ObjectCaller(string space, RunClock clock, bool hasStaleLi
     }
 
     /// <summary>Makes new calls until one is done, and returns that.</summary>
-    public async Task<ObjectCall> InsistAsync(MasterMachine master, Func<ObjectCall> next)
+    public async Task<ObjectCall> RetryAsync(MasterMachine master, Func<ObjectCall> next)
     {
         ObjectCall last = null!;
-        await Patience.UntilAsync(
+        await Polling.UntilAsync(
             $"{master.Name} answers",
             async _ => (last = await CallAsync(master, next())).Outcome == ObjectOutcome.Done);
         return last;
     }
 
-    private async Task<ObjectCall> SendAsync(ApiClient api, ObjectCall call, CancellationToken late)
+    private async Task<ObjectCall> SendAsync(ApiClient api, ObjectCall call, CancellationToken timeout)
     {
         var map = new ConfigMap
         {
-            Metadata = { Namespace = space, Name = call.Name, Labels = new() { [Label] = "" } },
+            Metadata = { Namespace = ns, Name = call.Name, Labels = new() { [Label] = "" } },
             Data = new() { [Key] = call.Value },
         };
         switch (call.Verb)
         {
             case ObjectVerb.Create:
-                return call with { Objects = [Read(await api.CreateAsync(map, late))] };
+                return call with { Objects = [Read(await api.CreateAsync(map, timeout))] };
             case ObjectVerb.Update:
                 map.Metadata.ResourceVersion = $"{call.Expected}";
-                return call with { Objects = [Read(await api.UpdateAsync(map, late))] };
+                return call with { Objects = [Read(await api.UpdateAsync(map, timeout))] };
             case ObjectVerb.Delete:
                 await api.DeleteAsync(
-                    map, new DeleteOptions { Preconditions = new() { ResourceVersion = $"{call.Expected}" } }, late);
+                    map, new DeleteOptions { Preconditions = new() { ResourceVersion = $"{call.Expected}" } }, timeout);
                 return call;
             case ObjectVerb.Get:
-                return call with { Objects = [Read(await api.GetAsync<ConfigMap>(space, call.Name, late))] };
+                return call with { Objects = [Read(await api.GetAsync<ConfigMap>(ns, call.Name, timeout))] };
             default:
                 // Servers have one way for lists with a selector, and another for those without.
                 var options = new ListOptions
@@ -96,7 +96,7 @@ internal sealed class ObjectCaller(string space, RunClock clock, bool hasStaleLi
                     LabelSelector = call.Began.Microseconds % 2 == 0 ? Label : "",
                     ResourceVersion = hasStaleLists ? "0" : "",
                 };
-                ObjectList<ConfigMap> list = await api.ListAsync<ConfigMap>(space, options, late);
+                ObjectList<ConfigMap> list = await api.ListAsync<ConfigMap>(ns, options, timeout);
                 return call with
                 {
                     Objects = [.. list.Items.Select(Read).Where(static one => one.Value.Length > 0)],

@@ -15,7 +15,7 @@ internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, Object
 {
     private const double StaySecondsMax = 3;
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly Random _random = new(seed);
     private readonly List<WatchSession> _sessions = [];
@@ -42,7 +42,7 @@ internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, Object
 
             await WatchAsync(masters[_random.Next(masters.Count)], stay.Token);
         }
-        while (await Patience.RestAsync(RetryPause, stopping));
+        while (await Polling.SleepAsync(RetryDelay, stopping));
     }
 
     private async Task WatchAsync(MasterMachine master, CancellationToken ending)
@@ -54,7 +54,7 @@ internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, Object
         try
         {
             await foreach (WatchEvent<ConfigMap> next in
-                master.Api.WatchAsync<ConfigMap>(caller.Space, options, ending))
+                master.Api.WatchAsync<ConfigMap>(caller.NamespaceName, options, ending))
             {
                 events.Add(new ObjectChange(next.Type, ObjectCaller.Read(next.Object)));
                 Volatile.Write(ref _reached, events[^1].Version);
@@ -63,11 +63,11 @@ internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, Object
         catch (ApiException exception) when (exception.IsExpired)
         {
             // A server may forget, if it says so. Like an informer the watcher begins again with a list.
-            clock.Say($"{master.Name} no longer has version {_reached} for a watch");
+            clock.Log($"{master.Name} no longer has version {_reached} for a watch");
             ObjectCall list = await caller.CallAsync(master, new ObjectCall(ObjectVerb.List, ""));
             Volatile.Write(ref _reached, Math.Max(_reached, list.Version));
         }
-        catch (Exception exception) when (Patience.IsUsual(exception))
+        catch (Exception exception) when (Polling.IsExpected(exception))
         {
             // What came before counts.
         }

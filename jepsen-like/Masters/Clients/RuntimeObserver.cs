@@ -9,7 +9,7 @@ namespace Keelson.Chaos.Masters.Clients;
 internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunClock clock)
 {
     /// <summary>Each container runs for two seconds at least.</summary>
-    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Dictionary<string, ContainerSpan> _spans = [];
     private volatile IReadOnlyList<ContainerSpan> _running = [];
@@ -22,12 +22,12 @@ internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunCl
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        while (await Patience.RestAsync(LookPause, stopping))
+        while (await Polling.SleepAsync(PollInterval, stopping))
         {
             List<ContainerSpan> running = [];
             foreach (NodeRuntime runtime in runtimes)
             {
-                running.AddRange(await Patience.TryAsync(late => LookAsync(runtime, late)) ?? []);
+                running.AddRange(await Polling.TryAsync(cancellation => PollAsync(runtime, cancellation)) ?? []);
             }
 
             _running = running;
@@ -38,16 +38,16 @@ internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunCl
     /// A span begins when the runtime started the container. It ends with the last look that found it running, or, if
     /// it is found before its removal, when it ended.
     /// </summary>
-    private async Task<List<ContainerSpan>> LookAsync(NodeRuntime runtime, CancellationToken late)
+    private async Task<List<ContainerSpan>> PollAsync(NodeRuntime runtime, CancellationToken cancellation)
     {
-        TimeSpan asked = clock.Now;
+        TimeSpan requestedAt = clock.Now;
         List<ContainerSpan> running = [];
-        foreach (RuntimeContainer listed in await runtime.Cri.ListContainersAsync("", late))
+        foreach (RuntimeContainer listed in await runtime.Cri.ListContainersAsync("", cancellation))
         {
             ContainerSpan? span = _spans.GetValueOrDefault(listed.Id);
             if ((span is null || !listed.IsRunning)
-                && await runtime.Cri.ContainerStatusAsync(listed, late) is { StartedAt: { } start } status
-                && await runtime.Cri.PodSandboxStatusAsync(listed.SandboxId, late) is { Pod: var pod })
+                && await runtime.Cri.ContainerStatusAsync(listed, cancellation) is { StartedAt: { } start } status
+                && await runtime.Cri.PodSandboxStatusAsync(listed.SandboxId, cancellation) is { Pod: var pod })
             {
                 TimeSpan from = span?.From ?? TimeOf(start);
                 // A runtime that comes back after a loss of power says that its containers have ended just now.
@@ -58,7 +58,7 @@ internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunCl
 
             if (span is not null && listed.IsRunning)
             {
-                running.Add(_spans[listed.Id] = span with { To = asked });
+                running.Add(_spans[listed.Id] = span with { To = requestedAt });
             }
         }
 

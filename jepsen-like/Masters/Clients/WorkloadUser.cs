@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.Chaos.Masters.Judging;
+using Keelson.Chaos.Masters.Checking;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.Client;
 using Keelson.Objects;
@@ -12,7 +12,7 @@ namespace Keelson.Chaos.Masters.Clients;
 /// <summary>Keeps controllers, scheduler and nodes busy: scales workloads, rolls them out, deletes pods.</summary>
 internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOptions options)
 {
-    public const string Space = "default";
+    public const string NamespaceName = "default";
     public const string SetName = "db";
 
     private const int ReplicasMax = 3;
@@ -48,7 +48,7 @@ internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOp
 
     public static Deployment DeploymentOf(string name, int replicas) => new()
     {
-        Metadata = { Namespace = Space, Name = name },
+        Metadata = { Namespace = NamespaceName, Name = name },
         Spec = { Replicas = replicas, Selector = SelectorOf(name), Template = TemplateOf(name) },
     };
 
@@ -57,35 +57,35 @@ internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOp
         Encoding.UTF8.GetBytes($$"""{"spec":{"template":{"metadata":{"labels":{"release":"{{release}}"} } } } }""");
 
     /// <summary>Has the API's part of the state.</summary>
-    public static async Task<PlaneState> ReadAsync(ApiClient api, CancellationToken late) => new()
+    public static async Task<ControlPlaneState> ReadAsync(ApiClient api, CancellationToken cancellation) => new()
     {
-        Nodes = (await api.ListAsync<Node>("", null, late)).Items,
-        Deployments = (await api.ListAsync<Deployment>(Space, null, late)).Items,
-        Sets = (await api.ListAsync<StatefulSet>(Space, null, late)).Items,
-        Pods = (await api.ListAsync<Pod>(Space, null, late)).Items,
+        Nodes = (await api.ListAsync<Node>("", null, cancellation)).Items,
+        Deployments = (await api.ListAsync<Deployment>(NamespaceName, null, cancellation)).Items,
+        Sets = (await api.ListAsync<StatefulSet>(NamespaceName, null, cancellation)).Items,
+        Pods = (await api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items,
     };
 
     /// <summary>Sets the object, however often that has to be tried.</summary>
-    public static Task ApplyAsync(ApiClient api, KubernetesObject value) => Patience.UntilAsync(
+    public static Task ApplyAsync(ApiClient api, KubernetesObject value) => Polling.UntilAsync(
         $"{value.Metadata.Name} is created",
-        async late => await api.ApplyAsync(value, "chaos", force: true, late) is not null);
+        async cancellation => await api.ApplyAsync(value, "chaos", force: true, cancellation) is not null);
 
     /// <summary>Control groups belong to the machine: only pods that end in order leave none behind.</summary>
-    public static Task RemoveAllAsync(ApiClient api) => Patience.UntilAsync("all pods have ended", async late =>
+    public static Task RemoveAllAsync(ApiClient api) => Polling.UntilAsync("all pods have ended", async cancellation =>
     {
-        await api.DeleteCollectionAsync(Deployment.Definition, Space, cancellation: late);
-        await api.DeleteCollectionAsync(StatefulSet.Definition, Space, cancellation: late);
-        await api.DeleteCollectionAsync(Pod.Definition, Space, cancellation: late);
-        return (await api.ListAsync<Pod>(Space, null, late)).Items.Count == 0;
+        await api.DeleteCollectionAsync(Deployment.Definition, NamespaceName, cancellation: cancellation);
+        await api.DeleteCollectionAsync(StatefulSet.Definition, NamespaceName, cancellation: cancellation);
+        await api.DeleteCollectionAsync(Pod.Definition, NamespaceName, cancellation: cancellation);
+        return (await api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items.Count == 0;
     });
 
     public Task CreateAsync() => Task.WhenAll(All().Select(one => ApplyAsync(masters[0].Api, one)));
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        while (await Patience.RestAsync(TimeSpan.FromSeconds(_random.NextDouble() * PauseSecondsMax), stopping))
+        while (await Polling.SleepAsync(TimeSpan.FromSeconds(_random.NextDouble() * PauseSecondsMax), stopping))
         {
-            await Patience.TryAsync(late => ChangeAsync(masters[_random.Next(masters.Count)].Api, late));
+            await Polling.TryAsync(cancellation => ChangeAsync(masters[_random.Next(masters.Count)].Api, cancellation));
         }
     }
 
@@ -96,7 +96,7 @@ internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOp
         .. DeploymentNames.Select(static name => DeploymentOf(name, 2)),
         new StatefulSet
         {
-            Metadata = { Namespace = Space, Name = SetName },
+            Metadata = { Namespace = NamespaceName, Name = SetName },
             Spec =
             {
                 Replicas = ReplicasMax,
@@ -108,16 +108,16 @@ internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOp
         },
     ];
 
-    private async Task<bool> ChangeAsync(ApiClient api, CancellationToken late)
+    private async Task<bool> ChangeAsync(ApiClient api, CancellationToken cancellation)
     {
         KubernetesObject target = _random.GetItems(All(), 1)[0];
         int count = _random.Next(ReplicasMax);
         var deletion = new DeleteOptions { GracePeriodSeconds = options.HasForcedDeletions ? 0 : null };
         await (_random.Next(3) switch
         {
-            0 => api.ScaleAsync(target, count + 1, late),
-            1 => api.PatchAsync(target, PatchTo(++_releases), PatchType.Merge, late),
-            _ => api.DeleteAsync<Pod>(Space, $"{SetName}-{count}", deletion, late),
+            0 => api.ScaleAsync(target, count + 1, cancellation),
+            1 => api.PatchAsync(target, PatchTo(++_releases), PatchType.Merge, cancellation),
+            _ => api.DeleteAsync<Pod>(NamespaceName, $"{SetName}-{count}", deletion, cancellation),
         });
         return true;
     }

@@ -10,10 +10,10 @@ internal sealed record RunHistory
     public IReadOnlyList<WatchSession> Watches { get; init; } = [];
 
     /// <summary>Creations of objects that nobody changes or deletes.</summary>
-    public IReadOnlyList<ObjectCall> Deposits { get; init; } = [];
+    public IReadOnlyList<ObjectCall> Inserts { get; init; } = [];
 
     /// <summary>The lists of those objects in the end, one from each master.</summary>
-    public IReadOnlyList<ObjectCall> Inventories { get; init; } = [];
+    public IReadOnlyList<ObjectCall> FinalReads { get; init; } = [];
 
     /// <summary>Of the StatefulSet's pods.</summary>
     public IReadOnlyList<ContainerSpan> Containers { get; init; } = [];

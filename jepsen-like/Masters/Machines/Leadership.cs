@@ -12,14 +12,15 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
     public const string Controllers = "kube-controller-manager";
     public const string Scheduler = "kube-scheduler";
 
-    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan LookMax = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The member that leads in the latest term; null if none says so.</summary>
     public async Task<MasterMachine?> FindStoreLeaderAsync()
     {
         StatusResponse?[] all = await Task.WhenAll(masters.Select(
-            static master => Patience.TryAsync(late => master.FindStatusAsync().WaitAsync(late), LookMax)));
+            static master =>
+                Polling.TryAsync(cancellation => master.FindStatusAsync().WaitAsync(cancellation), PollTimeout)));
         ulong term = all.Max(static status => status?.RaftTerm ?? 0);
         return masters.Zip(all).FirstOrDefault(
             pair => pair.Second is { } one && one.RaftTerm == term && one.Leader == one.Header.MemberId).First;
@@ -29,7 +30,8 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
     public async Task<MasterMachine?> FindHolderAsync(string lease)
     {
         await foreach (Task<Lease?> answer in Task.WhenEach(masters.Select(master =>
-            Patience.TryAsync(late => master.Api.GetAsync<Lease>("kube-system", lease, late), LookMax))))
+            Polling.TryAsync(
+                cancellation => master.Api.GetAsync<Lease>("kube-system", lease, cancellation), PollTimeout))))
         {
             if (await answer is { } found)
             {
@@ -44,22 +46,22 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
     public async Task<MasterMachine> WaitForHolderAsync(string lease, MasterMachine? former = null)
     {
         MasterMachine? holder = null;
-        await Patience.UntilAsync(
+        await Polling.UntilAsync(
             $"{lease} is held", async _ => (holder = await FindHolderAsync(lease)) is not null && holder != former);
         return holder!;
     }
 
     /// <summary>Lets the holder of a lease lead the store too, and returns it.</summary>
-    public async Task<MasterMachine> GatherAsync(string lease)
+    public async Task<MasterMachine> ColocateAsync(string lease)
     {
         MasterMachine holder = null!;
-        await Patience.UntilAsync($"the holder of {lease} leads the store", async _ =>
+        await Polling.UntilAsync($"the holder of {lease} leads the store", async _ =>
         {
             holder = await WaitForHolderAsync(lease);
             MasterMachine? leader = await FindStoreLeaderAsync();
             if (leader is not null && leader != holder && await holder.FindStatusAsync() is { } status)
             {
-                await leader.HandOverAsync(status.Header.MemberId);
+                await leader.MoveLeaderAsync(status.Header.MemberId);
             }
 
             return leader == holder;
@@ -80,7 +82,7 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
             changes.AddRange(roles.Zip(found, (role, master) => new LeaderSample(role, master?.Name ?? "", now))
                 .Where(one => changes.FindLast(last => last.Role == one.Role)?.Master != one.Master).ToArray());
         }
-        while (await Patience.RestAsync(LookPause, stopping));
+        while (await Polling.SleepAsync(PollInterval, stopping));
         return changes;
     }
 }

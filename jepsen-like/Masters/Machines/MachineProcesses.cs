@@ -4,7 +4,7 @@ namespace Keelson.Chaos.Masters.Machines;
 
 /// <summary>
 /// The processes of a node: those that have its host name, and their descendants, which are the containers. Only
-/// those of the <see cref="Enclosure"/> are in sight.
+/// those of the <see cref="Sandbox"/> are in sight.
 /// </summary>
 internal static class MachineProcesses
 {

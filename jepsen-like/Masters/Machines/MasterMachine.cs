@@ -14,7 +14,8 @@ namespace Keelson.Chaos.Masters.Machines;
 /// <summary>A master, and the ways to ask it.</summary>
 internal sealed class MasterMachine : IDisposable
 {
-    private static readonly EtcdCallOptions Once = new() { Retry = RetryRule.Never, Timeout = TimeSpan.FromSeconds(2) };
+    private static readonly EtcdCallOptions NoRetry =
+        new() { Retry = RetryRule.Never, Timeout = TimeSpan.FromSeconds(2) };
 
     private readonly HttpMessageInvoker _http;
     private readonly EtcdChannel _store;
@@ -24,7 +25,7 @@ internal sealed class MasterMachine : IDisposable
     public MasterMachine(ServerProcess process, IPAddress address)
     {
         Process = process;
-        string folder = Path.Combine(Enclosure.Folder, Name);
+        string folder = Path.Combine(Sandbox.Folder, Name);
         ServerAccess access = ConfigurationFiles.ReadKubeconfig(Path.Combine(folder, "admin.kubeconfig"), null);
         var identity = new TlsIdentity(access.Authorities.Text, access.Certificate.Text, access.Key.Text);
         // The usual connection repeats requests. Here each is sent once, and to this master.
@@ -49,7 +50,7 @@ internal sealed class MasterMachine : IDisposable
     public async Task<bool> ServesAsync(CancellationToken cancellation)
     {
         Process.RequireRunning();
-        return Process.HasSaidReady && await Api.FindAsync<Namespace>("", "default", cancellation) is not null
+        return Process.HasLoggedReady && await Api.FindAsync<Namespace>("", "default", cancellation) is not null
             && await FindStatusAsync() is { IsLearner: false };
     }
 
@@ -57,7 +58,7 @@ internal sealed class MasterMachine : IDisposable
     public Task<StatusResponse?> FindStatusAsync() => CallAsync("Status", new StatusRequest(), StatusResponse.Parser);
 
     /// <summary>If its member leads, it hands over.</summary>
-    public Task HandOverAsync(ulong member) =>
+    public Task MoveLeaderAsync(ulong member) =>
         CallAsync("MoveLeader", new MoveLeaderRequest { TargetID = member }, MoveLeaderResponse.Parser);
 
     public void Dispose()
@@ -74,7 +75,7 @@ internal sealed class MasterMachine : IDisposable
         RpcResult<TResponse> result = await _store.CallAsync(
             MessageMethod.Create<TRequest, TResponse>(MethodType.Unary, $"/etcdserverpb.Maintenance/{name}", parser),
             request,
-            Once);
+            NoRetry);
         return result.IsOK ? result.Value : null;
     }
 }

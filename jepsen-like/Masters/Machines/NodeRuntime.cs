@@ -9,9 +9,9 @@ internal sealed class NodeRuntime : IDisposable
 {
     public const string Image = "localhost/busybox:1";
 
-    private const string Pause = "localhost/pause:1";
+    private const string PauseImage = "localhost/pause:1";
 
-    private static readonly string[] Needed =
+    private static readonly string[] RequiredPrograms =
         ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/bin/ctr", "/usr/bin/busybox"];
 
     private readonly ServerProcess _daemon;
@@ -23,7 +23,7 @@ internal sealed class NodeRuntime : IDisposable
     public NodeRuntime(string name, string network)
     {
         Name = name;
-        _folder = Directory.CreateDirectory(Path.Combine(Enclosure.Folder, $"{name}-containerd")).FullName;
+        _folder = Directory.CreateDirectory(Path.Combine(Sandbox.Folder, $"{name}-containerd")).FullName;
         string script = $"""
             set -e; mount --make-rshared /; hostname {name}
             for own in /var/log /var/lib/cni /run/containerd /run/netns; do
@@ -39,8 +39,10 @@ internal sealed class NodeRuntime : IDisposable
     }
 
     /// <summary>Why this machine runs no containers; null if it does.</summary>
-    public static string? Obstacle =>
-        Needed.FirstOrDefault(static path => !File.Exists(path)) is { } missing ? $"{missing} is not installed" : null;
+    public static string? UnsupportedReason =>
+        RequiredPrograms.FirstOrDefault(static path => !File.Exists(path)) is { } missing
+            ? $"{missing} is not installed"
+            : null;
 
     public string Name { get; }
 
@@ -52,7 +54,7 @@ internal sealed class NodeRuntime : IDisposable
     public DateTimeOffset LostAt => new(Interlocked.Read(ref _lostAt), TimeSpan.Zero);
 
     /// <summary>What stands before a command, so that it runs on this node.</summary>
-    public string[] Entry => ["nsenter", $"--target={_daemon.Id}", "--net", "--mount", "--uts"];
+    public string[] CommandPrefix => ["nsenter", $"--target={_daemon.Id}", "--net", "--mount", "--uts"];
 
     public async Task StartAsync()
     {
@@ -63,7 +65,7 @@ internal sealed class NodeRuntime : IDisposable
             [grpc]
               address = "{Socket}"
             [plugins."io.containerd.grpc.v1.cri"]
-              sandbox_image = "{Pause}"
+              sandbox_image = "{PauseImage}"
               restrict_oom_score_adj = true
               [plugins."io.containerd.grpc.v1.cri".cni]
                 bin_dir = "{_folder}/plugins"
@@ -72,7 +74,7 @@ internal sealed class NodeRuntime : IDisposable
               path = "{_folder}/opt"
             """);
         await BootAsync();
-        Import(Pause, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
+        Import(PauseImage, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
         Import(Image, "/bin/sh");
     }
 
@@ -80,7 +82,7 @@ internal sealed class NodeRuntime : IDisposable
     public Task BootAsync()
     {
         _daemon.Start();
-        return Patience.UntilAsync($"{_daemon.Name} answers", async cancellation =>
+        return Polling.UntilAsync($"{_daemon.Name} answers", async cancellation =>
         {
             _daemon.RequireRunning();
             return await Cri.StatusAsync(cancellation) is not null;

@@ -1,27 +1,27 @@
 using System.Net;
+using Keelson.Chaos.Masters.Checking;
 using Keelson.Chaos.Masters.History;
-using Keelson.Chaos.Masters.Judging;
 using Keelson.Chaos.Masters.Machines;
 
 namespace Keelson.Chaos.Masters.Reporting;
 
 /// <summary>The report of a run: one HTML file that needs nothing else, not even scripts.</summary>
 /// <param name="history">What happened.</param>
-/// <param name="broken">The verdict.</param>
+/// <param name="anomalies">The verdict.</param>
 /// <param name="machines">The masters' names, then the nodes'.</param>
 /// <param name="seed">Repeats the run.</param>
 internal sealed class ReportPage(
-    RunHistory history, IReadOnlyList<BrokenPromise> broken, IReadOnlyList<string> machines, int seed)
+    RunHistory history, IReadOnlyList<Anomaly> anomalies, IReadOnlyList<string> machines, int seed)
 {
     public const string FileName = "report.html";
 
-    private IEnumerable<string> Masters => machines.Take(MachinePark.MasterCount);
+    private IEnumerable<string> Masters => machines.Take(Testbed.MasterCount);
 
-    private int Nodes => machines.Count - MachinePark.MasterCount;
+    private int Nodes => machines.Count - Testbed.MasterCount;
 
     public string Render()
     {
-        int count = broken.DistinctBy(static one => one.Promise).Count();
+        int count = anomalies.DistinctBy(static one => one.Guarantee).Count();
         string verdict =
             count == 0 ? "All promises kept" : count == 1 ? "1 promise broken" : $"{count} promises broken";
         using var style = new StreamReader(typeof(ReportPage).Assembly.GetManifestResourceStream("report.css")!);
@@ -33,7 +33,7 @@ internal sealed class ReportPage(
             <h1 class="{(count == 0 ? "kept" : "broken")}">{verdict}</h1>
             <p>Seed {seed}. Three masters and {(Nodes == 0 ? "simulated nodes" : $"{Nodes} nodes with containers")};
             faults hit a machine {history.Faults.Count} times. The run took {history.Ended.TotalSeconds:0} s.</p>
-            <table>{RowsOfPromises()}</table>
+            <table>{RowsOfGuarantees()}</table>
             <h2>Faults, leaders and latency</h2>
             <div class="chart">{Draw()}</div>
             <p class="legend">Calls under way: <i class="median"></i> median <i class="slowest"></i> up to the
@@ -41,41 +41,41 @@ internal sealed class ReportPage(
             <h2>Calls by master</h2>
             <table class="figures"><tr><th>master<th>calls<th>median<th>p99<th>slowest<th>without an answer<th>why
             {string.Concat(Masters.Select(RowOfMaster))}</table>
-            {(count == 0 ? "" : $"<h2>Violations</h2><p>The first {PlaneJudge.PerPromiseMax} of each promise.</p>")}
-            {string.Concat(broken.Select(SectionOf))}
+            {(count == 0 ? "" : $"<h2>Violations</h2><p>At most {ControlPlaneChecker.PerGuaranteeMax} of a kind.</p>")}
+            {string.Concat(anomalies.Select(SectionOf))}
             </html>
             """);
     }
 
-    private static string SectionOf(BrokenPromise one, int index) => FormattableString.Invariant($"""
+    private static string SectionOf(Anomaly one, int index) => FormattableString.Invariant($"""
         <section id="v{index + 1}"><h3>{index + 1}. At {one.At.TotalSeconds:0.0} s: {Encode(one.Summary)}</h3>
         <ul>{string.Concat(one.Evidence.Select(static line => $"<li>{Encode(line)}"))}</ul></section>
         """);
 
     private static string Encode(string text) => WebUtility.HtmlEncode(text);
 
-    private string RowsOfPromises()
+    private string RowsOfGuarantees()
     {
         int Acknowledged(IEnumerable<ObjectCall> calls) =>
             calls.Count(static call => call is { MayHaveWritten: true, Outcome: ObjectOutcome.Done });
 
-        return RowOf(Promise.Linearizable, "Answers are linearizable",
+        return RowOf(Guarantee.Linearizable, "Answers are linearizable",
                 $"{history.Calls.Count} calls, {Acknowledged(history.Calls)} acknowledged writes")
-            + RowOf(Promise.NothingLost, "No acknowledged object is lost",
-                $"{Acknowledged(history.Deposits)} objects, looked for at {history.Inventories.Count} masters",
-                history.Inventories.Count > 0)
-            + RowOf(Promise.WatchesExact, "Watches skip, repeat and reorder nothing",
+            + RowOf(Guarantee.NothingLost, "No acknowledged object is lost",
+                $"{Acknowledged(history.Inserts)} objects, looked for at {history.FinalReads.Count} masters",
+                history.FinalReads.Count > 0)
+            + RowOf(Guarantee.WatchesExact, "Watches skip, repeat and reorder nothing",
                 $"{history.Watches.Sum(static one => one.Events.Count)} events in "
                 + $"{history.Watches.Count(static one => one.Events.Count > 0)} watches")
-            + RowOf(Promise.OnePerOrdinal, "One container for each ordinal of the StatefulSet",
+            + RowOf(Guarantee.OnePerOrdinal, "One container for each ordinal of the StatefulSet",
                 $"{history.Containers.Count} containers", history.Containers.Count > 0)
-            + RowOf(Promise.Converges, "Everything recovers",
+            + RowOf(Guarantee.Converges, "Everything recovers",
                 $"looked at for {Math.Ceiling((history.Ended - history.Healed).TotalSeconds)} s after the faults");
     }
 
-    private string RowOf(Promise promise, string text, string basis, bool isChecked = true)
+    private string RowOf(Guarantee guarantee, string text, string basis, bool isChecked = true)
     {
-        int first = broken.ToList().FindIndex(one => one.Promise == promise);
+        int first = anomalies.ToList().FindIndex(one => one.Guarantee == guarantee);
         string verdict = first >= 0 ? $"<a class='broken' href='#v{first + 1}'>broken</a>"
             : isChecked ? "<span class='kept'>kept</span>"
             : "not checked";
@@ -100,9 +100,9 @@ internal sealed class ReportPage(
     {
         var chart = new TimeChart(
             history.Calls.Select(static call => call.Began).DefaultIfEmpty().Min(), history.Ended);
-        if (broken.Count > 0)
+        if (anomalies.Count > 0)
         {
-            chart.AddMarks("violations", broken.Select(static one => one.At));
+            chart.AddMarks("violations", anomalies.Select(static one => one.At));
         }
 
         foreach (string machine in machines)

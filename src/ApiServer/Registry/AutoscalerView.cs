@@ -42,9 +42,9 @@ internal sealed class AutoscalerView(ServedKind stored)
         };
     }
 
-    public override ApiResult<KubernetesObject> ToStored(KubernetesObject shown, KubernetesObject? before)
+    public override ApiResult<KubernetesObject> ToStored(KubernetesObject served, KubernetesObject? before)
     {
-        var scaler = (First.HorizontalPodAutoscaler)shown.Clone();
+        var scaler = (First.HorizontalPodAutoscaler)served.Clone();
         var annotations = new AutoscalerAnnotations(scaler.Metadata.Annotations ?? []);
         List<MetricSpec> metrics =
             annotations.Read(AutoscalerAnnotations.Metrics, MetricSpec.ReadJson, MetricForm.ForTarget.Nest) ?? [];

@@ -39,9 +39,9 @@ internal sealed class EventView(ServedKind stored) : ObjectView(Objects.EventsV1
         };
     }
 
-    public override ApiResult<KubernetesObject> ToStored(KubernetesObject shown, KubernetesObject? before)
+    public override ApiResult<KubernetesObject> ToStored(KubernetesObject served, KubernetesObject? before)
     {
-        var one = (Objects.EventsV1.Event)shown;
+        var one = (Objects.EventsV1.Event)served;
         return new Event
         {
             Metadata = one.Metadata,

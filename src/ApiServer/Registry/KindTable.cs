@@ -55,8 +55,8 @@ internal static class KindTable
         return new ServedKinds(
         [
             .. stored,
-            new AutoscalerView(kinds.Find(HorizontalPodAutoscaler.Definition)).Shown,
-            new EventView(kinds.Find(Event.Definition)).Shown,
+            new AutoscalerView(kinds.Find(HorizontalPodAutoscaler.Definition)).Served,
+            new EventView(kinds.Find(Event.Definition)).Served,
         ]);
     }
 

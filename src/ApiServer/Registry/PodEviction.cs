@@ -55,7 +55,7 @@ internal sealed class PodEviction(
             }
 
             // A pending pod may have started since, and then counts for budgets: delete it only if unchanged.
-            StatusError? error = await DeleteAsync(pod, IsEnding(pod) ? null : pod, options, request);
+            StatusError? error = await DeleteAsync(pod, IsFinishedOrTerminating(pod) ? null : pod, options, request);
             if (error?.Code != ConflictCode || options.Preconditions?.ResourceVersion is not null || tries == TriesMax)
             {
                 return error;
@@ -63,11 +63,11 @@ internal sealed class PodEviction(
         }
     }
 
-    private static bool IsEnding(Pod pod) =>
+    private static bool IsFinishedOrTerminating(Pod pod) =>
         pod.Status.Phase is "Succeeded" or "Failed" || pod.Metadata.DeletionTimestamp is not null;
 
     /// <summary>Pods that finished or have not started do not count for budgets.</summary>
-    private static bool IsUncounted(Pod pod) => IsEnding(pod) || pod.Status.Phase == "Pending";
+    private static bool IsUncounted(Pod pod) => IsFinishedOrTerminating(pod) || pod.Status.Phase == "Pending";
 
     /// <summary>The pod is not ready, so evicting it does not reduce the number of healthy pods.</summary>
     private static bool CanBypassBudget(Pod pod, PodDisruptionBudget budget) => !PodConditions.IsReady(pod)

@@ -8,19 +8,19 @@ namespace Keelson.ApiServer.Resources;
 /// </summary>
 internal abstract class ObjectView
 {
-    /// <param name="shown">The kind that clients see.</param>
+    /// <param name="served">The kind that clients see.</param>
     /// <param name="stored">The kind that is stored, if it is always the same.</param>
-    protected ObjectView(KindDescription shown, ServedKind? stored = null)
+    protected ObjectView(KindDescription served, ServedKind? stored = null)
     {
         Stored = stored;
-        Shown = new ServedKind(shown, ObjectStrategy.Default, this);
+        Served = new ServedKind(served, ObjectStrategy.Default, this);
         if (stored is not null)
         {
             stored.Form.OlderView = this;
         }
     }
 
-    public ServedKind Shown { get; }
+    public ServedKind Served { get; }
 
     public ServedKind? Stored { get; }
 
@@ -31,9 +31,9 @@ internal abstract class ObjectView
     public abstract KubernetesObject FromStored(KubernetesObject value);
 
     /// <summary>Converts an object from this form to the stored one.</summary>
-    /// <param name="shown">As sent by the client.</param>
+    /// <param name="served">As sent by the client.</param>
     /// <param name="before">The stored object; null for a creation.</param>
-    public abstract ApiResult<KubernetesObject> ToStored(KubernetesObject shown, KubernetesObject? before);
+    public abstract ApiResult<KubernetesObject> ToStored(KubernetesObject served, KubernetesObject? before);
 
     public ApiResult<WriteResult> FromStored(ApiResult<WriteResult> written)
     {
@@ -43,7 +43,7 @@ internal abstract class ObjectView
         }
 
         KubernetesObject value = FromStored(written.Value.Value);
-        var stored = new StoredObject(Shown, StoredForm.Encode(value), written.Value.Stored.Revision);
+        var stored = new StoredObject(Served, StoredForm.Encode(value), written.Value.Stored.Revision);
         return written.Value with { Stored = stored, Value = value };
     }
 }

@@ -60,14 +60,14 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
         };
     }
 
-    public override ApiResult<KubernetesObject> ToStored(KubernetesObject shown, KubernetesObject? before)
+    public override ApiResult<KubernetesObject> ToStored(KubernetesObject served, KubernetesObject? before)
     {
         Invariant.Require(before is not null);
-        int replicas = ((Scale)shown).Spec.Replicas;
+        int replicas = ((Scale)served).Spec.Replicas;
         if (replicas < 0 && before is not CustomObject)
         {
             return StatusErrors.Invalid(
-                shown.Kind,
+                served.Kind,
                 before.Metadata.Name,
                 [
                     new StatusCause
@@ -80,10 +80,10 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
         }
 
         KubernetesObject value = before.Clone();
-        value.Metadata.Name = shown.Metadata.Name;
-        value.Metadata.Namespace = shown.Metadata.Namespace;
-        value.Metadata.Uid = shown.Metadata.Uid;
-        value.Metadata.ResourceVersion = shown.Metadata.ResourceVersion;
+        value.Metadata.Name = served.Metadata.Name;
+        value.Metadata.Namespace = served.Metadata.Namespace;
+        value.Metadata.Uid = served.Metadata.Uid;
+        value.Metadata.ResourceVersion = served.Metadata.ResourceVersion;
         SetReplicas(value, replicas);
         // The schema may not know the path.
         return value is CustomObject changed ? CustomVersions.Relabel(changed, value.Kind) : value;

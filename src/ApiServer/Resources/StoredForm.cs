@@ -99,7 +99,7 @@ internal class StoredForm
     /// <summary>A version of this kind; null if it has none of that name.</summary>
     public virtual KindDescription? FindVersion(string apiVersion) =>
         _kind.ApiVersion == apiVersion ? _kind
-        : OlderView?.Shown.Description.ApiVersion == apiVersion ? OlderView.Shown.Description
+        : OlderView?.Served.Description.ApiVersion == apiVersion ? OlderView.Served.Description
         : null;
 
     /// <summary>An object in a version from <see cref="FindVersion"/>. The two may share parts.</summary>
@@ -181,8 +181,8 @@ internal class StoredForm
         bool isProtobuf = ObjectProtobuf.IsProtobuf(stored);
         TypeMeta type = isProtobuf ? default : TypeMeta.Read(stored);
         ReadOnlySpan<byte> content = isProtobuf ? ObjectProtobuf.Open(stored, out type) : stored;
-        ObjectView? other = OlderView?.Shown.Description.ApiVersion == type.ApiVersion ? OlderView : null;
-        KindDescription kind = other?.Shown.Description ?? _kind;
+        ObjectView? other = OlderView?.Served.Description.ApiVersion == type.ApiVersion ? OlderView : null;
+        KindDescription kind = other?.Served.Description ?? _kind;
         var value = (KubernetesObject)(isProtobuf
             ? ObjectProtobuf.Read(kind, content)
             : ObjectJson.Read(kind, content));

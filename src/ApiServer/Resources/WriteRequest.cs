@@ -16,7 +16,7 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     public ObjectView? Rules { get; init; }
 
     /// <summary>The kind of the request's body.</summary>
-    public KindDescription BodyKind => (View?.Shown ?? Kind).Description;
+    public KindDescription BodyKind => (View?.Served ?? Kind).Description;
 
     /// <summary>"status", for example; empty for the whole object.</summary>
     public string Subresource { get; init; } = "";

@@ -30,6 +30,6 @@ internal sealed class GetScaleVerb(ObjectStorage storage) : IResourceVerb
         }
 
         ReadOnlyMemory<byte> shown = StoredForm.Encode(ScaleView.Instance.FromStored(value.Value!));
-        return ObjectAnswers.Of(call, new StoredObject(ScaleView.Instance.Shown, shown, stored.ModRevision));
+        return ObjectAnswers.Of(call, new StoredObject(ScaleView.Instance.Served, shown, stored.ModRevision));
     }
 }

@@ -102,9 +102,9 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
 
     private OpenFile TakeLocked(OpenFile file)
     {
-        if (file.Users++ == 0 && file.Place.List is not null)
+        if (file.Users++ == 0 && file.IdleNode.List is not null)
         {
-            _idle.Remove(file.Place);
+            _idle.Remove(file.IdleNode);
         }
 
         return file;
@@ -119,7 +119,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
                 return;
             }
 
-            _idle.AddLast(file.Place);
+            _idle.AddLast(file.IdleNode);
             if (file.IsForgotten)
             {
                 CloseUnreadLocked(file);
@@ -135,9 +135,9 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
 
     private void CloseUnreadLocked(OpenFile file)
     {
-        if (file.Place.List is not null)
+        if (file.IdleNode.List is not null)
         {
-            _idle.Remove(file.Place);
+            _idle.Remove(file.IdleNode);
             file.Handle.Dispose();
         }
     }
@@ -148,7 +148,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
         {
             Number = number;
             Handle = handle;
-            Place = new LinkedListNode<OpenFile>(this);
+            IdleNode = new LinkedListNode<OpenFile>(this);
         }
 
         public ulong Number { get; }
@@ -156,7 +156,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
         public IDiskFile Handle { get; }
 
         /// <summary>Its node in the list of idle files while it is not being read.</summary>
-        public LinkedListNode<OpenFile> Place { get; }
+        public LinkedListNode<OpenFile> IdleNode { get; }
 
         public int Users { get; set; }
 

@@ -27,7 +27,7 @@ internal static class ClusterBackup
                 $"{directory} is that of the node {machine.Name}: type this on a master, such as {machine.Servers[0]}");
         }
 
-        RequireReplaceable(file);
+        RequireUsableTarget(file);
         IReadOnlyList<string> flags = ClusterFlagsFile.Read(directory);
         StoreContact[] contacts = StoreContact.Open(directory, flags, RequestTimeout);
         try
@@ -51,7 +51,7 @@ internal static class ClusterBackup
     }
 
     /// <summary>Only an earlier backup may be overwritten, no other file.</summary>
-    private static void RequireReplaceable(string file)
+    private static void RequireUsableTarget(string file)
     {
         string? fault = Directory.Exists(file) ? "is a directory: name a file in it"
             : !Directory.Exists(Path.GetDirectoryName(file)) ? "is in a directory that does not exist: create that"

@@ -169,6 +169,7 @@ internal sealed class StoreSurvey(
         };
         return _queries.TryGetValue(url, out Task<(MemberListResponse?, string?)>? asked)
             ? asked
-            : _queries[url] = TimedQuery.RunAsync(timeout, deadline => new MemberProbe(files).AskAsync(url, deadline));
+            : _queries[url] =
+                TimedQuery.RunAsync(timeout, deadline => new MemberProbe(files).ListMembersAsync(url, deadline));
     }
 }

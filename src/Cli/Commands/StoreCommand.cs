@@ -58,7 +58,7 @@ internal static class StoreCommand
                 await ReportAsync(refuse);
                 return ExitCode.Usage;
             case OptionsReading.Serve serve:
-                RuntimeMemory.LeaveHeadroom();
+                RuntimeMemory.LimitHeap();
                 return await ToolRunner.RunAsync(() => NodeRunner.RunAsync(serve));
             default:
                 throw new System.Diagnostics.UnreachableException();

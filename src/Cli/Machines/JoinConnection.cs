@@ -22,7 +22,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
     public const string ServerName = "kubernetes";
 
     /// <summary>For two handshakes and two responses of a master that may be busy.</summary>
-    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Asks the servers in turn.</summary>
     /// <exception cref="IOException">None answers, or none is a master of the cluster with this hash.</exception>
@@ -59,7 +59,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
 
     private static async Task<JoinConnection> OpenAsync(string server, string hash, string token)
     {
-        using var deadline = new CancellationTokenSource(JoinTimeout);
+        using var deadline = new CancellationTokenSource(ConnectTimeout);
         IPAddress own = IPAddress.None;
         async Task<ClusterInfo> ReadAsync(string? authority)
         {
@@ -85,7 +85,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
         {
             UseProxy = false,
             AllowAutoRedirect = false,
-            ConnectTimeout = JoinTimeout,
+            ConnectTimeout = ConnectTimeout,
             ConnectCallback = (context, cancellation) => DialAsync(context.DnsEndPoint, connected, cancellation),
         };
         if (authority is null)

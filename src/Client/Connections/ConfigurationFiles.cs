@@ -59,11 +59,11 @@ internal static class ConfigurationFiles
                 + "KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined");
         }
 
-        string space = Path.Combine(folder, "namespace");
+        string namespaceFile = Path.Combine(folder, "namespace");
         return new ServerAccess
         {
             Server = new UriBuilder(Uri.UriSchemeHttps, host, int.Parse(port, CultureInfo.InvariantCulture)).Uri,
-            Namespace = File.Exists(space) ? File.ReadAllText(space).Trim() : "",
+            Namespace = File.Exists(namespaceFile) ? File.ReadAllText(namespaceFile).Trim() : "",
             Authorities = PemSource.Read(Path.Combine(folder, "ca.crt")),
             TokenFile = Path.Combine(folder, "token"),
         };

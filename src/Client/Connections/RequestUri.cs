@@ -72,13 +72,13 @@ internal static class RequestUri
 
         public UriText(string path) => _text.Append(path);
 
-        public UriText(KindDescription kind, string space)
+        public UriText(KindDescription kind, string ns)
         {
             _text.Append(kind.Group.Length == 0 ? "/api/" : $"/apis/{kind.Group}/").Append(kind.Version);
-            if (space.Length > 0 && kind.IsNamespaced)
+            if (ns.Length > 0 && kind.IsNamespaced)
             {
                 Segment("namespaces");
-                Segment(space);
+                Segment(ns);
             }
 
             Segment(kind.Plural);

@@ -16,10 +16,10 @@ namespace Keelson.Controllers.Autoscalers;
 /// </summary>
 /// <param name="client">As the controller's user.</param>
 /// <param name="kinds">All that the server has.</param>
-/// <param name="space">The autoscaler's namespace.</param>
+/// <param name="ns">The autoscaler's namespace.</param>
 /// <param name="time">The clock.</param>
 internal sealed class MetricsReader(
-    ApiClient client, IReadOnlyList<KindDescription> kinds, string space, TimeProvider time)
+    ApiClient client, IReadOnlyList<KindDescription> kinds, string ns, TimeProvider time)
 {
     private const string CustomGroup = "custom.metrics.k8s.io";
 
@@ -40,7 +40,7 @@ internal sealed class MetricsReader(
         {
             var request = new ApiRequest(ApiVerb.Get, kind)
             {
-                Namespace = space,
+                Namespace = ns,
                 Name = named.Name,
                 Subresource = "scale",
                 Answer = Scale.Definition,
@@ -55,7 +55,7 @@ internal sealed class MetricsReader(
         string selector = scale.Status.Selector;
         IEnumerable<MetricSpec> needed =
             AutoscalerPlan.NeedsMetrics(spec, scale) && selector.Length > 0 ? spec.Metrics ?? [] : [];
-        return new Measurement(KindKeys.Identity(kind, new ObjectKey(space, named.Name), ""), scale)
+        return new Measurement(KindKeys.Identity(kind, new ObjectKey(ns, named.Name), ""), scale)
         {
             Metrics = await Task.WhenAll(needed.Select(one => ReadAsync(one, selector, cancellation))),
         };
@@ -136,7 +136,7 @@ internal sealed class MetricsReader(
         string resource, string container, string selector, CancellationToken cancellation)
     {
         ObjectList<PodMetrics> all =
-            await client.ListAsync<PodMetrics>(space, new ListOptions { LabelSelector = selector }, cancellation);
+            await client.ListAsync<PodMetrics>(ns, new ListOptions { LabelSelector = selector }, cancellation);
         return all.Items.Count == 0 ? Empty("resource") : new() { Pods = SamplesOf(all.Items, resource, container) };
     }
 
@@ -156,7 +156,7 @@ internal sealed class MetricsReader(
         string objects, MetricIdentifier metric, string selector, CancellationToken cancellation)
     {
         string version = await FindCustomVersionAsync(cancellation);
-        string path = $"/apis/{CustomGroup}/{version}/namespaces/{space}/{objects}/{Escape(metric.Name)}"
+        string path = $"/apis/{CustomGroup}/{version}/namespaces/{ns}/{objects}/{Escape(metric.Name)}"
             + $"?labelSelector={Escape(selector)}&metricLabelSelector={TextOf(metric.Selector)}";
         List<MetricValue> all = (await GetAsync<MetricValueList>(path, cancellation)).Items ?? [];
         return all is not [var first, ..] ? Empty("custom") : new()
@@ -183,7 +183,7 @@ internal sealed class MetricsReader(
 
     private async Task<MetricReading> ReadExternalAsync(MetricIdentifier metric, CancellationToken cancellation)
     {
-        string path = $"/apis/external.metrics.k8s.io/v1beta1/namespaces/{space}/{Escape(metric.Name)}"
+        string path = $"/apis/external.metrics.k8s.io/v1beta1/namespaces/{ns}/{Escape(metric.Name)}"
             + $"?labelSelector={TextOf(metric.Selector)}";
         return (await GetAsync<ExternalMetricValueList>(path, cancellation)).Items is { Count: > 0 } all
             ? new() { Milli = all.Select(static one => one.Value).Aggregate(Quantity.Add).MilliValue }

@@ -35,13 +35,13 @@ internal sealed class DisruptionController : IController
 
     public Plan PlanFor(ObjectKey key, Moment now)
     {
-        (string resource, (string space, string name)) = KindKeys.Read(key);
+        (string resource, (string ns, string name)) = KindKeys.Read(key);
         if (resource == Pod.Definition.Plural)
         {
-            return _pods.Find(space, name) is { } pod ? StaleDisruptionPlan.Of(pod, now) : Plan.Nothing;
+            return _pods.Find(ns, name) is { } pod ? StaleDisruptionPlan.Of(pod, now) : Plan.Nothing;
         }
 
-        if (_budgets.Find(space, name) is not { } budget)
+        if (_budgets.Find(ns, name) is not { } budget)
         {
             _evicted.TryRemove(key, out _);
             return Plan.Nothing;
@@ -49,8 +49,8 @@ internal sealed class DisruptionController : IController
 
         // Check the version before listing the pods, so that they are at least that new.
         bool hasSeenEvictions = _watches.Find(Pod.Definition)!.HasReached(NoteEvictions(key, budget));
-        var owners = new OwnerScales((kind, owner) => _watches.Find(kind)?.Find(space, owner), _watches.Kinds.All);
-        return BudgetPlan.Of(budget, _pods.List(space), hasSeenEvictions, owners, now);
+        var owners = new OwnerScales((kind, owner) => _watches.Find(kind)?.Find(ns, owner), _watches.Kinds.All);
+        return BudgetPlan.Of(budget, _pods.List(ns), hasSeenEvictions, owners, now);
     }
 
     /// <summary>

@@ -43,7 +43,7 @@ internal sealed class JobController : IController
     }
 
     /// <summary>The key for the pods without a controller. No job has an empty name.</summary>
-    private static ObjectKey OrphansIn(string space) => new(space, "");
+    private static ObjectKey OrphansIn(string ns) => new(ns, "");
 
     private static bool IsOurs(Job job) => job.Spec.ManagedBy is null or "kubernetes.io/job-controller";
 

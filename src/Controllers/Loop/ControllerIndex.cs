@@ -11,5 +11,5 @@ internal static class ControllerIndex
         [Owners.ControllerOf(value)?.Uid ?? OrphansIn(value.Metadata.Namespace)];
 
     /// <summary>No uid has a slash.</summary>
-    public static string OrphansIn(string space) => $"/{space}";
+    public static string OrphansIn(string ns) => $"/{ns}";
 }

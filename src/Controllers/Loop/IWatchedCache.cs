@@ -5,10 +5,10 @@ internal interface IWatchedCache
 {
     KindDescription Kind { get; }
 
-    KubernetesObject? Find(string space, string name);
+    KubernetesObject? Find(string ns, string name);
 
-    /// <param name="space">Empty for all namespaces.</param>
-    IReadOnlyList<KubernetesObject> List(string space);
+    /// <param name="ns">Empty for all namespaces.</param>
+    IReadOnlyList<KubernetesObject> List(string ns);
 
     IReadOnlyList<KubernetesObject> ByIndex(string index, string value);
 

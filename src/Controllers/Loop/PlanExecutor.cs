@@ -54,11 +54,11 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
 
     /// <summary>The newest version that the server has.</summary>
     /// <param name="kind">Of objects that the user may list.</param>
-    /// <param name="space">Their namespace.</param>
+    /// <param name="ns">Their namespace.</param>
     /// <param name="cancellation">Cancels it.</param>
-    public async Task<long> ReadVersionAsync(KindDescription kind, string space, CancellationToken cancellation)
+    public async Task<long> ReadVersionAsync(KindDescription kind, string ns, CancellationToken cancellation)
     {
-        ObjectList<KubernetesObject> list = await ListOneAsync(kind, space, cancellation);
+        ObjectList<KubernetesObject> list = await ListOneAsync(kind, ns, cancellation);
         return long.Parse(list.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
     }
 
@@ -198,8 +198,8 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     }
 
     private Task<ObjectList<KubernetesObject>> ListOneAsync(
-        KindDescription kind, string space, CancellationToken cancellation) => client.Connection.ListAsync(
-        new ListRequest(kind) { Namespace = space, Options = new ListOptions { Limit = 1 } }, cancellation);
+        KindDescription kind, string ns, CancellationToken cancellation) => client.Connection.ListAsync(
+        new ListRequest(kind) { Namespace = ns, Options = new ListOptions { Limit = 1 } }, cancellation);
 
     private async Task<Answer> ConfirmAsync(Write write, CancellationToken cancellation)
     {

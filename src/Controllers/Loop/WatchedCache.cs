@@ -8,9 +8,9 @@ internal sealed class WatchedCache<T>(KindDescription kind, SharedInformer<T> in
 {
     public KindDescription Kind => kind;
 
-    public KubernetesObject? Find(string space, string name) => informer.Lister.Find(space, name);
+    public KubernetesObject? Find(string ns, string name) => informer.Lister.Find(ns, name);
 
-    public IReadOnlyList<KubernetesObject> List(string space) => informer.Lister.List(space);
+    public IReadOnlyList<KubernetesObject> List(string ns) => informer.Lister.List(ns);
 
     public IReadOnlyList<KubernetesObject> ByIndex(string index, string value) =>
         informer.Lister.ByIndex(index, value);

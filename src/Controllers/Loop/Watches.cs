@@ -36,10 +36,10 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
         where T : KubernetesObject, IDescribedKind => FollowSelected("", $"metadata.name={name}", keysOf);
 
     /// <summary>The same for a field selector in one namespace, or in all if that is empty.</summary>
-    public ILister<T> FollowSelected<T>(string space, string fields, Func<T, IEnumerable<ObjectKey>> keysOf)
+    public ILister<T> FollowSelected<T>(string ns, string fields, Func<T, IEnumerable<ObjectKey>> keysOf)
         where T : KubernetesObject, IDescribedKind
     {
-        SharedInformer<T> informer = informers.For<T>(space, new ListOptions { FieldSelector = fields });
+        SharedInformer<T> informer = informers.For<T>(ns, new ListOptions { FieldSelector = fields });
         _caches[KeyOf(T.Definition)] = new WatchedCache<T>(T.Definition, informer);
         Follow(informer, keysOf);
         return informer.Lister;

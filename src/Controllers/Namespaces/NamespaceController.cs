@@ -33,9 +33,9 @@ internal sealed class NamespaceController : IController, IKindVisitor
     public void Remove(IWatchedCache cache) => _caches.Remove(cache);
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
-        _namespaces.Find("", key.Name) is { Metadata.DeletionTimestamp: not null } space
+        _namespaces.Find("", key.Name) is { Metadata.DeletionTimestamp: not null } ns
             ? NamespacePlan.Of(
-                space,
+                ns,
                 [.. _caches.All.SelectMany(cache => cache.List(key.Name))],
                 [.. _watches.Kinds.All.Where(IsInNamespaces)],
                 now)

@@ -13,17 +13,17 @@ internal static class NamespacePlan
 {
     private const string Finalizer = "kubernetes";
 
-    /// <param name="space">The namespace.</param>
+    /// <param name="ns">The namespace.</param>
     /// <param name="content">What the caches have in it, without events.</param>
     /// <param name="kinds">All that may be in it.</param>
     /// <param name="now">The current time.</param>
     public static Plan Of(
-        Namespace space,
+        Namespace ns,
         IReadOnlyCollection<KubernetesObject> content,
         IReadOnlyCollection<KindDescription> kinds,
         Moment now)
     {
-        if (space.Metadata.DeletionTimestamp is null || space.Spec.Finalizers?.Contains(Finalizer) != true)
+        if (ns.Metadata.DeletionTimestamp is null || ns.Spec.Finalizers?.Contains(Finalizer) != true)
         {
             return Plan.Nothing;
         }
@@ -31,23 +31,23 @@ internal static class NamespacePlan
         Pod[] pods = [.. content.OfType<Pod>()];
         if (pods.Length > 0)
         {
-            return DeletePods(space, pods, now);
+            return DeletePods(ns, pods, now);
         }
 
-        Write[] status = WriteStatus(space, content, failure: null, now);
+        Write[] status = WriteStatus(ns, content, failure: null, now);
         if (content.Count > 0)
         {
-            Write noPods = new Write.ConfirmNone(KindKeys.Identity(Pod.Definition, ScopeOf(space), ""));
+            Write noPods = new Write.ConfirmNone(KindKeys.Identity(Pod.Definition, ScopeOf(ns), ""));
             Write[] deletions = [.. Delete(content)];
             return new Plan { Writes = deletions.Length > 0 ? [noPods, .. deletions, .. status] : status };
         }
 
         // If other finalizers keep the namespace, first update its status so that it lists no deleted content.
-        bool stays = space.Spec.Finalizers.Count > 1 || space.Metadata.Finalizers is { Count: > 0 };
-        return new Plan { Writes = stays && status.Length > 0 ? status : [.. Finish(space, kinds)] };
+        bool stays = ns.Spec.Finalizers.Count > 1 || ns.Metadata.Finalizers is { Count: > 0 };
+        return new Plan { Writes = stays && status.Length > 0 ? status : [.. Finish(ns, kinds)] };
     }
 
-    private static ObjectKey ScopeOf(Namespace space) => new(space.Metadata.Name, "");
+    private static ObjectKey ScopeOf(Namespace ns) => new(ns.Metadata.Name, "");
 
     private static IEnumerable<Write> Delete(IEnumerable<KubernetesObject> content) => content
         .Where(static value => value.Metadata.DeletionTimestamp is null)
@@ -58,32 +58,32 @@ internal static class NamespacePlan
     /// them. During this phase upstream lists no content, and reports a failure if pods outlast their grace period for
     /// no visible reason.
     /// </summary>
-    private static Plan DeletePods(Namespace space, Pod[] pods, Moment now)
+    private static Plan DeletePods(Namespace ns, Pod[] pods, Moment now)
     {
         long grace = pods.Max(static pod => PodStates.HasEnded(pod) ? 0 : pod.Spec.TerminationGracePeriodSeconds) ?? 0;
-        TimeSpan left = Seconds.ToTimeSpan(grace) - now.Since(space.Metadata.DeletionTimestamp!.Value);
+        TimeSpan left = Seconds.ToTimeSpan(grace) - now.Since(ns.Metadata.DeletionTimestamp!.Value);
         bool isLate = left <= TimeSpan.Zero && Array.TrueForAll(
             pods, static pod => pod.Metadata is { DeletionTimestamp: not null, Finalizers: null or [] });
         string? failure = isLate
-            ? $"unexpected items still remain in namespace: {space.Metadata.Name} for gvr: /v1, Resource=pods"
+            ? $"unexpected items still remain in namespace: {ns.Metadata.Name} for gvr: /v1, Resource=pods"
             : null;
         return new Plan
         {
-            Writes = [.. Delete(pods), .. WriteStatus(space, [], failure, now)],
+            Writes = [.. Delete(pods), .. WriteStatus(ns, [], failure, now)],
             RequeueAfter = left > TimeSpan.Zero ? left : null,
         };
     }
 
     /// <summary>Caches may be behind, so the server is asked to confirm that nothing is left.</summary>
-    private static IEnumerable<Write> Finish(Namespace space, IReadOnlyCollection<KindDescription> kinds)
+    private static IEnumerable<Write> Finish(Namespace ns, IReadOnlyCollection<KindDescription> kinds)
     {
         HashSet<string> known = [.. kinds.Select(KindKeys.ResourceOf)];
-        ObjectKey scope = ScopeOf(space);
-        Namespace copy = space.Clone();
+        ObjectKey scope = ScopeOf(ns);
+        Namespace copy = ns.Clone();
         copy.Spec.Finalizers!.Remove(Finalizer);
         return
         [
-            new Write.ConfirmKinds(space, kind =>
+            new Write.ConfirmKinds(ns, kind =>
                 !kind.IsNamespaced || !DeletableKinds.Contains(kind) || known.Contains(KindKeys.ResourceOf(kind))),
             .. kinds.Select(kind => new Write.ConfirmNone(KindKeys.Identity(kind, scope, ""))),
             new Write.DeleteCollection(KindKeys.Identity(Event.Definition, scope, "")),
@@ -92,10 +92,10 @@ internal static class NamespacePlan
     }
 
     private static Write[] WriteStatus(
-        Namespace space, IReadOnlyCollection<KubernetesObject> content, string? failure, DateTimeOffset now)
+        Namespace ns, IReadOnlyCollection<KubernetesObject> content, string? failure, DateTimeOffset now)
     {
-        Namespace copy = space.Clone();
-        copy.Status.Conditions = NamespaceConditions.Of(space.Status.Conditions ?? [], content, failure, now);
-        return copy.DeepEquals(space) ? [] : [new Write.UpdateStatus(copy)];
+        Namespace copy = ns.Clone();
+        copy.Status.Conditions = NamespaceConditions.Of(ns.Status.Conditions ?? [], content, failure, now);
+        return copy.DeepEquals(ns) ? [] : [new Write.UpdateStatus(copy)];
     }
 }

@@ -72,9 +72,9 @@ internal sealed class QuotaController : IController, IKindVisitor
     private static bool Counts(ResourceQuota quota, KindDescription kind) =>
         quota.Spec.Hard?.Keys.Any(resource => QuotaUsage.Counts(kind, resource)) == true;
 
-    private void Wake(string space, KindDescription kind, Func<ResourceQuotaSpec, bool> isAffected)
+    private void Wake(string ns, KindDescription kind, Func<ResourceQuotaSpec, bool> isAffected)
     {
-        foreach (ResourceQuota quota in _quotas.List(space))
+        foreach (ResourceQuota quota in _quotas.List(ns))
         {
             if (Counts(quota, kind) && isAffected(quota.Spec))
             {

@@ -35,13 +35,13 @@ internal sealed class RootCertificatePublisher : IController
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
-        _namespaces.Find("", key.Name) is { } space
-            ? Of(space, _maps.Find(key.Name, Name), _certificates)
+        _namespaces.Find("", key.Name) is { } ns
+            ? Of(ns, _maps.Find(key.Name, Name), _certificates)
             : Plan.Nothing;
 
-    public static Plan Of(Namespace space, ConfigMap? map, string certificates)
+    public static Plan Of(Namespace ns, ConfigMap? map, string certificates)
     {
-        if (space.Status.Phase != "Active"
+        if (ns.Status.Phase != "Active"
             || (map?.Data is { Count: 1 } data && data.GetValueOrDefault(File) == certificates))
         {
             return Plan.Nothing;
@@ -49,7 +49,7 @@ internal sealed class RootCertificatePublisher : IController
 
         ConfigMap wanted = map?.Clone() ?? new ConfigMap
         {
-            Metadata = new ObjectMeta { Name = Name, Namespace = space.Metadata.Name },
+            Metadata = new ObjectMeta { Name = Name, Namespace = ns.Metadata.Name },
         };
         (wanted.Metadata.Annotations ??= [])[DescriptionAnnotation] = Description;
         wanted.Data = new Dictionary<string, string> { [File] = certificates };

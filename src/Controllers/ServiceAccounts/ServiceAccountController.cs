@@ -25,16 +25,16 @@ internal sealed class ServiceAccountController : IController
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
-        _namespaces.Find("", key.Name) is { } space ? Of(space, _accounts.Find(key.Name, Default)) : Plan.Nothing;
+        _namespaces.Find("", key.Name) is { } ns ? Of(ns, _accounts.Find(key.Name, Default)) : Plan.Nothing;
 
-    public static Plan Of(Namespace space, ServiceAccount? account) =>
-        account is not null || space.Status.Phase != "Active" ? Plan.Nothing : new Plan
+    public static Plan Of(Namespace ns, ServiceAccount? account) =>
+        account is not null || ns.Status.Phase != "Active" ? Plan.Nothing : new Plan
         {
             Writes =
             [
                 new Write.Create(new ServiceAccount
                 {
-                    Metadata = new ObjectMeta { Name = Default, Namespace = space.Metadata.Name },
+                    Metadata = new ObjectMeta { Name = Default, Namespace = ns.Metadata.Name },
                 }),
             ],
         };

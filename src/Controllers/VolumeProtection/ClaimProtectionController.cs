@@ -30,5 +30,5 @@ internal sealed class ClaimProtectionController : IController
         ProtectionPlan.AppliesTo(claim, ProtectionPlan.ClaimFinalizer) ? [claim.Metadata.Namespace] : [];
 
     private static IEnumerable<ObjectKey> KeysOf(PersistentVolumeClaim claim) =>
-        SpacesOf(claim).Select(static space => new ObjectKey("", space));
+        SpacesOf(claim).Select(static ns => new ObjectKey("", ns));
 }

@@ -17,7 +17,7 @@ internal sealed class ChangeBatch(int operationsMax)
     public bool IsEmpty => _byKey.Count == 0;
 
     /// <summary>One operation is left for the position. An empty batch takes a change of any size.</summary>
-    public bool HasRoomFor(int operations, long bytes) =>
+    public bool HasCapacityFor(int operations, long bytes) =>
         IsEmpty || (_byKey.Count + operations < operationsMax && _bytes + bytes <= BytesMax);
 
     public void Add(TxnOperation change)

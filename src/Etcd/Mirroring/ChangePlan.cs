@@ -20,7 +20,7 @@ internal static class ChangePlan
         foreach (IGrouping<Revision, WatchEvent> revision in events.GroupBy(static one => one.Current.ModRevision))
         {
             TxnOperation[] changes = [.. ToChanges(revision, keys)];
-            bool begins = keepsRevisions || !batch.HasRoomFor(changes.Length, changes.Sum(ChangeBatch.SizeOf));
+            bool begins = keepsRevisions || !batch.HasCapacityFor(changes.Length, changes.Sum(ChangeBatch.SizeOf));
             if (begins && complete.Value > 0)
             {
                 yield return new MirrorStep(batch.Take(), complete);
@@ -28,7 +28,7 @@ internal static class ChangePlan
 
             foreach (TxnOperation change in changes)
             {
-                if (!batch.HasRoomFor(1, ChangeBatch.SizeOf(change)))
+                if (!batch.HasCapacityFor(1, ChangeBatch.SizeOf(change)))
                 {
                     yield return new MirrorStep(batch.Take(), null);
                 }

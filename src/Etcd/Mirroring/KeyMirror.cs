@@ -122,7 +122,7 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
             compared++;
             // A large copy takes longer than many leases live.
             await RestoreAsync(await _leases.RenewAsync(cancellationToken), cancellationToken);
-            if (change is not null && !batch.HasRoomFor(1, ChangeBatch.SizeOf(change)))
+            if (change is not null && !batch.HasCapacityFor(1, ChangeBatch.SizeOf(change)))
             {
                 await WriteAsync(batch.Take(), null, cancellationToken);
                 options.Progress?.Report(Progress() with { Compared = compared, Total = now.Count });

@@ -9,9 +9,9 @@ internal interface IServiceSource
     /// <summary>All objects have been read once: what is not found does not exist.</summary>
     bool IsComplete { get; }
 
-    Service? Find(string space, string name);
+    Service? Find(string ns, string name);
 
-    bool HasServices(string space);
+    bool HasServices(string ns);
 
     IReadOnlyList<EndpointSlice> SlicesOf(Service service);
 

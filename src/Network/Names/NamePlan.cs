@@ -130,7 +130,7 @@ internal sealed class NamePlan
             [_, "pod"] => [],
             [string host, _, "pod"] =>
                 DomainName.ParseDashed(host) is { } address ? [ResourceRecord.Address(name, address)] : null,
-            [string space, "svc"] => _source.HasServices(space) ? [] : null,
+            [string ns, "svc"] => _source.HasServices(ns) ? [] : null,
             string[] labels => FindService(labels)?.Find(name),
         };
     }
@@ -150,9 +150,9 @@ internal sealed class NamePlan
     private string[] LabelsOf(string name) => name[..^_suffix.Length].Split('.');
 
     private ServiceNames? FindService(string[] labels) =>
-        labels is not [.., string name, string space, "svc"] ? null
-        : _source.Find(space, name) is { } service ? NamesOf(service, labels)
-        : name == _kubeDns.Metadata.Name && space == _kubeDns.Metadata.Namespace ? NamesOf(_kubeDns)
+        labels is not [.., string name, string ns, "svc"] ? null
+        : _source.Find(ns, name) is { } service ? NamesOf(service, labels)
+        : name == _kubeDns.Metadata.Name && ns == _kubeDns.Metadata.Namespace ? NamesOf(_kubeDns)
         : null;
 
     /// <summary>

@@ -48,11 +48,11 @@ internal sealed class PeerSets
         select port.ContainerPortValue;
 
     /// <summary>The name of the set with the pods that a peer of a policy in the namespace selects.</summary>
-    public string Select(NetworkPolicyPeer peer, string space)
+    public string Select(NetworkPolicyPeer peer, string ns)
     {
-        string spaces = peer.NamespaceSelector is { } selector ? $"({LabelSelectors.Write(selector)})" : space;
+        string spaces = peer.NamespaceSelector is { } selector ? $"({LabelSelectors.Write(selector)})" : ns;
         string name = ContentNames.Of("pods", $"{spaces}\n{LabelSelectors.Write(peer.PodSelector ?? new())}");
-        IEnumerable<string> chosen = peer.NamespaceSelector is null ? [space] : _namespaces
+        IEnumerable<string> chosen = peer.NamespaceSelector is null ? [ns] : _namespaces
             .Where(one => LabelSelectors.Matches(peer.NamespaceSelector, one.Metadata.Labels))
             .Select(static one => one.Metadata.Name);
         return Add(name, _family.AddressType, from one in chosen.SelectMany(one => _pods[one])

@@ -13,8 +13,8 @@ internal static class InputsReader
     {
         PodInputs inputs = await ReadAsync(
             agent, now, PodReferences.ConfigMapsOf(container), PodReferences.SecretsOf(container), cancellation);
-        string space = now.Pod.Metadata.Namespace;
-        return inputs with { Services = [.. agent.Services?.List(space) ?? [], .. Find(agent, space)] };
+        string ns = now.Pod.Metadata.Namespace;
+        return inputs with { Services = [.. agent.Services?.List(ns) ?? [], .. Find(agent, ns)] };
     }
 
     /// <param name="agent">What the node's workers share.</param>
@@ -39,17 +39,17 @@ internal static class InputsReader
         };
 
     /// <summary>The API server's own service, which for most pods is in another namespace.</summary>
-    private static Service[] Find(AgentContext agent, string space) =>
-        space != "default" && agent.Services?.Find("default", "kubernetes") is { } server ? [server] : [];
+    private static Service[] Find(AgentContext agent, string ns) =>
+        ns != "default" && agent.Services?.Find("default", "kubernetes") is { } server ? [server] : [];
 
     private static async Task<Dictionary<string, T>> ReadAsync<T>(
-        AgentContext agent, string space, IEnumerable<string> names, CancellationToken cancellation)
+        AgentContext agent, string ns, IEnumerable<string> names, CancellationToken cancellation)
         where T : KubernetesObject, IDescribedKind
     {
         Dictionary<string, T> found = new(StringComparer.Ordinal);
         foreach (string name in names)
         {
-            if (await agent.Client.FindAsync<T>(space, name, cancellation) is { } value)
+            if (await agent.Client.FindAsync<T>(ns, name, cancellation) is { } value)
             {
                 found[name] = value;
             }

@@ -15,7 +15,7 @@ internal static class VolumePlan
         }
 
         VolumeMemory? volumes = now.Memory.Volumes;
-        if (volumes is null || volumes.ResyncAt <= now.Now || IsOutdated(volumes.Shown, now.Pod))
+        if (volumes is null || volumes.ResyncAt <= now.Now || IsOutdated(volumes.WrittenFrom, now.Pod))
         {
             draft.Add(new PodStep.PrepareVolumes());
         }

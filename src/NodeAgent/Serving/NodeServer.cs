@@ -71,8 +71,8 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
                 ["pods"] => ListPodsAsync(context, linked.Token),
                 ["stats", "summary"] => WriteSummaryAsync(context, linked.Token),
                 ["metrics", "resource"] => WriteMetricsAsync(context, linked.Token),
-                ["containerLogs", var space, var pod, var container] =>
-                    CopyLogAsync(context, new PodIdentity(space, pod, ""), container, linked.Token),
+                ["containerLogs", var ns, var pod, var container] =>
+                    CopyLogAsync(context, new PodIdentity(ns, pod, ""), container, linked.Token),
                 ["exec" or "attach", _, _, _] or ["portForward", _, _] =>
                     _streams.ConnectAsync(context, path, linked.Token),
                 _ => FailAsync(context, StatusCodes.Status404NotFound, "404 page not found\n"),

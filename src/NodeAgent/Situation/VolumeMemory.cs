@@ -25,5 +25,5 @@ internal sealed record VolumeMemory(bool AreReady, DateTimeOffset? ResyncAt)
     /// <summary>
     /// The version of the pod that its volumes were last written from; null if none shows API objects.
     /// </summary>
-    public Pod? Shown { get; init; }
+    public Pod? WrittenFrom { get; init; }
 }

@@ -91,12 +91,12 @@ internal sealed class ClaimReader(AgentContext agent)
             ? container.VolumeMounts?.Exists(one => one.Name == volume.Source.Name)
             : container.VolumeDevices?.Exists(one => one.Name == volume.Source.Name)) == true);
 
-    private async Task<T> ReadAsync<T>(string space, string name, string failure, CancellationToken cancellation)
+    private async Task<T> ReadAsync<T>(string ns, string name, string failure, CancellationToken cancellation)
         where T : KubernetesObject, IDescribedKind
     {
         try
         {
-            return await agent.Client.GetAsync<T>(space, name, cancellation);
+            return await agent.Client.GetAsync<T>(ns, name, cancellation);
         }
         catch (ApiException exception)
         {

@@ -57,7 +57,7 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
         {
             Roots = roots,
             Failures = failures,
-            Shown = showObjects ? now.Pod : null,
+            WrittenFrom = showObjects ? now.Pod : null,
         };
         remember(memory => memory with { Volumes = made });
         return areReady;

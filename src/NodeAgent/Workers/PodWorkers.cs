@@ -84,12 +84,12 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
     }
 
     /// <inheritdoc cref="Find(string)"/>
-    public Pod? Find(string space, string name)
+    public Pod? Find(string ns, string name)
     {
         lock (_gate)
         {
             return _workers.Values.Select(static one => one.Worker.Pod)
-                .Where(pod => pod.Metadata.Name == name && pod.Metadata.Namespace == space)
+                .Where(pod => pod.Metadata.Name == name && pod.Metadata.Namespace == ns)
                 // One that was deleted may still be terminating.
                 .MaxBy(static pod => pod.Metadata.CreationTimestamp);
         }

@@ -10,7 +10,7 @@ namespace Keelson.Store.History;
 internal ref struct HistoryReader
 {
     private readonly HistoryStore _history;
-    private readonly HistoryChunk[] _ahead;
+    private readonly HistoryChunk[] _pending;
     private readonly HistoryView _view;
     private HistoryBlock _block;
     private ReadOnlySpan<byte> _rest;
@@ -21,7 +21,7 @@ internal ref struct HistoryReader
     {
         _history = history;
         // Load in this order: a frame that has left the pending history is then in the view.
-        _ahead = history.Pending.Chunks;
+        _pending = history.Pending.Chunks;
         _view = history.View;
         _segment = -1;
     }
@@ -30,7 +30,7 @@ internal ref struct HistoryReader
     /// <exception cref="StoreDamageException">The frame is missing or damaged.</exception>
     public ReadOnlySpan<byte> Read(ChangeRevision revision)
     {
-        if (_ahead.Length > 0 && PendingHistory.Find(_ahead, revision) is { IsEmpty: false } found)
+        if (_pending.Length > 0 && PendingHistory.Find(_pending, revision) is { IsEmpty: false } found)
         {
             return found[HistoryFrameLayout.HeaderBytes..];
         }

@@ -48,7 +48,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     public bool AreOpen => state.Before is not null;
 
     /// <summary>The memory of the pending changes behind the deletions.</summary>
-    public long AheadBytes => state.History.Pending.Bytes;
+    public long PendingBytes => state.History.Pending.Bytes;
 
     /// <summary>
     /// Called before a transaction that will delete these keys, perhaps after other changes. If they are many, reads of
@@ -59,7 +59,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
         _prepared += Count(interval);
         if (MayPostpone(_prepared) && state.Before?.Revision != state.Revision)
         {
-            _pins.Add(state.BeginAhead());
+            _pins.Add(state.BeginPending());
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
         deleted -= state.CountUnwritten(interval);
         if (deleted > 0)
         {
-            _pins.Add(state.BeginAhead());
+            _pins.Add(state.BeginPending());
             state.Detachments.Add(interval);
             Cut(state.Keys.Root, interval, state.NextChanges((int)deleted));
         }
@@ -104,7 +104,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
             return false;
         }
 
-        _pins.Add(state.BeginAhead());
+        _pins.Add(state.BeginPending());
         var lease = new EndedLease(state, pages, id);
         Delete(state.Keys.Root, lease, 0, lease.Count);
         state.LeaseKeys.Cut(start, end);
@@ -162,10 +162,10 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     /// </summary>
     public void Step(int entriesMax)
     {
-        PendingHistory ahead = state.History.Pending;
+        PendingHistory pending = state.History.Pending;
         for (int left = entriesMax; left > 0;)
         {
-            bool hasChange = ahead.TryPeek(out HistoryFrame frame);
+            bool hasChange = pending.TryPeek(out HistoryFrame frame);
             if (_waiting.TryPeek(out LargeDeletion? deletion) && (!hasChange || frame.Revision > deletion.Next))
             {
                 left -= Write(deletion, left);
@@ -173,7 +173,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
             else if (hasChange)
             {
                 state.EnterHistory(frame);
-                ahead.Drop();
+                pending.Drop();
                 left--;
             }
             else if (state.Detachments.AreOpen)
@@ -182,7 +182,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
             }
             else
             {
-                state.EndAhead();
+                state.EndPending();
                 return;
             }
         }

@@ -273,7 +273,7 @@ internal sealed class WorkingState
     /// From here on, changes are pending until the history reaches them. Keeps the published and the current trees
     /// readable until the returned pin is disposed.
     /// </summary>
-    public PagePin BeginAhead()
+    public PagePin BeginPending()
     {
         Invariant.Require(KeepsRequestStart);
         StoreState published = _published;
@@ -316,7 +316,7 @@ internal sealed class WorkingState
     }
 
     /// <summary>Called when nothing is pending any more: history and tree are complete.</summary>
-    public void EndAhead()
+    public void EndPending()
     {
         Before = null;
         Ended = null;

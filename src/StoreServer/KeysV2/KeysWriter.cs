@@ -25,7 +25,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     private readonly Channel<PendingWrite> _waiting = Channel.CreateBounded<PendingWrite>(WaitingMax);
 
     /// <summary>Only one request is in flight at a time, since a second one would only conflict with it.</summary>
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _writeLock = new(1);
 
     private long _waitingBytes;
 
@@ -62,7 +62,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     /// <exception cref="StoreException">Stopped.</exception>
     public async Task<bool> SweepAsync()
     {
-        await _turn.WaitAsync();
+        await _writeLock.WaitAsync();
         try
         {
             WritePlan plan = keys.Plan(WritePlan.Sweep);
@@ -71,7 +71,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
         }
         finally
         {
-            _turn.Release();
+            _writeLock.Release();
         }
     }
 
@@ -98,7 +98,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     public static KeysError Refuse(StoreError error) =>
         new(KeysErrorCode.RaftInternal, ErrorStatus.Of(error).Message ?? "");
 
-    public void Dispose() => _turn.Dispose();
+    public void Dispose() => _writeLock.Dispose();
 
     private List<PendingWrite> Take()
     {
@@ -125,7 +125,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     {
         IReadOnlyList<KeysResult> results = [];
         StoreError error;
-        await _turn.WaitAsync();
+        await _writeLock.WaitAsync();
         try
         {
             (error, results) = await TryWriteAsync(
@@ -143,7 +143,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
         }
         finally
         {
-            _turn.Release();
+            _writeLock.Release();
         }
 
         if (error == StoreError.RequestTooLarge && writes.Count > 1)

@@ -59,7 +59,8 @@ internal static class Bootstrap
         StoreServerOptions options, PeerTls tls, CancellationToken cancellationToken)
     {
         var origin = MemberOrigin.Of(options);
-        IReadOnlyList<MemberListResponse> all = await AskAsync(options, tls, NewClusterTimeout, cancellationToken);
+        IReadOnlyList<MemberListResponse> all =
+            await ListMembersAsync(options, tls, NewClusterTimeout, cancellationToken);
         List<MemberListResponse> found = [.. all.Where(list => !IsBeingReplaced(list, options, origin.Identity))];
         if (found.Count > 0)
         {
@@ -92,7 +93,7 @@ internal static class Bootstrap
     private static async Task<MemberStart> JoinAsync(
         StoreServerOptions options, PeerTls tls, CancellationToken cancellationToken)
     {
-        IReadOnlyList<MemberListResponse> found = await AskAsync(options, tls, JoinTimeout, cancellationToken);
+        IReadOnlyList<MemberListResponse> found = await ListMembersAsync(options, tls, JoinTimeout, cancellationToken);
         MemberListResponse existing = found.Count > 0 ? found[0] : throw new IOException(
             "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs. "
             + $"{options.Names.Members} has to name members that run; the first member of a new cluster is started "
@@ -163,7 +164,7 @@ internal static class Bootstrap
     /// newest member yet; a cluster that has not formed yet returns none.
     /// </summary>
     /// <exception cref="IOException">All that respond have another version of the protocol.</exception>
-    private static async Task<IReadOnlyList<MemberListResponse>> AskAsync(
+    private static async Task<IReadOnlyList<MemberListResponse>> ListMembersAsync(
         StoreServerOptions options, PeerTls tls, TimeSpan timeout, CancellationToken cancellationToken)
     {
         EndpointUrl[] urls =
@@ -182,7 +183,7 @@ internal static class Bootstrap
         });
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(timeout);
-        PeerResponse[] answers = await Task.WhenAll(urls.Select(url => AskAsync(caller, url, deadline.Token)));
+        PeerResponse[] answers = await Task.WhenAll(urls.Select(url => ListMembersAsync(caller, url, deadline.Token)));
         MemberListResponse[] lists =
         [
             .. answers.Where(answer => answer.Status.IsOK)
@@ -195,12 +196,12 @@ internal static class Bootstrap
         return lists.Length == 0 && otherVersion is not null ? throw new IOException(otherVersion) : lists;
     }
 
-    private static async Task<PeerResponse> AskAsync(
+    private static async Task<PeerResponse> ListMembersAsync(
         PeerCaller caller, EndpointUrl url, CancellationToken cancellationToken)
     {
         try
         {
-            return await caller.AskAsync(
+            return await caller.CallAsync(
                 default, url, new PeerRequest(PeerRequestKind.MemberList, default), cancellationToken);
         }
         catch (PeerUnreachableException unreachable)

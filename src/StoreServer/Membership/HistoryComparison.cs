@@ -35,7 +35,7 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
         var request = new PeerRequest(
             PeerRequestKind.HistoryHash, new HashKVRequest { Revision = revision.Value }.ToByteArray());
         HistoryReport?[] answers = await Task.WhenAll(
-            others.Select(other => AskAsync(other, request, cancellationToken)));
+            others.Select(other => RequestReportAsync(other, request, cancellationToken)));
         return (
             [own, .. answers.OfType<HistoryReport>()],
             others.Length + 1);
@@ -75,12 +75,12 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
     }
 
     /// <summary>Null if the member does not answer: it may be down, or compacted meanwhile.</summary>
-    private async Task<HistoryReport?> AskAsync(
+    private async Task<HistoryReport?> RequestReportAsync(
         MemberId other, PeerRequest request, CancellationToken cancellationToken)
     {
         try
         {
-            PeerResponse response = await network.AskAsync(other, request, cancellationToken);
+            PeerResponse response = await network.CallAsync(other, request, cancellationToken);
             if (!response.Status.IsOK)
             {
                 return response.Status == EtcdErrors.Corrupt ? new HistoryReport(other, null, default) : null;

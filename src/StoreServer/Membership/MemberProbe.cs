@@ -33,13 +33,14 @@ public sealed class MemberProbe(TransportSecurity security)
     ];
 
     /// <exception cref="IOException">The member does not answer, or refuses.</exception>
-    public async Task<MemberListResponse> AskAsync(string address, CancellationToken cancellation)
+    public async Task<MemberListResponse> ListMembersAsync(string address, CancellationToken cancellation)
     {
         EndpointUrl at = PeerUrls.Parse([address])?[0] ?? throw new IOException($"\"{address}\" is no URL");
         try
         {
             PeerResponse answer =
-                await _caller.AskAsync(default, at, new PeerRequest(PeerRequestKind.MemberList, default), cancellation);
+                await _caller.CallAsync(
+                    default, at, new PeerRequest(PeerRequestKind.MemberList, default), cancellation);
             return answer.Status.IsOK
                 ? MemberListResponse.Parser.ParseFrom(answer.Message.Span)
                 : throw new IOException(answer.Status.Message);

@@ -105,7 +105,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
         {
             return status.Leader.Value == 0
                 ? PeerResponse.Of(EtcdErrors.NotLeader)
-                : await network.AskAsync(status.Leader, request, cancellationToken);
+                : await network.CallAsync(status.Leader, request, cancellationToken);
         }
         catch (PeerUnreachableException)
         {

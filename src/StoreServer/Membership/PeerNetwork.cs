@@ -128,14 +128,14 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     /// <summary>Sends a request to a member and returns its response.</summary>
     /// <exception cref="PeerUnreachableException">The request was not sent.</exception>
     /// <exception cref="IOException">There was no response: the request may have been executed.</exception>
-    public async Task<PeerResponse> AskAsync(MemberId member, PeerRequest request, CancellationToken cancellationToken)
+    public async Task<PeerResponse> CallAsync(MemberId member, PeerRequest request, CancellationToken cancellationToken)
     {
         IReadOnlyList<EndpointUrl> urls = FindUrls(member);
         for (int number = 0; number < urls.Count; number++)
         {
             try
             {
-                return await _caller.AskAsync(member, urls[number], request, cancellationToken);
+                return await _caller.CallAsync(member, urls[number], request, cancellationToken);
             }
             catch (PeerUnreachableException) when (number < urls.Count - 1)
             {

@@ -137,7 +137,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
         timeout.CancelAfter(2 * RequestTimeout);
         try
         {
-            return await caller.AskAsync(to, url, request, timeout.Token);
+            return await caller.CallAsync(to, url, request, timeout.Token);
         }
         catch (Exception exception) when (exception is PeerUnreachableException or IOException
             || (exception is OperationCanceledException && !cancellation.IsCancellationRequested))

@@ -16,7 +16,7 @@ internal sealed class PeerCaller(PeerOptions options)
     /// <param name="cancellationToken">Ends the wait, but does not cancel the request on the other member.</param>
     /// <exception cref="PeerUnreachableException">The request was not sent.</exception>
     /// <exception cref="IOException">No response came; the request may have taken effect.</exception>
-    public async Task<PeerResponse> AskAsync(
+    public async Task<PeerResponse> CallAsync(
         MemberId to, EndpointUrl url, PeerRequest request, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(options.ConnectTimeout, options.Time);
@@ -26,7 +26,7 @@ internal sealed class PeerCaller(PeerOptions options)
             await using Stream stream = await PeerSocket.ConnectAsync(url, options, linked.Token);
             var reader = new PeerFrameReader(stream) { PayloadBytesMax = ResponseBytesMax };
             await HandshakeAsync(to, stream, reader, linked.Token);
-            return await AskAsync(stream, reader, request, cancellationToken);
+            return await CallAsync(stream, reader, request, cancellationToken);
         }
         catch (Exception exception) when (exception is SocketException or PeerProtocolException or PeerRefusedException)
         {
@@ -63,7 +63,7 @@ internal sealed class PeerCaller(PeerOptions options)
         }
     }
 
-    private static async Task<PeerResponse> AskAsync(
+    private static async Task<PeerResponse> CallAsync(
         Stream stream, PeerFrameReader reader, PeerRequest request, CancellationToken cancellationToken)
     {
         try

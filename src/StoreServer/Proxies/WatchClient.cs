@@ -194,7 +194,7 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
         _awaited.UnionWith(_watches.Keys);
         foreach (WatchFeed feed in _watches.Values.Distinct())
         {
-            feed.AskForProgress();
+            feed.RequestProgress();
         }
     }
 

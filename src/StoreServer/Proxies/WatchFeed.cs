@@ -21,7 +21,7 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
 
     private readonly HashSet<(WatchClient Client, long Id)> _watches = [];
     private readonly TaskCompletionSource _created = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task _asking = Task.CompletedTask;
+    private Task _requesting = Task.CompletedTask;
     private bool _isClosed;
 
     public int Count => _watches.Count;
@@ -50,11 +50,11 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
     }
 
     /// <summary>Only one progress request is in flight at a time; its response goes to all clients.</summary>
-    public void AskForProgress()
+    public void RequestProgress()
     {
-        if (_asking.IsCompleted)
+        if (_requesting.IsCompleted)
         {
-            _asking = Task.Run(() => CallStatus.TrySendAsync(member.RequestStream, ProgressRequest).AsTask());
+            _requesting = Task.Run(() => CallStatus.TrySendAsync(member.RequestStream, ProgressRequest).AsTask());
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class ReplicaOrder : IBatchOrder
     /// How long the commit index may stay unsent to followers when no further entry carries it: the maximum delay of a
     /// watch on a follower.
     /// </summary>
-    private const long CommitDelayMilliseconds = 2;
+    private const long CommitNotifyDelayMilliseconds = 2;
 
     private readonly ReplicaOptions _options;
     private readonly OrderContext _context;
@@ -295,7 +295,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         _dispatch.ResendOverdue();
         if (++_ticks % _options.ElectionTicks == 0)
         {
-            ProbeLagging();
+            ResetPendingSnapshots();
             CompareStates();
             if (_core.Committed >= _behindUntil)
             {
@@ -322,7 +322,7 @@ internal sealed class ReplicaOrder : IBatchOrder
     /// A follower that needs a snapshot may have missed the message, or may have the state by now; the next heartbeat
     /// finds out.
     /// </summary>
-    private void ProbeLagging()
+    private void ResetPendingSnapshots()
     {
         foreach (MemberProgress behind in _core.Progress.Where(each => each.State == ProgressState.Snapshot))
         {
@@ -374,7 +374,7 @@ internal sealed class ReplicaOrder : IBatchOrder
     private void NoteUnsentCommits() =>
         _commitDueMilliseconds = !_core.HasUntoldCommits ? long.MaxValue
             : _commitDueMilliseconds != long.MaxValue ? _commitDueMilliseconds
-            : _context.Clock.LocalMilliseconds + CommitDelayMilliseconds;
+            : _context.Clock.LocalMilliseconds + CommitNotifyDelayMilliseconds;
 
     private void Take(Ready ready)
     {

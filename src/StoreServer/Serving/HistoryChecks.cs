@@ -87,7 +87,7 @@ internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogge
         try
         {
             (IReadOnlyList<HistoryReport> reports, int members) = await CompareAsync(revision, stopping);
-            foreach (MemberId corrupt in HistoryVerdict.FindCorrupt(reports, members))
+            foreach (MemberId corrupt in HistoryHashVote.FindCorrupt(reports, members))
             {
                 logger.HistoryDiffers(corrupt.ToString(), reports[0].CompactRevision.Value);
                 await RaiseAsync(corrupt);

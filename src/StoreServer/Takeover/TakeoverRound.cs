@@ -132,7 +132,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
             timeout.CancelAfter(RequestTimeout);
             try
             {
-                PeerResponse response = await caller.AskAsync(
+                PeerResponse response = await caller.CallAsync(
                     new MemberId(member.ID), url, new PeerRequest(kind, default), timeout.Token);
                 return response.Status.IsOK ? response : null;
             }

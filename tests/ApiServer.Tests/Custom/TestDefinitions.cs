@@ -9,7 +9,7 @@ internal static class TestDefinitions
     public const string Path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
     public const string Open = """{"type":"object","x-kubernetes-preserve-unknown-fields":true}""";
 
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>A definition of the kind Widget in a group of its own. Its first version is the stored one.</summary>
     /// <param name="group">Without ".test".</param>
@@ -61,7 +61,7 @@ internal static class TestDefinitions
     public static async Task<JsonNode> UntilAsync(
         this TestApiServer server, string path, Func<int, JsonNode, bool> holds)
     {
-        using var limit = new CancellationTokenSource(WaitMax);
+        using var limit = new CancellationTokenSource(WaitTimeout);
         while (true)
         {
             (int code, JsonNode body) = await server.SendAsync(HttpMethod.Get, path);
@@ -84,7 +84,7 @@ internal static class TestDefinitions
             using var events = new StreamReader(stream);
             return
             [
-                .. from line in (await events.ReadToEndAsync().WaitAsync(WaitMax)).Split('\n')
+                .. from line in (await events.ReadToEndAsync().WaitAsync(WaitTimeout)).Split('\n')
                    where line.Length > 0
                    let happened = JsonNode.Parse(line)!
                    let value = happened["object"]!

@@ -71,7 +71,7 @@ internal sealed class KmsTests
         Transformed stored = Encrypt(await OpenAsync());
         ResourceEncryption other = await OpenAsync("500ms");
         var pause = new TaskCompletionSource();
-        _plugin.Pause = pause.Task;
+        _plugin.DecryptGate = pause.Task;
         Transformed[] all = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => DecryptAsync(other, stored)));
         Assert.That(
             all.Select(static one => one.Fault),
@@ -109,7 +109,7 @@ internal sealed class KmsTests
         TestApiServer writer = await _keys.StartAsync(entry);
         TestApiServer reader = await _keys.StartAsync(entry);
         var pause = new TaskCompletionSource();
-        _plugin.Pause = pause.Task;
+        _plugin.DecryptGate = pause.Task;
         JsonNode range = await writer.ExpectAsync(201, HttpMethod.Post, $"{Space}/limitranges", """
             {"metadata":{"name":"l"},"spec":{"limits":[{"type":"Pod","max":{"cpu":"1"}}]}}
             """);

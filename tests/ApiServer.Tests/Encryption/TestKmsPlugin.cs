@@ -24,7 +24,7 @@ internal sealed class TestKmsPlugin(string socket) : IAsyncDisposable
     public string Annotation { get; set; } = "hint.example.com";
 
     /// <summary>Decrypt answers when this has ended.</summary>
-    public Task Pause { get; set; } = Task.CompletedTask;
+    public Task DecryptGate { get; set; } = Task.CompletedTask;
 
     public int Decryptions => _decryptions;
 
@@ -49,7 +49,7 @@ internal sealed class TestKmsPlugin(string socket) : IAsyncDisposable
         router.AddUnary(Service, "Encrypt", new MessageUnaryHandler<EncryptRequest, EncryptResponse>(
             EncryptRequest.Parser, (_, request) => new(new EncryptResponse
             {
-                Ciphertext = Turn(request.Plaintext, KeyId),
+                Ciphertext = Xor(request.Plaintext, KeyId),
                 KeyId = KeyId,
                 Annotations = { [Annotation] = ByteString.CopyFromUtf8(KeyId) },
             })));
@@ -66,15 +66,15 @@ internal sealed class TestKmsPlugin(string socket) : IAsyncDisposable
         _server = null;
     }
 
-    private static ByteString Turn(ByteString bytes, string keyId) => ByteString.CopyFrom(
+    private static ByteString Xor(ByteString bytes, string keyId) => ByteString.CopyFrom(
         [.. bytes.Zip(SHA256.HashData(Encoding.UTF8.GetBytes(keyId)), static (one, other) => (byte)(one ^ other))]);
 
     private async ValueTask<RpcResult<DecryptResponse>> DecryptAsync(DecryptRequest request)
     {
         Interlocked.Increment(ref _decryptions);
-        await Pause;
+        await DecryptGate;
         return request.Annotations.TryGetValue(Annotation, out ByteString? hint) && hint.ToStringUtf8() == request.KeyId
-            ? new DecryptResponse { Plaintext = Turn(request.Ciphertext, request.KeyId) }
+            ? new DecryptResponse { Plaintext = Xor(request.Ciphertext, request.KeyId) }
             : new RpcStatus(StatusCode.InvalidArgument, "no such key");
     }
 }

@@ -18,7 +18,7 @@ public sealed class SelectableFieldTests
         """;
 
     private static readonly ServedKind Core = TestObjects.Kind("v1 Event");
-    private static readonly ServedKind Shown = new EventView(Core).Shown;
+    private static readonly ServedKind Shown = new EventView(Core).Served;
 
     [TestCase("v1 Pod", """ "spec":{"nodeName":"n","restartPolicy":"Never","hostNetwork":true} """,
         "spec.nodeName=n,spec.restartPolicy=Never,spec.hostNetwork=true,spec.schedulerName=")]

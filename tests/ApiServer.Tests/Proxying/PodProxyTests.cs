@@ -65,7 +65,7 @@ public sealed class PodProxyTests
     [TestCase("services/plain", "192.0.2.1:7070")]
     public async Task Name_LeadsToAddressAndPort(string name, string expected)
     {
-        _pods.Answer = http => http.Response.WriteAsync($"{_pods.PlaceOf(http)}{http.Connection.ClientCertificate}");
+        _pods.Answer = http => http.Response.WriteAsync($"{_pods.TargetOf(http)}{http.Connection.ClientCertificate}");
         Assert.That(await _server.Admin.GetStringAsync(At($"{Space}/{name}/proxy/")), Is.EqualTo(expected));
     }
 

@@ -44,7 +44,7 @@ internal sealed class TestPods : IHttpApplication<HttpContext>, IAsyncDisposable
     }
 
     /// <summary>The address and port that the proxy meant.</summary>
-    public string PlaceOf(HttpContext http) => _dialled[http.Connection.RemotePort];
+    public string TargetOf(HttpContext http) => _dialled[http.Connection.RemotePort];
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 

@@ -20,7 +20,7 @@ public abstract class AdmissionFixture
     private protected TestWebhook Hook { get; private set; } = null!;
 
     /// <summary>What the webhooks were asked, in order.</summary>
-    private protected JsonNode[] Asked => [.. Hook.Calls.Select(static call => call.Review["request"]!)];
+    private protected JsonNode[] Requests => [.. Hook.Calls.Select(static call => call.Review["request"]!)];
 
     [OneTimeSetUp]
     public async Task StartServersAsync()

@@ -26,8 +26,8 @@ public sealed class WebhookRequestTests : AdmissionFixture
         await AddAsync(Mutating, "m", Rule("configmaps"));
         await AddAsync(Validating, "v", Rule("configmaps"), more: """{"admissionReviewVersions":["v9","v1beta1"]}""");
         JsonNode made = await CreateAsync($"{Maps}?dryRun=All&fieldManager=me", Unnamed);
-        Assert.That(Asked, Has.Length.EqualTo(2));
-        (JsonObject early, JsonNode late) = (Asked[0].AsObject(), Asked[1]);
+        Assert.That(Requests, Has.Length.EqualTo(2));
+        (JsonObject early, JsonNode late) = (Requests[0].AsObject(), Requests[1]);
         JsonObject metadata = early["object"]!["metadata"]!.AsObject();
         Assert.Multiple(() =>
         {
@@ -70,7 +70,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
             (reply.Code, reply.Message),
             Is.EqualTo((400, "admission webhook \"v.example.com\" denied the request without explanation")));
         Assert.That(
-            Asked.Select(static one => $"{one["operation"]} {one["resource"]!["resource"]}/{one["subResource"]} "
+            Requests.Select(static one => $"{one["operation"]} {one["resource"]!["resource"]}/{one["subResource"]} "
                 + $"{one["object"]?["kind"]} {one["oldObject"]?["kind"]} {one["options"]?["kind"]}"),
             Is.EqualTo([expected]));
     }
@@ -83,7 +83,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         (await Api.Admin.GetAsync($"{Default}/pods/e/log")).Dispose();
         await CreateAsync($"{Default}/pods/e/binding", """{"metadata":{"name":"e"},"target":{"name":"n"}}""");
         await CreateAsync($"{Default}/pods/e/eviction", """{"metadata":{"name":"e"}}""");
-        Assert.That(Asked.Select(static one => (string?)one["subResource"]), Is.EqualTo(["binding", "eviction"]));
+        Assert.That(Requests.Select(static one => (string?)one["subResource"]), Is.EqualTo(["binding", "eviction"]));
     }
 
     [TestCase("configmaps", "{}", true)]
@@ -107,7 +107,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
     {
         await AddAsync(Validating, "v", Rule(resource), more: more);
         await CreateAsync(Maps, """{"metadata":{"generateName":"a-","labels":{"a":"b"}}}""");
-        Assert.That(Asked, Has.Length.EqualTo(isCalled ? 1 : 0));
+        Assert.That(Requests, Has.Length.EqualTo(isCalled ? 1 : 0));
     }
 
     [TestCase("Fail", 403)]
@@ -130,7 +130,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         await SendAsync("PATCH", Space, """{"metadata":{"labels":{"a":"b"}}}""");
         await CreateAsync($"{Space}/configmaps", Unnamed);
         Assert.That(
-            Asked.Select(static one => $"{one["kind"]!["kind"]} {one["namespace"]}"),
+            Requests.Select(static one => $"{one["kind"]!["kind"]} {one["namespace"]}"),
             Is.EqualTo(["Namespace n", "ConfigMap n"]));
     }
 
@@ -150,7 +150,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
             """);
         Assert.That((int)made["spec"]!["maxReplicas"]!, Is.EqualTo(expected));
         Assert.That(
-            Asked.Select(static one => $"{one["object"]!["apiVersion"]} {one["requestKind"]!["version"]}"),
+            Requests.Select(static one => $"{one["object"]!["apiVersion"]} {one["requestKind"]!["version"]}"),
             Is.EqualTo(policy == "Exact" ? [] : (string[])["autoscaling/v1 v2"]));
     }
 
@@ -173,7 +173,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         JsonNode made =
             await CreateAsync(Boats, """{"apiVersion":"sea.example/v2","kind":"Boat","metadata":{"name":"b"}}""");
         Assert.That(
-            $"{Asked.Single()["object"]!["apiVersion"]} {made["apiVersion"]} {made["size"]} {made["unknown"]}",
+            $"{Requests.Single()["object"]!["apiVersion"]} {made["apiVersion"]} {made["size"]} {made["unknown"]}",
             Is.EqualTo("sea.example/v1 sea.example/v2 3 "));
     }
 
@@ -190,7 +190,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         await CreateAsync($"{Group}/namespaces/default/ingresses", """
             {"metadata":{"name":"i"},"spec":{"rules":[{"host":"a.example"}]}}
             """);
-        Assert.That((string?)Asked.Single()["object"]!["spec"]!["ingressClassName"], Is.EqualTo("b"));
+        Assert.That((string?)Requests.Single()["object"]!["spec"]!["ingressClassName"], Is.EqualTo("b"));
     }
 
     [Test]
@@ -231,7 +231,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         {
             Assert.That(string.Concat(Hook.Calls.Select(static call => call.Path)), Is.EqualTo("/a/b/c/d/a/d"));
             Assert.That(
-                (string?)Asked[2]["object"]!["spec"]!["containers"]![1]!["imagePullPolicy"], Is.EqualTo("Always"));
+                (string?)Requests[2]["object"]!["spec"]!["containers"]![1]!["imagePullPolicy"], Is.EqualTo("Always"));
             Assert.That(made["spec"]!["containers"]![1]!["volumeMounts"]!.AsArray(), Has.Count.EqualTo(1));
         });
     }

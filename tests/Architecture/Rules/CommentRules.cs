@@ -7,34 +7,34 @@ namespace Keelson.Architecture.Rules;
 /// <summary>Unfinished work needs an issue, and regions and conditional text are not allowed.</summary>
 internal static partial class CommentRules
 {
-    public static IEnumerable<Offence> All(SourceFile file)
+    public static IEnumerable<RuleViolation> All(SourceFile file)
     {
         foreach (SyntaxTrivia trivia in file.Root.DescendantTrivia())
         {
             if (trivia.IsKind(SyntaxKind.RegionDirectiveTrivia))
             {
-                yield return file.Offend("region", file.LineOf(trivia), "#region",
+                yield return file.ViolationAt("region", file.LineOf(trivia), "#region",
                     "a file that needs folding needs splitting: one type per concern");
             }
             else if (trivia.IsKind(SyntaxKind.PragmaWarningDirectiveTrivia))
             {
-                yield return file.Offend("pragma", file.LineOf(trivia), "#pragma warning",
+                yield return file.ViolationAt("pragma", file.LineOf(trivia), "#pragma warning",
                     "a rule is on, or off in .editorconfig with its reason");
             }
             else if (trivia.IsKind(SyntaxKind.IfDirectiveTrivia))
             {
-                yield return file.Offend("conditional", file.LineOf(trivia), "#if",
+                yield return file.ViolationAt("conditional", file.LineOf(trivia), "#if",
                     "CI compiles release builds only and would not see the other branch break: use BuildKind");
             }
-            else if (Promise(trivia.ToFullString()) is { } advice)
+            else if (AdviceFor(trivia.ToFullString()) is { } advice)
             {
-                yield return file.Offend("promise", file.LineOf(trivia), "unfinished work in a comment", advice);
+                yield return file.ViolationAt("promise", file.LineOf(trivia), "unfinished work in a comment", advice);
             }
         }
     }
 
     /// <summary>Advice about a comment that promises work; null for others.</summary>
-    public static string? Promise(string comment) =>
+    public static string? AdviceFor(string comment) =>
         BareFix().IsMatch(comment) ? "mend it now, or open an issue and write `TODO #number: what`"
         : BareTodo().IsMatch(comment) ? "write `TODO #number: what`, with the number of the issue that will do it"
         : null;

@@ -18,9 +18,10 @@ internal static class CoreRules
         "IAsyncEnumerable", "IAsyncEnumerator", "IAsyncDisposable", "IValueTaskSource",
     ];
 
-    public static IEnumerable<Offence> All(SourceFile file) => Unsafe(file).Concat(Async(file)).Concat(Host(file));
+    public static IEnumerable<RuleViolation> All(SourceFile file) =>
+        Unsafe(file).Concat(Async(file)).Concat(Host(file));
 
-    private static IEnumerable<Offence> Unsafe(SourceFile file)
+    private static IEnumerable<RuleViolation> Unsafe(SourceFile file)
     {
         if (file.Path.StartsWith("src/Base/Memory/", StringComparison.Ordinal))
         {
@@ -29,12 +30,12 @@ internal static class CoreRules
 
         foreach (SyntaxToken token in file.Root.DescendantTokens().Where(part => part.IsKind(SyntaxKind.UnsafeKeyword)))
         {
-            yield return file.Offend("unsafe", file.LineOf(token), "unsafe",
+            yield return file.ViolationAt("unsafe", file.LineOf(token), "unsafe",
                 "pointers live in src/Base/Memory: use spans over a NativeBlock");
         }
     }
 
-    private static IEnumerable<Offence> Async(SourceFile file)
+    private static IEnumerable<RuleViolation> Async(SourceFile file)
     {
         if (!file.IsCore)
         {
@@ -45,7 +46,7 @@ internal static class CoreRules
         {
             if (token.IsKind(SyntaxKind.AsyncKeyword) || token.IsKind(SyntaxKind.AwaitKeyword))
             {
-                yield return file.Offend("async-core", file.LineOf(token), token.Text,
+                yield return file.ViolationAt("async-core", file.LineOf(token), token.Text,
                     "cores are synchronous: return the work to do, the shell does it");
             }
         }
@@ -54,7 +55,7 @@ internal static class CoreRules
         {
             if (AsyncTypes.Contains(name.Identifier.Text))
             {
-                yield return file.Offend("async-core", file.LineOf(name), name.Identifier.Text,
+                yield return file.ViolationAt("async-core", file.LineOf(name), name.Identifier.Text,
                     "cores are synchronous: return the work to do, the shell awaits it");
             }
         }
@@ -63,14 +64,14 @@ internal static class CoreRules
         {
             if (use.Name?.ToString() is "System.Threading.Tasks" or "System.Threading.Channels")
             {
-                yield return file.Offend("async-core", file.LineOf(use), use.ToString(),
+                yield return file.ViolationAt("async-core", file.LineOf(use), use.ToString(),
                     "cores are synchronous: remove the using and return the work to do");
             }
         }
     }
 
     // In Store only Host uses threads and files, and no other folder may depend on it.
-    private static IEnumerable<Offence> Host(SourceFile file)
+    private static IEnumerable<RuleViolation> Host(SourceFile file)
     {
         if (!file.Path.StartsWith("src/Store/", StringComparison.Ordinal) || !file.IsCore)
         {
@@ -82,7 +83,7 @@ internal static class CoreRules
             string name = node.ToString();
             if (name == HostNamespace || name is "Store.Host" || name.StartsWith("Host.", StringComparison.Ordinal))
             {
-                yield return file.Offend("names-host", file.LineOf(node), name,
+                yield return file.ViolationAt("names-host", file.LineOf(node), name,
                     "Host calls the core, never the other way: take an interface from src/Base/Seams");
             }
         }

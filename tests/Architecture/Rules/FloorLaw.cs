@@ -82,10 +82,10 @@ internal static class FloorLaw
     ];
 
     /// <param name="files">All of a project, or of several.</param>
-    public static IEnumerable<Offence> Check(IReadOnlyCollection<SourceFile> files) =>
-        All.SelectMany(floors => Check([.. files.Where(floors.Hold)], floors));
+    public static IEnumerable<RuleViolation> Check(IReadOnlyCollection<SourceFile> files) =>
+        All.SelectMany(floors => Check([.. files.Where(floors.Contains)], floors));
 
-    private static IEnumerable<Offence> Check(SourceFile[] files, Floors floors)
+    private static IEnumerable<RuleViolation> Check(SourceFile[] files, Floors floors)
     {
         // Types beside the folders need no using directive inside them: they are found by name.
         HashSet<string> names = [.. files.Where(file => floors.FolderOf(file) is null)
@@ -94,26 +94,26 @@ internal static class FloorLaw
         return files.SelectMany(file => Check(file, floors, names));
     }
 
-    private static IEnumerable<Offence> Check(SourceFile file, Floors floors, HashSet<string> names)
+    private static IEnumerable<RuleViolation> Check(SourceFile file, Floors floors, HashSet<string> names)
     {
-        string place = floors.PlaceOf(file);
+        string place = floors.EntryOf(file);
         if (!floors.IsListed(place))
         {
-            return [file.Offend("floor", 1, place, "a new folder or file needs a floor in FloorLaw.cs")];
+            return [file.ViolationAt("floor", 1, place, "a new folder or file needs a floor in FloorLaw.cs")];
         }
 
         HashSet<string> members = [.. file.Root.DescendantNodes().Select(MemberName).OfType<string>()];
         return file.Root.DescendantNodes().OfType<NameSyntax>()
             .Where(name => Used(name) is { } used && !floors.MayUse(place, used))
-            .Select(name => file.Offend(
+            .Select(name => file.ViolationAt(
                 "floor", file.LineOf(name), name.ToString(), "move the code down, or hand it in from above"));
 
         string? Used(NameSyntax name) => name switch
         {
             QualifiedNameSyntax { Left: var left, Right: var right } when left.ToString() == floors.Namespace =>
-                floors.PlaceOf(right.Identifier.Text),
+                floors.EntryOf(right.Identifier.Text),
             IdentifierNameSyntax { Identifier.Text: var text } identifier
-                when names.Contains(text) && IsTypeOrNamespace(identifier, members) => floors.PlaceOf(text),
+                when names.Contains(text) && IsTypeOrNamespace(identifier, members) => floors.EntryOf(text),
             _ => null,
         };
     }

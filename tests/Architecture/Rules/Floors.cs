@@ -13,7 +13,7 @@ internal sealed class Floors(string name, params string[][] levels)
     /// <summary>Whether every folder may use the files on <see cref="Top"/>.</summary>
     public bool SharesTop { get; init; }
 
-    public bool Hold(SourceFile file) =>
+    public bool Contains(SourceFile file) =>
         file.Path.StartsWith("src/", StringComparison.Ordinal)
         && $"{NamespaceOf(file)}.".StartsWith($"{name}.", StringComparison.Ordinal);
 
@@ -25,10 +25,10 @@ internal sealed class Floors(string name, params string[][] levels)
     }
 
     /// <summary>What a file is listed as. A partial type has one entry for all of its files.</summary>
-    public string PlaceOf(SourceFile file) => FolderOf(file) ?? FileOf(file.Name.Split('.')[0]);
+    public string EntryOf(SourceFile file) => FolderOf(file) ?? FileOf(file.Name.Split('.')[0]);
 
     /// <summary>What a folder or a type beside the folders is listed as.</summary>
-    public string PlaceOf(string folderOrType) => IsListed(folderOrType) ? folderOrType : FileOf(folderOrType);
+    public string EntryOf(string folderOrType) => IsListed(folderOrType) ? folderOrType : FileOf(folderOrType);
 
     public bool IsListed(string place) => FloorOf(place) >= 0;
 

@@ -10,30 +10,30 @@ internal static class NamingRules
     // Words without meaning.
     private static readonly string[] BannedWords = ["Utils", "Util", "Utilities", "Helpers", "Helper", "Manager"];
 
-    public static IEnumerable<Offence> All(SourceFile file) =>
+    public static IEnumerable<RuleViolation> All(SourceFile file) =>
         Namespace(file).Concat(OneType(file)).Concat(Banned(file)).Concat(NamespaceWord(file));
 
-    private static IEnumerable<Offence> Namespace(SourceFile file)
+    private static IEnumerable<RuleViolation> Namespace(SourceFile file)
     {
         string expected = file.Folder.Length == 0 ? file.Project : $"{file.Project}.{file.Folder.Replace('/', '.')}";
         foreach (BaseNamespaceDeclarationSyntax space in file.Root.Members.OfType<BaseNamespaceDeclarationSyntax>())
         {
             if (space.Name.ToString() != expected)
             {
-                yield return file.Offend("namespace", file.LineOf(space), space.Name.ToString(),
+                yield return file.ViolationAt("namespace", file.LineOf(space), space.Name.ToString(),
                     $"namespaces equal folders: write `namespace {expected};` or move the file");
             }
         }
     }
 
-    private static IEnumerable<Offence> OneType(SourceFile file)
+    private static IEnumerable<RuleViolation> OneType(SourceFile file)
     {
         List<MemberDeclarationSyntax> types = file.TopLevelTypes.ToList();
         var visible = types.Where(type => type.Modifiers.Any(SyntaxKind.PublicKeyword)).ToList();
         foreach (MemberDeclarationSyntax type in visible.Skip(1))
         {
             string name = SourceFile.TypeName(type);
-            yield return file.Offend("one-public-type", file.LineOf(type), name, $"move it to {name}.cs");
+            yield return file.ViolationAt("one-public-type", file.LineOf(type), name, $"move it to {name}.cs");
         }
 
         // `Wal.Flush.cs` holds the part of `Wal` that flushes.
@@ -45,11 +45,12 @@ internal static class NamingRules
         if (!named && main is not null)
         {
             string name = SourceFile.TypeName(main);
-            yield return file.Offend("file-name", file.LineOf(main), name, $"a file is named for its type: {name}.cs");
+            yield return file.ViolationAt(
+                "file-name", file.LineOf(main), name, $"a file is named for its type: {name}.cs");
         }
     }
 
-    private static IEnumerable<Offence> Banned(SourceFile file)
+    private static IEnumerable<RuleViolation> Banned(SourceFile file)
     {
         IEnumerable<(string Name, int Line)> names = file.Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
             .Select(type => (type.Identifier.Text, file.LineOf(type.Identifier)))
@@ -58,14 +59,14 @@ internal static class NamingRules
         {
             if (BannedWords.FirstOrDefault(word => name.EndsWith(word, StringComparison.Ordinal)) is { } word)
             {
-                yield return file.Offend("banned-name", line, name,
+                yield return file.ViolationAt("banned-name", line, name,
                     $"\"{word}\" names nothing: say what it does or owns, or move the function to the type it serves");
             }
         }
     }
 
     // A type with the name of its namespace makes both ambiguous.
-    private static IEnumerable<Offence> NamespaceWord(SourceFile file)
+    private static IEnumerable<RuleViolation> NamespaceWord(SourceFile file)
     {
         string space = file.Folder.Length == 0 ? file.Project : file.Folder;
         string word = space[(space.LastIndexOfAny(['/', '.']) + 1)..];
@@ -73,7 +74,7 @@ internal static class NamingRules
         {
             if (SourceFile.TypeName(type) == word)
             {
-                yield return file.Offend("namespace-word", file.LineOf(type), word,
+                yield return file.ViolationAt("namespace-word", file.LineOf(type), word,
                     "a type is not named like its namespace: use the longer word (KeyValueStore, not Store.Store)");
             }
         }

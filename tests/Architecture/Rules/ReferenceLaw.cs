@@ -44,7 +44,7 @@ internal static class ReferenceLaw
 
     private static readonly string[] PackageFree = ["Keelson.Base", "Keelson.Raft", "Keelson.Store", "Keelson.Objects"];
 
-    public static IEnumerable<Offence> Check(ProjectFile project)
+    public static IEnumerable<RuleViolation> Check(ProjectFile project)
     {
         if (project.Folder.StartsWith("src/", StringComparison.Ordinal))
         {
@@ -53,23 +53,23 @@ internal static class ReferenceLaw
 
         return project.Folder.StartsWith("samples/", StringComparison.Ordinal)
             ? project.References.Where(name => !Published.Contains(name))
-                .Select(name => Offend(project, name, "a sample references published packages only"))
+                .Select(name => ViolationOf(project, name, "a sample references published packages only"))
             : [];
     }
 
-    private static IEnumerable<Offence> CheckProduct(ProjectFile project)
+    private static IEnumerable<RuleViolation> CheckProduct(ProjectFile project)
     {
         string word = project.Folder["src/".Length..];
         if (project.Name != $"Keelson.{word}")
         {
-            return [Offend(project, project.Name, $"the project in {project.Folder} is named Keelson.{word}")];
+            return [ViolationOf(project, project.Name, $"the project in {project.Folder} is named Keelson.{word}")];
         }
 
         if (!AllowedByProject.TryGetValue(word, out string[]? allowed))
         {
             return
             [
-                Offend(project, project.Name,
+                ViolationOf(project, project.Name,
                     "a new project under src/ needs a decision record and a row in ReferenceLaw.cs"),
             ];
         }
@@ -77,15 +77,15 @@ internal static class ReferenceLaw
         string list = allowed.Length == 0 ? "nothing" : string.Join(", ", allowed);
         string advice = $"{project.Name} may reference {list}; move the code or invert the call";
         return project.References.Where(name => !allowed.Any(part => name == $"Keelson.{part}"))
-            .Select(name => Offend(project, name, advice));
+            .Select(name => ViolationOf(project, name, advice));
     }
 
-    private static IEnumerable<Offence> CheckPackages(ProjectFile project) =>
+    private static IEnumerable<RuleViolation> CheckPackages(ProjectFile project) =>
         PackageFree.Contains(project.Name)
             ? project.Packages.Where(name => project.Name != "Keelson.Store" || !Abstractions.Contains(name))
-                .Select(name => Offend(project, name, "a core references no package"))
+                .Select(name => ViolationOf(project, name, "a core references no package"))
             : [];
 
-    private static Offence Offend(ProjectFile project, string subject, string advice) =>
+    private static RuleViolation ViolationOf(ProjectFile project, string subject, string advice) =>
         new("reference", project.Path, 1, subject) { Advice = advice };
 }

@@ -13,10 +13,10 @@ internal static class SizeRules
     public const int ParametersMax = 5;
     public const int FolderDepthMax = 2;
 
-    public static IEnumerable<Offence> All(SourceFile file) =>
+    public static IEnumerable<RuleViolation> All(SourceFile file) =>
         Functions(file).Concat(FileLength(file)).Concat(Columns(file)).Concat(Parameters(file)).Concat(Depth(file));
 
-    private static IEnumerable<Offence> Functions(SourceFile file)
+    private static IEnumerable<RuleViolation> Functions(SourceFile file)
     {
         foreach (SyntaxNode node in file.Root.DescendantNodes())
         {
@@ -29,7 +29,7 @@ internal static class SizeRules
             int lines = file.Tree.GetLineSpan(node.Span).EndLinePosition.Line + 2 - first;
             if (lines > FunctionLinesMax)
             {
-                yield return file.Offend("function-lines", first, Owner(node, name),
+                yield return file.ViolationAt("function-lines", first, Owner(node, name),
                     $"{lines} lines, at most {FunctionLinesMax}: keep the branching here, push the work of each "
                     + "branch into a function of its own") with
                 { Size = lines };
@@ -37,32 +37,32 @@ internal static class SizeRules
         }
     }
 
-    private static IEnumerable<Offence> FileLength(SourceFile file)
+    private static IEnumerable<RuleViolation> FileLength(SourceFile file)
     {
         int lines = file.Lines.Count - (file.Lines[^1].Length == 0 ? 1 : 0);
         if (lines > FileLinesMax)
         {
-            yield return file.Offend("file-lines", FileLinesMax, file.Name,
+            yield return file.ViolationAt("file-lines", FileLinesMax, file.Name,
                 $"{lines} lines, at most {FileLinesMax}: give one concern a type and file of its own") with
             { Size = lines };
         }
     }
 
-    private static IEnumerable<Offence> Columns(SourceFile file)
+    private static IEnumerable<RuleViolation> Columns(SourceFile file)
     {
         for (int index = 0; index < file.Lines.Count; index++)
         {
             int columns = file.Lines[index].TrimEnd('\r').Length;
             if (columns > ColumnsMax)
             {
-                yield return file.Offend("line-columns", index + 1, $"{columns} columns",
+                yield return file.ViolationAt("line-columns", index + 1, $"{columns} columns",
                     $"at most {ColumnsMax}: break the line or name a part of the expression") with
                 { Size = columns };
             }
         }
     }
 
-    private static IEnumerable<Offence> Parameters(SourceFile file)
+    private static IEnumerable<RuleViolation> Parameters(SourceFile file)
     {
         foreach (BaseParameterListSyntax list in file.Root.DescendantNodes().OfType<BaseParameterListSyntax>())
         {
@@ -72,7 +72,7 @@ internal static class SizeRules
             }
 
             string subject = Subject(list.Parent);
-            yield return file.Offend("parameters", file.LineOf(list), subject,
+            yield return file.ViolationAt("parameters", file.LineOf(list), subject,
                 $"{list.Parameters.Count} parameters, at most {ParametersMax}: pass an options record") with
             { Size = list.Parameters.Count };
         }
@@ -87,12 +87,12 @@ internal static class SizeRules
                 || method.AttributeLists.ToString().Contains("LibraryImport", StringComparison.Ordinal)
                 || method.Modifiers.Any(SyntaxKind.OverrideKeyword)));
 
-    private static IEnumerable<Offence> Depth(SourceFile file)
+    private static IEnumerable<RuleViolation> Depth(SourceFile file)
     {
         int depth = file.Folder.Length == 0 ? 0 : file.Folder.Split('/').Length;
         if (depth > FolderDepthMax)
         {
-            yield return file.Offend("folder-depth", 1, file.Folder,
+            yield return file.ViolationAt("folder-depth", 1, file.Folder,
                 $"{depth} folders below the project, at most {FolderDepthMax}: move it up or into a project") with
             { Size = depth };
         }

@@ -7,7 +7,7 @@ namespace Keelson.Cli.Tests.Machines;
 /// <summary>Machines m1, m2 and so on as processes, each with a loopback address and a directory of its own.</summary>
 internal sealed class LoopbackMachines : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     private readonly string _root = Directory.CreateTempSubdirectory("keelson-machines-").FullName;
 
@@ -72,7 +72,7 @@ internal sealed class LoopbackMachines : IDisposable
     public async Task UntilAsync(string what, Func<Task<bool>> ask)
     {
         string fault = "";
-        for (var waited = Stopwatch.StartNew(); waited.Elapsed < Patience; await Task.Delay(50))
+        for (var waited = Stopwatch.StartNew(); waited.Elapsed < WaitTimeout; await Task.Delay(50))
         {
             try
             {

@@ -12,7 +12,7 @@ internal static class Calls
     public const string Refused = nameof(SocketError.ConnectionRefused);
 
     /// <summary>Longer than the second after which a lost SYN is sent again.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
 
     public static async Task<Socket> ConnectAsync(
         this NetworkNamespace client, IPEndPoint target, CancellationToken cancellation, SocketType type =
@@ -34,7 +34,7 @@ internal static class Calls
     /// <summary>The answer over TCP, or the name of the error, or <see cref="Silence"/>.</summary>
     public static Task<string> CallAsync(
         this NetworkNamespace client, string address, int port, string request = "", TimeSpan? patience = null) =>
-        TryAsync(patience ?? Patience, async cancellation =>
+        TryAsync(patience ?? CallTimeout, async cancellation =>
         {
             using Socket socket = await client.ConnectAsync(new(IPAddress.Parse(address), port), cancellation);
             await socket.SendAsync(Encoding.UTF8.GetBytes(request), cancellation);
@@ -50,7 +50,7 @@ internal static class Calls
         [.. (await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => client.CallAsync(address, port)))).Distinct()];
 
     /// <summary>The answer to one more datagram of a flow.</summary>
-    public static Task<string> AskAsync(this Socket flow) => TryAsync(Patience, async cancellation =>
+    public static Task<string> ExchangeAsync(this Socket flow) => TryAsync(CallTimeout, async cancellation =>
     {
         byte[] answer = new byte[100];
         await flow.SendAsync(new byte[1], cancellation);

@@ -119,7 +119,7 @@ internal sealed class ServicePacketTests
         foreach (PacketPod pod in _pods[1..])
         {
             await _cluster.SetEndpointsAsync(name, pod);
-            await _cluster.UntilAsync(flow.AskAsync, () => Does.StartWith($"{pod.Name} "));
+            await _cluster.UntilAsync(flow.ExchangeAsync, () => Does.StartWith($"{pod.Name} "));
         }
     }
 

@@ -21,7 +21,7 @@ public sealed class DeltasTests
     [TestCase("", "1 - 2 -", "+x2 -x2")]
     public void Backlog_IsFolded(string known, string changes, string told)
     {
-        var handler = new NotedHandler();
+        var handler = new RecordingHandler();
         ConfigMap? state = known.Length == 0 ? null : NewMap(known);
         if (state is not null)
         {

@@ -4,8 +4,8 @@ namespace Keelson.Client.Tests.Caches;
 
 /// <summary>
 /// Goal: whatever happens between server and cache, the cache ends equal to the server, and so does what each handler
-/// knows. Method: random changes, cuts, refusals and lost histories in virtual time; <see cref="NotedHandler"/> judges
-/// each call.
+/// knows. Method: random changes, cuts, refusals and lost histories in virtual time; <see cref="RecordingHandler"/>
+/// checks each call.
 /// </summary>
 public sealed class InformerPropertyTests
 {
@@ -13,14 +13,14 @@ public sealed class InformerPropertyTests
     public void CacheAndHandlers_EndEqualToTheServer([Range(1, 200)] int seed) => InformerWorld.Run(async world =>
     {
         var random = new Random(seed);
-        List<NotedHandler> handlers = [world.Handler];
+        List<RecordingHandler> handlers = [world.Handler];
         world.Informers.Start();
         for (int step = 0; step < 200; step++)
         {
             Disturb(world, random);
             if (random.Next(50) == 0)
             {
-                var late = new NotedHandler();
+                var late = new RecordingHandler();
                 handlers.Add(late);
                 world.Maps.AddHandler(late);
             }
@@ -36,7 +36,7 @@ public sealed class InformerPropertyTests
         string[] expected = [.. world.Server.Objects.Select(static map => map.Metadata.ResourceVersion)];
         Assert.That(
             world.Maps.Lister.List().Select(static map => map.Metadata.ResourceVersion), Is.EquivalentTo(expected));
-        foreach (NotedHandler handler in handlers)
+        foreach (RecordingHandler handler in handlers)
         {
             Assert.That(handler.Faults, Is.Empty);
             Assert.That(

@@ -118,7 +118,7 @@ public sealed class ReflectorTests
     [Test]
     public void ManyObjects_ComeInPages() => InformerWorld.Run(async world =>
     {
-        world.Server.DividesAll = true;
+        world.Server.PaginatesAll = true;
         PutMany(world.Server, 1100);
         await world.StartAsync();
         await world.PassAsync();
@@ -132,7 +132,7 @@ public sealed class ReflectorTests
     [Test]
     public void ExpiredPage_IsReplacedByTheWholeList() => InformerWorld.Run(async world =>
     {
-        world.Server.DividesAll = true;
+        world.Server.PaginatesAll = true;
         PutMany(world.Server, 600);
         Task start = world.StartAsync();
         await Task.Yield();

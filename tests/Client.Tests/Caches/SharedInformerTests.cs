@@ -48,7 +48,7 @@ public sealed class SharedInformerTests
         world.Server.Put("a", "1");
         await world.StartAsync();
         await world.PassAsync();
-        var late = new NotedHandler();
+        var late = new RecordingHandler();
         world.Maps.AddHandler(late);
         Assert.That(late.Notes, Is.Empty, "the caller may hold locks");
         world.Server.Put("a", "2");
@@ -77,7 +77,7 @@ public sealed class SharedInformerTests
     [Test]
     public void FailingHandler_HearsWhatComesNext_AsOthersDo() => InformerWorld.Run(async world =>
     {
-        var failing = new NotedHandler
+        var failing = new RecordingHandler
         {
             OnCall = static text => throw new InvalidOperationException(text),
         };
@@ -95,7 +95,7 @@ public sealed class SharedInformerTests
     public void Cache_IsUpToDate_BeforeAHandlerHears() => InformerWorld.Run(async world =>
     {
         List<int> found = [];
-        world.Maps.AddHandler(new NotedHandler { OnCall = _ => found.Add(world.Maps.Lister.List().Count) });
+        world.Maps.AddHandler(new RecordingHandler { OnCall = _ => found.Add(world.Maps.Lister.List().Count) });
         await world.StartAsync();
         await world.PassAsync();
         world.Server.Put("a");

@@ -15,7 +15,7 @@ public sealed class TransportTests
     private const string Plugin = "exec: {apiVersion: client.authentication.k8s.io/v1, command: sh, args: [login]";
 
     private VirtualTime _time = null!;
-    private NotingServer _server = null!;
+    private RecordingServer _server = null!;
     private string _folder = null!;
 
     [SetUp]
@@ -23,7 +23,7 @@ public sealed class TransportTests
     {
         _time = new VirtualTime();
         _folder = Directory.CreateTempSubdirectory("keelson-transport-").FullName;
-        _server = new NotingServer(Issue("server"));
+        _server = new RecordingServer(Issue("server"));
         Write("ca.pem", _server.Certificate.ExportCertificatePem());
     }
 
@@ -73,7 +73,7 @@ public sealed class TransportTests
     public async Task Proxy_GetsItsPassword()
     {
         int behind = _server.Port;
-        using var proxy = new NotingServer(_server.Certificate, isProxy: true);
+        using var proxy = new RecordingServer(_server.Certificate, isProxy: true);
         await AskAsync(Connect(cluster: $"proxy-url: 'http://ann:se%63ret@127.0.0.1:{proxy.Port}'"));
         Assert.That(
             new[] { $"CONNECT 127.0.0.1:{behind} HTTP/1.1", "Proxy-Authorization: Basic YW5uOnNlY3JldA==" },

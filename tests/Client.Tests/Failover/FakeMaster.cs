@@ -12,7 +12,7 @@ internal sealed class FakeMaster(List<string> stored, VirtualTime time) : IApiCo
 
     public enum Health
     {
-        Well,
+        Healthy,
         Killed,
         Paused,
         WithoutMajority,
@@ -31,7 +31,7 @@ internal sealed class FakeMaster(List<string> stored, VirtualTime time) : IApiCo
     {
         Probes++;
         await ReachAsync(HttpRequestError.ConnectionError, cancellation);
-        return State == Health.Well;
+        return State == Health.Healthy;
     }
 
     public async Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation)
@@ -66,7 +66,7 @@ internal sealed class FakeMaster(List<string> stored, VirtualTime time) : IApiCo
         int seen = int.TryParse(request.Options.ResourceVersion, out int version) ? version : 0;
         while (State != Health.Killed)
         {
-            if (State == Health.Well && seen < stored.Count)
+            if (State == Health.Healthy && seen < stored.Count)
             {
                 yield return new(WatchEventType.Added, At(++seen));
             }

@@ -23,7 +23,7 @@ internal sealed class InformerWorld
 
     public SharedInformer<ConfigMap> Maps { get; }
 
-    public NotedHandler Handler { get; } = new();
+    public RecordingHandler Handler { get; } = new();
 
     public static void Run(Func<InformerWorld, Task> test) => VirtualThread.Run(async time =>
     {

@@ -23,7 +23,7 @@ internal sealed class ScriptedServer : IApiConnection
     public long Oldest { get; private set; }
 
     /// <summary>Lists that may be old are divided, too, as by a server without a cache.</summary>
-    public bool DividesAll { get; set; }
+    public bool PaginatesAll { get; set; }
 
     public IReadOnlyCollection<ConfigMap> Objects => _objects.Values;
 
@@ -35,7 +35,7 @@ internal sealed class ScriptedServer : IApiConnection
         WatchEventType type = _objects.ContainsKey(name) ? WatchEventType.Modified : WatchEventType.Added;
         ConfigMap map = NewMap(name, value);
         _objects[name] = map;
-        Tell(type, map);
+        Notify(type, map);
         return map;
     }
 
@@ -44,7 +44,7 @@ internal sealed class ScriptedServer : IApiConnection
         ConfigMap last = (ConfigMap)_objects[name].Clone();
         _objects.Remove(name);
         last.Metadata.ResourceVersion = $"{++Version}";
-        Tell(WatchEventType.Deleted, last);
+        Notify(WatchEventType.Deleted, last);
     }
 
     /// <summary>Tells watches that the store has come to a new version, without a change of theirs.</summary>
@@ -52,7 +52,7 @@ internal sealed class ScriptedServer : IApiConnection
     {
         var mark = new ConfigMap();
         mark.Metadata.ResourceVersion = $"{++Version}";
-        Tell(WatchEventType.Bookmark, mark);
+        Notify(WatchEventType.Bookmark, mark);
     }
 
     /// <summary>Ends all watches: in order, or with an error.</summary>
@@ -81,7 +81,7 @@ internal sealed class ScriptedServer : IApiConnection
         ThrowFault();
         IEnumerable<ConfigMap> rest = _objects.Values
             .SkipWhile(item => string.CompareOrdinal(item.Metadata.Name, options.Continue) <= 0);
-        bool isWhole = options.Limit == 0 || (options.ResourceVersion == "0" && !DividesAll);
+        bool isWhole = options.Limit == 0 || (options.ResourceVersion == "0" && !PaginatesAll);
         ConfigMap[] page = [.. isWhole ? rest : rest.Take((int)options.Limit)];
         bool hasMore = page.Length > 0 && page[^1].Metadata.Name != _objects.Keys.Last();
         return new ObjectList<KubernetesObject>(
@@ -136,7 +136,7 @@ internal sealed class ScriptedServer : IApiConnection
         return map;
     }
 
-    private void Tell(WatchEventType type, KubernetesObject value)
+    private void Notify(WatchEventType type, KubernetesObject value)
     {
         _history.Add(new WatchEvent<KubernetesObject>(type, value));
         Wake();

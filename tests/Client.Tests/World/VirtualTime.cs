@@ -45,12 +45,12 @@ internal sealed class VirtualTime : TimeProvider
 
     private sealed class VirtualTimer(VirtualTime time, Action fire) : ITimer
     {
-        private (long Due, long Order)? _place;
+        private (long Due, long Order)? _queueKey;
         private TimeSpan _period;
 
         public void Fire()
         {
-            _place = null;
+            _queueKey = null;
             if (_period > TimeSpan.Zero)
             {
                 Change(_period, _period);
@@ -65,8 +65,8 @@ internal sealed class VirtualTime : TimeProvider
             _period = period;
             if (dueTime != Timeout.InfiniteTimeSpan)
             {
-                _place = ((time._passed + dueTime).Ticks, time._order++);
-                time._timers.Add(_place.Value, this);
+                _queueKey = ((time._passed + dueTime).Ticks, time._order++);
+                time._timers.Add(_queueKey.Value, this);
             }
 
             return true;
@@ -74,10 +74,10 @@ internal sealed class VirtualTime : TimeProvider
 
         public void Dispose()
         {
-            if (_place is { } place)
+            if (_queueKey is { } place)
             {
                 time._timers.Remove(place);
-                _place = null;
+                _queueKey = null;
             }
         }
 

@@ -39,7 +39,7 @@ public sealed class ClientProgramTests
         Write("patch", "a", "2");
         _server.Kubectl("delete", "configmap", "old");
         Write("create", "b", "1");
-        link.Mend();
+        link.Repair();
 
         informer.WaitForOutput("added b 1\n");
         Write("patch", "b", "2");

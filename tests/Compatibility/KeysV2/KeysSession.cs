@@ -9,13 +9,13 @@ internal sealed class KeysSession(string endpoint) : IDisposable
     private const string Form = "application/x-www-form-urlencoded";
 
     /// <summary>Requests at the same time.</summary>
-    private const int TogetherMax = 50;
+    private const int ConcurrentMax = 50;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false })
     {
-        Timeout = Patience,
+        Timeout = RequestTimeout,
     };
 
     /// <summary>Writes until the tree has this index. etcd's begins further on: it has its members there.</summary>
@@ -23,9 +23,9 @@ internal sealed class KeysSession(string endpoint) : IDisposable
     {
         long left = index - await AdvanceAsync();
         Assert.That(left, Is.Not.Negative, "the tree has gone further already");
-        for (; left > 0; left -= TogetherMax)
+        for (; left > 0; left -= ConcurrentMax)
         {
-            await Task.WhenAll(Enumerable.Range(0, (int)Math.Min(TogetherMax, left)).Select(_ => AdvanceAsync()));
+            await Task.WhenAll(Enumerable.Range(0, (int)Math.Min(ConcurrentMax, left)).Select(_ => AdvanceAsync()));
         }
     }
 
@@ -48,7 +48,7 @@ internal sealed class KeysSession(string endpoint) : IDisposable
     {
         using HttpResponseMessage response = await BeginAsync(wait);
         await SendAsync(change);
-        return KeysAnswer.Of(response, await response.Content.ReadAsStringAsync().WaitAsync(Patience));
+        return KeysAnswer.Of(response, await response.Content.ReadAsStringAsync().WaitAsync(RequestTimeout));
     }
 
     public void Dispose() => _http.Dispose();

@@ -55,7 +55,7 @@ internal sealed partial class KubectlRun : ScriptPlayer
         text = Uid().Replace(text, "<uid>");
         text = Fingerprint().Replace(text, "<fingerprint>");
         text = Token().Replace(text, "<token>");
-        text = Chance().Replace(text, "<chance>");
+        text = RandomSuffix().Replace(text, "<chance>");
         text = Port().Replace(text, "<port>");
         text = NodePort().Replace(ClusterIP().Replace(text, "<clusterIP>"), "<nodePort>");
         text = ServiceTable().Replace(text, static table => Gap().Replace(table.Value, "   "));
@@ -78,7 +78,7 @@ internal sealed partial class KubectlRun : ScriptPlayer
 
     /// <summary>Random suffixes of file names and of objects that kubectl creates.</summary>
     [GeneratedRegex("(?<=(?:LIVE|MERGED|kubectl-edit|kube-api-access|node-debugger-[a-z]+)-)[a-z0-9]+")]
-    private static partial Regex Chance();
+    private static partial Regex RandomSuffix();
 
     [GeneratedRegex("(?<=127.0.0.1:)[0-9]+")]
     private static partial Regex Port();

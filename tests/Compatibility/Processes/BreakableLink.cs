@@ -37,7 +37,7 @@ internal sealed class BreakableLink : IDisposable
         }
     }
 
-    public void Mend()
+    public void Repair()
     {
         lock (_lock)
         {

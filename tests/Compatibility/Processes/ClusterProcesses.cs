@@ -144,7 +144,7 @@ internal sealed partial class ClusterProcesses : IDisposable
     }
 
     /// <summary>Starts a member that is expected to exit.</summary>
-    public CommandResult StartInVain(int member, params string[] flags)
+    public CommandResult StartExpectingExit(int member, params string[] flags)
     {
         Launch(member, flags);
         return _commands[member]!.WaitForEnd();

@@ -3,7 +3,7 @@ namespace Keelson.Compatibility.Processes;
 /// <summary>Runs puts with etcdctl beside a test; each must succeed.</summary>
 internal sealed class SteadyPuts : IDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _running;
@@ -20,7 +20,7 @@ internal sealed class SteadyPuts : IDisposable
                 cluster.Etcdctl([member], "put", "k", $"{_count}").RequireSuccess();
                 Interlocked.Increment(ref _count);
                 // Without a pause, starting etcdctl would take a whole processor from the cluster.
-                _stopping.Token.WaitHandle.WaitOne(Pause);
+                _stopping.Token.WaitHandle.WaitOne(Interval);
             }
         });
     }
@@ -29,7 +29,7 @@ internal sealed class SteadyPuts : IDisposable
     public void WaitForOne()
     {
         int enough = Volatile.Read(ref _count) + 1;
-        while (Volatile.Read(ref _count) < enough && !_running.Wait(Pause))
+        while (Volatile.Read(ref _count) < enough && !_running.Wait(Interval))
         {
         }
     }

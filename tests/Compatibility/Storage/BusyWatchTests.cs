@@ -66,7 +66,7 @@ internal sealed class BusyWatchTests(string store, int changesOfEach) : StorageF
             string name = $"{writer}-{chance.Next(3)}";
             string color = Colors[chance.Next(Colors.Length)];
             await (existing.Add(name) ? Maps.AddAsync(name, color)
-                : chance.Next(3) > 0 ? Maps.PaintAsync(name, color)
+                : chance.Next(3) > 0 ? Maps.SetColorAsync(name, color)
                 : existing.Remove(name) ? Maps.DeleteAsync(name)
                 : throw new System.Diagnostics.UnreachableException());
         }

@@ -40,7 +40,7 @@ internal sealed class ConfigMaps
         SucceedAsync(HttpMethod.Post, "", Describe(name, color));
 
     /// <summary>Changes the label of a config map, whatever its version is.</summary>
-    public Task<JsonNode> PaintAsync(string name, string color) =>
+    public Task<JsonNode> SetColorAsync(string name, string color) =>
         SucceedAsync(HttpMethod.Put, $"/{name}", Describe(name, color));
 
     public Task<JsonNode> DeleteAsync(string name) => SucceedAsync(HttpMethod.Delete, $"/{name}", null);

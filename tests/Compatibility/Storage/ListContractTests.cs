@@ -15,7 +15,7 @@ internal sealed class ListContractTests(string store) : StorageFixture(store, ev
         JsonNode first = await Maps.ListAsync("limit=2");
         await Maps.DeleteAsync("d");
         await AddAsync("bb");
-        await Maps.PaintAsync("c", "blue");
+        await Maps.SetColorAsync("c", "blue");
         JsonNode second = await Maps.ListAsync($"limit=2&continue={TokenOf(first)}");
         JsonNode last = await Maps.ListAsync($"limit=2&continue={TokenOf(second)}");
         Assert.That(new[] { first, second, last }.Select(NamesOf), Is.EqualTo(["a b", "c d", "e"]));
@@ -93,7 +93,7 @@ internal sealed class ListContractTests(string store) : StorageFixture(store, ev
     public async Task Update_OfAnOldVersion_IsAConflict()
     {
         JsonNode old = await Maps.AddAsync("a");
-        await Maps.PaintAsync("a", "blue");
+        await Maps.SetColorAsync("a", "blue");
         (int code, JsonNode status) = await Maps.SendAsync(HttpMethod.Put, "/a", old.ToJsonString());
         Assert.That((code, (string?)status["reason"]), Is.EqualTo((409, "Conflict")));
         Assert.That(

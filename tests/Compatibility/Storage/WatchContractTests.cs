@@ -133,7 +133,7 @@ internal sealed class WatchContractTests(string store, int eventWindowBytes) : S
             {
                 '+' => Maps.AddAsync(parts[0], color),
                 '-' => Maps.DeleteAsync(parts[0]),
-                _ => Maps.PaintAsync(parts[0], color),
+                _ => Maps.SetColorAsync(parts[0], color),
             });
         }
     }

@@ -23,7 +23,7 @@ public sealed class AutoscalerPlanTests
     public void Replicas_FollowTheUseOfProcessors(string pods, int expected)
     {
         var web = new ScaledWeb(pods.Split(' ').Length, static spec => spec.Behavior = Window(0));
-        web.Look(pods);
+        web.Reconcile(pods);
         Assert.That(web.Replicas, Is.EqualTo(expected));
     }
 
@@ -33,7 +33,7 @@ public sealed class AutoscalerPlanTests
     public void Target_OutsideTheBounds_NeedsNoMetric(int replicas, int expected, string reasons)
     {
         var web = new ScaledWeb(replicas, static spec => spec.MinReplicas = 2);
-        web.Look("");
+        web.Reconcile("");
         Assert.That((web.Replicas, web.Reasons), Is.EqualTo((expected, reasons)));
     }
 
@@ -45,7 +45,7 @@ public sealed class AutoscalerPlanTests
     public void OneValue_IsComparedWithItsTarget(string type, string target, long milli, int expected, string shown)
     {
         var web = new ScaledWeb(2, spec => (spec.Metrics, spec.Behavior) = ([Queue(type, target)], Window(0)));
-        web.Look("- -", new MetricReading { Milli = milli });
+        web.Reconcile("- -", new MetricReading { Milli = milli });
         MetricStatus status = web.Autoscaler.Status.CurrentMetrics![0];
         MetricValueStatus current = status.External?.Current ?? status.Object!.Current;
         Assert.That((web.Replicas, $"{current.Value ?? current.AverageValue}"), Is.EqualTo((expected, shown)));
@@ -56,7 +56,7 @@ public sealed class AutoscalerPlanTests
     public void MissingMetric_LetsPodsCome_ButNotGo(string pods, int expected, string reasons)
     {
         var web = new ScaledWeb(2, static spec => spec.Metrics!.Add(Queue("External", "Value")));
-        Plan plan = web.Look(pods, MetricReading.Failed("no adapter"));
+        Plan plan = web.Reconcile(pods, MetricReading.Failed("no adapter"));
         Assert.That((web.Replicas, web.Reasons), Is.EqualTo((expected, reasons)));
         Assert.That(
             PlanText.EventsOf(plan),
@@ -67,7 +67,7 @@ public sealed class AutoscalerPlanTests
     public void TwoAutoscalers_OfTheSamePods_BothRest()
     {
         var web = new ScaledWeb(2) { Rivals = [new ObjectKey("default", "other")] };
-        web.Look("100 100");
+        web.Reconcile("100 100");
         Assert.That(web.Replicas, Is.EqualTo(2));
         Assert.That(
             web.Autoscaler.Status.Conditions![1].Message,
@@ -103,9 +103,9 @@ public sealed class AutoscalerPlanTests
     {
         var web =
             new ScaledWeb(2, static spec => spec.Behavior = new() { ScaleUp = Rules("Max", 3, 50) }) { IsStuck = true };
-        Plan plan = web.Look(5000);
+        Plan plan = web.Reconcile(5000);
         web.IsStuck = false;
-        web.Look(5000);
+        web.Reconcile(5000);
 
         Assert.That(web.Replicas, Is.EqualTo(5));
         Plan instead = plan.WhenRefused!(new ApiException(new() { Message = "no" }));
@@ -131,14 +131,14 @@ public sealed class AutoscalerPlanTests
         {
             load = look < 120 && random.Next(6) == 0 ? random.Next(800) : load;
             (DateTimeOffset now, int before) = (web.Now, web.Replicas);
-            web.Look(load);
+            web.Reconcile(load);
             int minuteAgo = sizes.FindLast(one => one.At <= now.AddMinutes(-1)).Size;
             Assert.That(Math.Sign(web.Replicas - before) * (web.Replicas - minuteAgo), Is.AtMost(step));
             Assert.That(web.Replicas, Is.InRange(2, 10));
             sizes.Add((now, web.Replicas));
         }
 
-        Assert.That(web.Look(load).Writes, Is.Empty);
+        Assert.That(web.Reconcile(load).Writes, Is.Empty);
     }
 
     /// <summary>Each change, with its second.</summary>
@@ -146,7 +146,7 @@ public sealed class AutoscalerPlanTests
         ", ",
         from look in Enumerable.Range(0, looks)
         let second = (web.Now - Samples.Now).TotalSeconds
-        from change in web.Look(load).Writes.OfType<Write.Scale>()
+        from change in web.Reconcile(load).Writes.OfType<Write.Scale>()
         select $"{change.Replicas} at {second}");
 
     private static HorizontalPodAutoscalerBehavior Window(int seconds) =>

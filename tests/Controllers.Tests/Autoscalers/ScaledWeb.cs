@@ -48,7 +48,7 @@ internal sealed class ScaledWeb
     /// A word for each: the millicores that it uses, "-" for none reported, or a state with a colon before them.
     /// </param>
     /// <param name="others">For the metrics that are not of the processors.</param>
-    public Plan Look(string pods, params MetricReading[] others)
+    public Plan Reconcile(string pods, params MetricReading[] others)
     {
         string[][] words =
             [.. pods.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static one => one.Split(':'))];
@@ -75,7 +75,7 @@ internal sealed class ScaledWeb
     }
 
     /// <summary>The same with a load, in millicores, that all pods share evenly.</summary>
-    public Plan Look(int load) => Look(string.Join(' ', Enumerable.Repeat(load / Replicas, Replicas)));
+    public Plan Reconcile(int load) => Reconcile(string.Join(' ', Enumerable.Repeat(load / Replicas, Replicas)));
 
     private Pod PodOf(string[] word, int index)
     {

@@ -17,7 +17,7 @@ internal sealed class TestCluster : IAsyncDisposable
     public const string RootCertificates = "root certificates";
     public const string BalancerAddress = "192.0.2.1";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private readonly TestServer _server;
     private readonly SharedInformers _informers;
@@ -65,7 +65,7 @@ internal sealed class TestCluster : IAsyncDisposable
         while (!await isSo())
         {
             TimeSpan waited = TimeProvider.System.GetElapsedTime(start);
-            Assert.That(waited, Is.LessThan(Patience), $"never happened: {expected}");
+            Assert.That(waited, Is.LessThan(WaitTimeout), $"never happened: {expected}");
             await Task.Delay(10);
         }
     }

@@ -123,6 +123,6 @@ public sealed class ConfigurationTests : StoreFixture
         var reloaded = new TaskCompletionSource();
         using IDisposable registration = ChangeToken.OnChange(settings.GetReloadToken, () => reloaded.TrySetResult());
         await change();
-        await SoonAsync(reloaded.Task);
+        await WithTimeoutAsync(reloaded.Task);
     }
 }

@@ -14,10 +14,10 @@ internal sealed class ListedServices : IServiceSource
 
     public bool IsComplete { get; set; } = true;
 
-    public Service? Find(string space, string name) =>
-        Services.FindLast(one => one.Metadata.Namespace == space && one.Metadata.Name == name);
+    public Service? Find(string ns, string name) =>
+        Services.FindLast(one => one.Metadata.Namespace == ns && one.Metadata.Name == name);
 
-    public bool HasServices(string space) => Services.Exists(one => one.Metadata.Namespace == space);
+    public bool HasServices(string ns) => Services.Exists(one => one.Metadata.Namespace == ns);
 
     public IReadOnlyList<EndpointSlice> SlicesOf(Service service) =>
         Slices.FindAll(slice => ServiceKeys.ServiceOf(slice) == service.Metadata.Name);

@@ -148,10 +148,10 @@ internal sealed partial class PacketWalk(ModelTable table, IReadOnlyCollection<I
 
     private string Translate(GroupCollection parts)
     {
-        string? Look() => table.Sets[parts[2].Value].GetValueOrDefault(Read(parts[1].Value));
+        string? LookUp() => table.Sets[parts[2].Value].GetValueOrDefault(Read(parts[1].Value));
 
         IPEndPoint? target = parts[3].Success ? IPEndPoint.Parse(parts[3].Value)
-            : Look()?.Split(" . ") is [var address, var port] ? new IPEndPoint(IPAddress.Parse(address), Number(port))
+            : LookUp()?.Split(" . ") is [var address, var port] ? new IPEndPoint(IPAddress.Parse(address), Number(port))
             : null;
         if (target is null)
         {

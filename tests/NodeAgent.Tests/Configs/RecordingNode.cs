@@ -20,7 +20,7 @@ internal sealed class RecordingNode : IAsyncDisposable
     private const string Name = "pier";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("keelson-fields-").FullName;
-    private readonly List<string> _told = [];
+    private readonly List<string> _recorded = [];
     private readonly TestCluster _cluster;
     private readonly EventRecorder _events;
 
@@ -53,7 +53,7 @@ internal sealed class RecordingNode : IAsyncDisposable
 
     public async Task<string> DescribeAsync(Pod pod)
     {
-        _told.Clear();
+        _recorded.Clear();
         AgentContext agent = NewAgent();
         var node = new Node { Metadata = { Name = Name }, Status = { Allocatable = new(agent.Allocatable) } };
         if (PodSupport.FindRejection(pod, agent.Machine, agent.Settings) is { } unsupported)
@@ -68,9 +68,9 @@ internal sealed class RecordingNode : IAsyncDisposable
 
         await RunAsync(agent, pod);
         var folder = new PodFolder(_folder, pod.Metadata.Uid);
-        _told.Add(File.Exists(folder.Hosts) ? await File.ReadAllTextAsync(folder.Hosts) : "");
+        _recorded.Add(File.Exists(folder.Hosts) ? await File.ReadAllTextAsync(folder.Hosts) : "");
         folder.Remove();
-        return string.Join('\n', _told);
+        return string.Join('\n', _recorded);
     }
 
     public AgentContext NewAgent()
@@ -82,7 +82,7 @@ internal sealed class RecordingNode : IAsyncDisposable
             NodeName = Name,
             Client = _cluster.Client,
             Node = new OwnNode(_cluster.Client, Name),
-            Runtime = RecordingRuntime.Over(runtime, _told),
+            Runtime = RecordingRuntime.Over(runtime, _recorded),
             Prober = runtime,
             Time = TimeProvider.System,
             Clock = new SteadyClock(TimeProvider.System),

@@ -8,12 +8,12 @@ namespace Keelson.NodeAgent.Tests.Configs;
 public class RecordingRuntime : DispatchProxy
 {
     private IContainerRuntime? _runtime;
-    private ICollection<string>? _told;
+    private ICollection<string>? _recorded;
 
     public static IContainerRuntime Over(IContainerRuntime runtime, ICollection<string> told)
     {
         IContainerRuntime proxy = Create<IContainerRuntime, RecordingRuntime>();
-        (((RecordingRuntime)proxy)._runtime, ((RecordingRuntime)proxy)._told) = (runtime, told);
+        (((RecordingRuntime)proxy)._runtime, ((RecordingRuntime)proxy)._recorded) = (runtime, told);
         return proxy;
     }
 
@@ -22,10 +22,10 @@ public class RecordingRuntime : DispatchProxy
         switch (args)
         {
             case [PodSandboxConfig sandbox, _]:
-                _told!.Add($"{sandbox.Handler} {SandboxMessages.Of(sandbox)}");
+                _recorded!.Add($"{sandbox.Handler} {SandboxMessages.Of(sandbox)}");
                 break;
             case [_, ContainerConfig container, ..]:
-                _told!.Add(ContainerMessages.Of(container).ToString());
+                _recorded!.Add(ContainerMessages.Of(container).ToString());
                 break;
         }
 

@@ -119,9 +119,9 @@ public sealed partial class ContainerNodeTests
         await _cluster.UntilAsync("gauge", static pod => pod?.Status.Phase == "Running");
         string[] Links() => Directory.GetFiles(Path.Combine(_containerd.Folder, "links"), "gauge_default_main-*.log");
         Assert.That(() => File.ReadAllText(Links().Single()), Does.EndWith(" tick\n").After(10_000, 50));
-        Assert.That(await _cluster.AskNodeAsync(Node, "/metrics/resource"), Does.Match(
+        Assert.That(await _cluster.GetFromNodeAsync(Node, "/metrics/resource"), Does.Match(
             "container_memory_working_set_bytes{container=\"main\",namespace=\"default\",pod=\"gauge\"} [1-9]"));
-        JsonNode summary = JsonNode.Parse(await _cluster.AskNodeAsync(Node, "/stats/summary"))!;
+        JsonNode summary = JsonNode.Parse(await _cluster.GetFromNodeAsync(Node, "/stats/summary"))!;
         JsonNode own = summary["pods"]!.AsArray().Single(static one => (string?)one!["podRef"]!["name"] == "gauge")!;
         Assert.That((long)own["containers"]![0]!["cpu"]!["usageCoreNanoSeconds"]!, Is.Positive);
 

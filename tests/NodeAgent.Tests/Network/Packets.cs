@@ -6,13 +6,13 @@ namespace Keelson.NodeAgent.Tests.Network;
 /// <summary>Real traffic between network namespaces. What does not arrive is a <see cref="SocketException"/>.</summary>
 internal static class Packets
 {
-    private const int PatienceMilliseconds = 20_000;
+    private const int TimeoutMilliseconds = 20_000;
 
     public static Socket Open(NetworkNamespace network, IPAddress like, SocketType type) => network.Run(() =>
         new Socket(like.AddressFamily, type, ProtocolType.Unspecified)
         {
-            ReceiveTimeout = PatienceMilliseconds,
-            SendTimeout = PatienceMilliseconds,
+            ReceiveTimeout = TimeoutMilliseconds,
+            SendTimeout = TimeoutMilliseconds,
         });
 
     public static Socket Bind(NetworkNamespace network, IPAddress address, SocketType type)
@@ -30,7 +30,7 @@ internal static class Packets
         using Socket client = Open(from, IPAddress.Parse(address), SocketType.Stream);
         client.Connect(listener.LocalEndPoint!);
         using Socket server = listener.Accept();
-        server.ReceiveTimeout = PatienceMilliseconds;
+        server.ReceiveTimeout = TimeoutMilliseconds;
         foreach ((Socket sender, Socket receiver) in new[] { (client, server), (server, client) })
         {
             byte[] bytes = new byte[12_000];

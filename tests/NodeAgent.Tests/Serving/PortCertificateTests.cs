@@ -47,7 +47,7 @@ internal sealed class PortCertificateTests
         Assert.That(await NamedAsync(), Is.EqualTo(first));
         string second = Renew(file);
         Assert.That(NamedAsync, Is.EqualTo(second).After(30_000, 20));
-        Assert.That(await cluster.AskNodeAsync("pier", "/healthz"), Is.EqualTo("ok"));
+        Assert.That(await cluster.GetFromNodeAsync("pier", "/healthz"), Is.EqualTo("ok"));
     }
 
     /// <returns>The new certificate's fingerprint.</returns>

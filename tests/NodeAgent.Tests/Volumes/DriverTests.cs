@@ -67,7 +67,7 @@ public sealed class DriverTests
         Pod first = await _node.RunAsync("data", spec: ",'securityContext':{'fsGroup':77}");
         await TestClaims.UntilAsync(async () =>
             (await NodeAsync()).Status.VolumesInUse is ["kubernetes.io/csi/hold.example^7"]);
-        Assert.That(_driver.Story, Is.Empty, "it is not attached");
+        Assert.That(_driver.CallSequence, Is.Empty, "it is not attached");
         await AttachAsync();
         await _node.RunningAsync("data");
         Pod second = await _node.RunAsync("second", "data");
@@ -78,9 +78,9 @@ public sealed class DriverTests
         Assert.That(stage.VolumeCapability.Mount.MountFlags, Is.EqualTo(["noatime"]));
         Assert.That(NativeFiles.GroupOf(_driver.FolderOf("7")), Is.EqualTo(77));
         await _node.DeleteAsync(first);
-        Assert.That(_driver.Story, Is.EqualTo("Stage Publish Publish Unpublish"));
+        Assert.That(_driver.CallSequence, Is.EqualTo("Stage Publish Publish Unpublish"));
         await _node.DeleteAsync(second);
-        Assert.That(_driver.Story, Is.EqualTo("Stage Publish Publish Unpublish Unpublish Unstage"));
+        Assert.That(_driver.CallSequence, Is.EqualTo("Stage Publish Publish Unpublish Unpublish Unstage"));
         await TestClaims.UntilAsync(async () => (await NodeAsync()).Status.VolumesInUse is null or []);
     }
 
@@ -96,7 +96,7 @@ public sealed class DriverTests
             + "\"Ephemeral\" not supported by driver hold.example (no CSIDriver object)");
         await DescribeAsync("'volumeLifecycleModes':['Ephemeral'],'podInfoOnMount':true,'requiresRepublish':true,"
             + "'tokenRequests':[{'audience':'vault'}]");
-        await TestClaims.UntilAsync(() => _driver.Story.StartsWith("Publish Publish"));
+        await TestClaims.UntilAsync(() => _driver.CallSequence.StartsWith("Publish Publish"));
 
         NodePublishVolumeRequest request = _driver.Requests<NodePublishVolumeRequest>()[1];
         Assert.That((request.Readonly, request.Secrets["word"]), Is.EqualTo((true, "ahoy")));
@@ -105,7 +105,7 @@ public sealed class DriverTests
         Assert.That(request.VolumeContext["csi.storage.k8s.io/serviceAccount.tokens"],
             Does.Match("^{\"vault\":{\"token\":\"ey.*\",\"expirationTimestamp\":\"20.*Z\"}}$"));
         await _node.DeleteAsync(pod);
-        Assert.That(_driver.Story, Does.EndWith("Publish Unpublish"));
+        Assert.That(_driver.CallSequence, Does.EndWith("Publish Unpublish"));
     }
 
     [TestCase("'fsGroupPolicy':'File'", "", false, 77u)]
@@ -114,7 +114,7 @@ public sealed class DriverTests
     [TestCase("'fsGroupPolicy':'File'", "", true, 0u)]
     public async Task Group_IsGiven_AsTheDriverWants(string policy, string source, bool isByDriver, uint group)
     {
-        _driver.Abilities = isByDriver ? [NodeCall.VolumeMountGroup] : [];
+        _driver.Capabilities = isByDriver ? [NodeCall.VolumeMountGroup] : [];
         await DescribeAsync($"{NoAttach},{policy}");
         await BindAsync(source);
         await _node.RunAsync("data", spec: ",'securityContext':{'fsGroup':77}");
@@ -131,13 +131,13 @@ public sealed class DriverTests
         await DescribeAsync(NoAttach);
         await BindAsync();
         Pod pod = await _node.RunAsync("data");
-        await TestClaims.UntilAsync(() => _driver.Story == "Stage");
+        await TestClaims.UntilAsync(() => _driver.CallSequence == "Stage");
         _driver.Faults.Clear();
         await Cluster.BindAsync("other", $"'csi':{{'driver':'{Driver}','volumeHandle':'8'}}");
         await _node.RunAsync("other");
         await _node.RunningAsync("other");
         await _node.DeleteAsync(pod);
-        Assert.That(_driver.Story, Is.EqualTo("Stage Stage Publish Unstage"));
+        Assert.That(_driver.CallSequence, Is.EqualTo("Stage Stage Publish Unstage"));
     }
 
     [Test]
@@ -197,7 +197,7 @@ public sealed class DriverTests
         await Cluster.Client.DeleteAsync(pod, new Objects.MetaV1.DeleteOptions { GracePeriodSeconds = 0 });
         await _node.StartAgentAsync();
         await TestClaims.UntilAsync(() => !Directory.Exists(_node.FolderOf(pod).Root));
-        Assert.That(_driver.Story, Is.EqualTo("Stage Publish Stage Publish Unpublish Unstage"));
+        Assert.That(_driver.CallSequence, Is.EqualTo("Stage Publish Stage Publish Unpublish Unstage"));
         Assert.That(Path.Combine(_driver.FolderOf("7"), "cargo"), Does.Exist);
     }
 

@@ -20,7 +20,7 @@ internal sealed class TestDriver(string name, string data) : IAsyncDisposable
 
     public string Name => name;
 
-    public NodeCall[] Abilities { get; set; } = [NodeCall.StageUnstageVolume, NodeCall.ExpandVolume];
+    public NodeCall[] Capabilities { get; set; } = [NodeCall.StageUnstageVolume, NodeCall.ExpandVolume];
 
     public string Zone { get; init; } = "north";
 
@@ -30,7 +30,7 @@ internal sealed class TestDriver(string name, string data) : IAsyncDisposable
     public ConcurrentDictionary<string, StatusCode> Faults { get; } = [];
 
     /// <summary>The calls that change a volume, without "Node" and "Volume".</summary>
-    public string Story => string.Join(' ', _calls.Select(static one => one.Method)
+    public string CallSequence => string.Join(' ', _calls.Select(static one => one.Method)
         .Where(static one => one.EndsWith("Volume")).Select(static one => one[4..^6]));
 
     public T[] Requests<T>() => [.. _calls.Select(static one => one.Request).OfType<T>()];
@@ -86,7 +86,8 @@ internal sealed class TestDriver(string name, string data) : IAsyncDisposable
         });
         Add(router, Service, "NodeGetCapabilities", NoFields.Parser, _ => new NodeGetCapabilitiesResponse
         {
-            Capabilities = { Abilities.Select(static one => new NodeServiceCapability { Rpc = new() { Type = one } }) },
+            Capabilities =
+                { Capabilities.Select(static one => new NodeServiceCapability { Rpc = new() { Type = one } }) },
         });
         Add(router, Service, "NodeStageVolume", NodeStageVolumeRequest.Parser, one => one.VolumeCapability.Mount is null
             ? new NoFields() : Bind(FolderOf(one.VolumeId), one.StagingTargetPath));

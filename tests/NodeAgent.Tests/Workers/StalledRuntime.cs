@@ -6,7 +6,7 @@ namespace Keelson.NodeAgent.Tests.Workers;
 /// <summary>A runtime that never answers one kind of call; everything else works.</summary>
 public class StalledRuntime : DispatchProxy
 {
-    private readonly TaskCompletionSource<CancellationToken> _asked =
+    private readonly TaskCompletionSource<CancellationToken> _called =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private IContainerRuntime? _runtime;
@@ -19,7 +19,7 @@ public class StalledRuntime : DispatchProxy
         IContainerRuntime proxy = Create<IContainerRuntime, StalledRuntime>();
         var stalled = (StalledRuntime)proxy;
         (stalled._runtime, stalled._call) = (runtime, call);
-        return (proxy, stalled._asked.Task);
+        return (proxy, stalled._called.Task);
     }
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
@@ -30,7 +30,7 @@ public class StalledRuntime : DispatchProxy
         }
 
         var cancellation = (CancellationToken)args![^1]!;
-        _asked.TrySetResult(cancellation);
+        _called.TrySetResult(cancellation);
         return new TaskCompletionSource<string>().Task.WaitAsync(cancellation);
     }
 }

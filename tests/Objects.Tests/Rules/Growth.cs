@@ -18,7 +18,7 @@ internal static class Growth
     private const int ThreadProcessorTime = 3;
 
     /// <summary>Shorter times are accepted in any case.</summary>
-    private static readonly TimeSpan Unnoticed = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Negligible = TimeSpan.FromMilliseconds(10);
 
     /// <param name="few">Runs the small case.</param>
     /// <param name="many">Runs the case that is larger by the factor.</param>
@@ -26,7 +26,7 @@ internal static class Growth
     {
         TimeSpan timeOfMany = Measure(many);
         TimeSpan timeOfFew = TimeSpan.MaxValue;
-        for (int tries = 0; timeOfMany > Unnoticed; tries++)
+        for (int tries = 0; timeOfMany > Negligible; tries++)
         {
             timeOfFew = Min(timeOfFew, Measure(few));
             if (timeOfMany < SlowdownMax * Factor * timeOfFew)
@@ -54,16 +54,16 @@ internal static class Growth
         return ReadProcessorTime() - start;
     }
 
-    private static TimeSpan ReadProcessorTime() => ReadClock(ThreadProcessorTime, out Moment moment) == 0
+    private static TimeSpan ReadProcessorTime() => ReadClock(ThreadProcessorTime, out Timespec moment) == 0
         ? TimeSpan.FromSeconds(moment.Seconds) + TimeSpan.FromMicroseconds(moment.Nanoseconds / 1000)
         : throw new InvalidOperationException("the system does not count a thread's time");
 
     [DllImport("libc", EntryPoint = "clock_gettime")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int ReadClock(int clock, out Moment moment);
+    private static extern int ReadClock(int clock, out Timespec moment);
 
     [StructLayout(LayoutKind.Sequential)]
-    private struct Moment
+    private struct Timespec
     {
         public long Seconds;
         public long Nanoseconds;

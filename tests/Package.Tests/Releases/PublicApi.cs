@@ -39,7 +39,7 @@ internal static class PublicApi
             : type.IsInterface ? "is an interface"
             : "is a class",
         .. BasesOf(type).Select(static each => $": {NameOf(each)}"),
-        .. DutiesOf(type),
+        .. RequiredMembersOf(type),
         .. type.GetMembers(Own).SelectMany(DescribeIfVisible),
     ];
 
@@ -58,7 +58,7 @@ internal static class PublicApi
     }
 
     /// <summary>What programs have to supply is one line, so that an addition is a change as well.</summary>
-    private static IEnumerable<string> DutiesOf(Type type)
+    private static IEnumerable<string> RequiredMembersOf(Type type)
     {
         const BindingFlags All = Own & ~BindingFlags.DeclaredOnly;
         ConstructorInfo[] constructors = [.. type.GetConstructors(Own).Where(IsVisible)];

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Keelson.Raft.Log;
-using static Keelson.Raft.Tests.Cluster.Complaint;
+using static Keelson.Raft.Tests.Cluster.ViolationMessage;
 
 namespace Keelson.Raft.Tests.Cluster;
 

@@ -121,7 +121,7 @@ internal static class RaftInvariants
         new(index, member.Log[(int)index.Value - 1]);
 
     private static void Require(
-        bool holds, string invariant, [InterpolatedStringHandlerArgument(nameof(holds))] ref Complaint what)
+        bool holds, string invariant, [InterpolatedStringHandlerArgument(nameof(holds))] ref ViolationMessage what)
     {
         if (!holds)
         {

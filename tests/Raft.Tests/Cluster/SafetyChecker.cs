@@ -1,6 +1,6 @@
 using Keelson.Raft.Log;
 using Keelson.Raft.Messages;
-using static Keelson.Raft.Tests.Cluster.Complaint;
+using static Keelson.Raft.Tests.Cluster.ViolationMessage;
 
 namespace Keelson.Raft.Tests.Cluster;
 

@@ -205,7 +205,7 @@ internal sealed class TestCluster
     {
         for (int tick = 0; !condition(); tick++)
         {
-            Complaint.Require(tick < ticksMax, $"not reached in {ticksMax} ticks\n{this}");
+            ViolationMessage.Require(tick < ticksMax, $"not reached in {ticksMax} ticks\n{this}");
             Members.ForEach(Tick);
             Settle();
         }

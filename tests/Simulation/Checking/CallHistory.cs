@@ -10,7 +10,7 @@ namespace Keelson.Simulation.Checking;
 internal sealed class CallHistory(SimulatedWorld? world = null)
 {
     private readonly List<Call> _calls = [];
-    private long _moment;
+    private long _logicalTime;
 
     /// <summary>In order of invocation; the n-th call has the number n.</summary>
     public IReadOnlyList<Call> Calls => _calls;
@@ -18,7 +18,7 @@ internal sealed class CallHistory(SimulatedWorld? world = null)
     public Call Invoke(int client, Operation request)
     {
         // A client's step takes effect at its beginning, however long it takes.
-        var call = new Call(_calls.Count + 1, client, request, ++_moment) { BeganAt = world?.Moment ?? 0 };
+        var call = new Call(_calls.Count + 1, client, request, ++_logicalTime) { BeganAt = world?.StepStart ?? 0 };
         _calls.Add(call);
         return call;
     }
@@ -38,7 +38,7 @@ internal sealed class CallHistory(SimulatedWorld? world = null)
             throw new InvalidOperationException($"{call} ends twice");
         }
 
-        call.Returned = ++_moment;
+        call.Returned = ++_logicalTime;
         call.Outcome = outcome;
         call.EndedAt = world?.Now ?? 0;
     }

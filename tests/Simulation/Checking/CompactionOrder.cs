@@ -13,7 +13,7 @@ internal static class CompactionOrder
 
     /// <summary>Describes a contradiction; null if there is none.</summary>
     public static string? Check(IReadOnlyList<Call> calls) =>
-        CheckRealTime(calls) ?? CheckPlaces(calls) ?? CheckCeiling(calls) ?? CheckOnce(calls);
+        CheckRealTime(calls) ?? CheckRevisionOrder(calls) ?? CheckCeiling(calls) ?? CheckOnce(calls);
 
     /// <summary>A proven revision or compact revision must be visible to all calls that begin later.</summary>
     private static string? CheckRealTime(IReadOnlyList<Call> calls)
@@ -31,7 +31,7 @@ internal static class CompactionOrder
             }
 
             bool isFuture = call.Result!.Error == EtcdError.FutureRevision;
-            if (!MayBeOld(call) && isFuture && Asked(call) > 0 && Asked(call) <= seen)
+            if (!MayBeOld(call) && isFuture && RequestedRevision(call) > 0 && RequestedRevision(call) <= seen)
             {
                 return $"{call}\ncalls a revision future although {seen} had been seen";
             }
@@ -47,7 +47,7 @@ internal static class CompactionOrder
     }
 
     /// <summary>The same in the order of the answers' revisions.</summary>
-    private static string? CheckPlaces(IReadOnlyList<Call> calls)
+    private static string? CheckRevisionOrder(IReadOnlyList<Call> calls)
     {
         List<Call> placed = [.. calls.Where(call => call.Succeeded).OrderBy(call => call.Revision)];
         long compacted = Nothing;
@@ -82,7 +82,7 @@ internal static class CompactionOrder
                 highest = Math.Max(highest, possible[begun].Revision);
             }
 
-            bool isRefused = call.Result?.Error == EtcdError.Compacted && Asked(call) > 0;
+            bool isRefused = call.Result?.Error == EtcdError.Compacted && RequestedRevision(call) > 0;
             if (isRefused && ProvenCompact(call) > highest)
             {
                 return $"{call}\nis told of a compaction that had not been asked for";
@@ -104,7 +104,7 @@ internal static class CompactionOrder
     /// <summary>The earliest times at which compactions can have happened, with their revisions.</summary>
     private static IEnumerable<(long From, long Revision)> PossibleCompactions(IReadOnlyList<Call> calls)
     {
-        List<Call> changes = [.. calls.Where(RevisionOrder.ChangesSurely).OrderBy(call => call.Revision)];
+        List<Call> changes = [.. calls.Where(RevisionOrder.IsKnownChange).OrderBy(call => call.Revision)];
         long newest = changes.Count == 0 ? 1 : changes[^1].Revision;
         foreach (Call call in calls.Where(call => call.Succeeded || call.Outcome == CallOutcome.Unknown))
         {
@@ -135,7 +135,7 @@ internal static class CompactionOrder
         _ => Nothing,
     };
 
-    private static long Asked(Call call) => call.Request switch
+    private static long RequestedRevision(Call call) => call.Request switch
     {
         Operation.Range range => range.Revision,
         Operation.Compact compact => compact.Revision,

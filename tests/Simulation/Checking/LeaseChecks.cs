@@ -16,7 +16,7 @@ internal sealed record LeaseChecks(long DriftPerMillion, long LateMicroseconds)
     private const long TtlSecondsMax = 1_000_000;
 
     /// <summary>Deadlines are rounded to milliseconds, so a lease may expire up to a millisecond early.</summary>
-    private const long GrainMicroseconds = 1000;
+    private const long ResolutionMicroseconds = 1000;
 
     /// <summary>Describes an error; null if there is none.</summary>
     /// <param name="lease">The lease.</param>
@@ -32,7 +32,7 @@ internal sealed record LeaseChecks(long DriftPerMillion, long LateMicroseconds)
     public string? NeverEarly(LeaseSpan lease)
     {
         long renewed = lease.Renewals.Select(each => each.Asked).DefaultIfEmpty(0).Max();
-        long least = (Ttl(lease) - GrainMicroseconds) * Million / (Million + DriftPerMillion);
+        long least = (Ttl(lease) - ResolutionMicroseconds) * Million / (Million + DriftPerMillion);
         return lease.Ended.Any(end => end < renewed + least)
             ? $"{Describe(lease)} ended early, at {lease.Ended[0]}"
             : null;

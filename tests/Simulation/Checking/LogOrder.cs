@@ -9,7 +9,7 @@ namespace Keelson.Simulation.Checking;
 internal sealed class LogOrder
 {
     private readonly IReadOnlyList<Call> _calls;
-    private readonly Dictionary<long, long> _places = [];
+    private readonly Dictionary<long, long> _positions = [];
     private readonly SortedDictionary<long, LeaseSpan> _alive = [];
 
     private LogOrder(IReadOnlyList<Call> calls)
@@ -29,7 +29,7 @@ internal sealed class LogOrder
     public List<Call> OwnChanges { get; } = [];
 
     /// <summary>Describes a contradiction between answers and log; null if there is none.</summary>
-    public string? Complaint { get; private set; }
+    public string? Violation { get; private set; }
 
     /// <summary>
     /// Replays the log, and determines the revisions of calls without an answer (<see cref="Call.PlacedRevision"/>).
@@ -39,10 +39,10 @@ internal sealed class LogOrder
         var order = new LogOrder(calls);
         foreach (LoggedBatch batch in log)
         {
-            order.Complaint ??= order.Replay(batch);
+            order.Violation ??= order.Replay(batch);
         }
 
-        order.Complaint ??= order.FindMissing() ?? order.CheckRealTime();
+        order.Violation ??= order.FindMissing() ?? order.CheckRealTime();
         return order;
     }
 
@@ -56,7 +56,7 @@ internal sealed class LogOrder
                 return $"entry {batch.Index} holds call {number}, which nobody made";
             }
 
-            if (Place(_calls[(int)number - 1], batch) is { } complaint)
+            if (Linearize(_calls[(int)number - 1], batch) is { } complaint)
             {
                 return complaint;
             }
@@ -74,9 +74,9 @@ internal sealed class LogOrder
         return null;
     }
 
-    private string? Place(Call call, LoggedBatch batch)
+    private string? Linearize(Call call, LoggedBatch batch)
     {
-        if (!_places.TryAdd(call.Number, _places.Count))
+        if (!_positions.TryAdd(call.Number, _positions.Count))
         {
             return $"{call}\nis in the log twice, the second time in entry {batch.Index}";
         }
@@ -139,13 +139,13 @@ internal sealed class LogOrder
 
     private string? FindMissing() => _calls
         .Where(call => call.Outcome == CallOutcome.Answered && IsLogged(call.Request))
-        .Where(call => !_places.ContainsKey(call.Number))
+        .Where(call => !_positions.ContainsKey(call.Number))
         .Select(call => $"{call}\nis not in the log: an acknowledged request is lost")
         .FirstOrDefault();
 
     private string? CheckRealTime()
     {
-        List<Call> logged = [.. _calls.Where(call => _places.ContainsKey(call.Number))];
+        List<Call> logged = [.. _calls.Where(call => _positions.ContainsKey(call.Number))];
         List<Call> ends = [.. logged.Where(call => call.Returned != Call.Never).OrderBy(call => call.Returned)];
         Call? last = null;
         int ended = 0;
@@ -153,10 +153,10 @@ internal sealed class LogOrder
         {
             for (; ended < ends.Count && ends[ended].Returned < call.Invoked; ended++)
             {
-                last = last is null || _places[ends[ended].Number] > _places[last.Number] ? ends[ended] : last;
+                last = last is null || _positions[ends[ended].Number] > _positions[last.Number] ? ends[ended] : last;
             }
 
-            if (last is not null && _places[call.Number] < _places[last.Number])
+            if (last is not null && _positions[call.Number] < _positions[last.Number])
             {
                 return $"{call}\nstands in the log before what was finished when it began:\n{last}";
             }

@@ -22,7 +22,7 @@ public sealed class LogOrderTests
     {
         _log.Add(new LoggedBatch(4, 10_000, []) { WrittenAt = 99 });
         var order = LogOrder.Of(_history.Calls, _log);
-        Assert.That(order.Complaint, Is.Null);
+        Assert.That(order.Violation, Is.Null);
         Assert.That(order.Model.Revision, Is.EqualTo(4));
         Assert.That(order.Leases.Single().Ended, Is.EqualTo(new[] { 99L }));
         Assert.That(order.OwnChanges.Single().PlacedRevision, Is.EqualTo(4));
@@ -79,7 +79,7 @@ public sealed class LogOrderTests
     {
         Call call = _history.Invoke(1, new Operation.Put("c", "three"));
         _log.Add(new LoggedBatch(4, 0, [call.Number]));
-        Assert.That(LogOrder.Of(_history.Calls, _log).Complaint, Is.Null);
+        Assert.That(LogOrder.Of(_history.Calls, _log).Violation, Is.Null);
         Assert.That(call.PlacedRevision, Is.EqualTo(4));
     }
 
@@ -91,5 +91,5 @@ public sealed class LogOrderTests
     }
 
     private void Complains(string word) =>
-        Assert.That(LogOrder.Of(_history.Calls, _log).Complaint, Does.Contain(word));
+        Assert.That(LogOrder.Of(_history.Calls, _log).Violation, Does.Contain(word));
 }

@@ -25,7 +25,7 @@ public sealed class OrderCheckerTests
         for (ulong seed = 1; seed <= 4000; seed++)
         {
             var history = new SmallHistory(seed, CallCount, losesAnswers: false);
-            string spoiled = history.Spoil();
+            string spoiled = history.Corrupt();
             string? complaint = RevisionOrder.Check(history.Calls);
             refused += complaint is null ? 0 : 1;
             Assert.That(
@@ -45,7 +45,7 @@ public sealed class OrderCheckerTests
         for (ulong seed = 1; seed <= 4000; seed++)
         {
             var history = new SmallHistory(seed, CallCount, losesAnswers: true);
-            history.Spoil();
+            history.Corrupt();
             bool accepted = RevisionOrder.Check(history.Calls) is null;
             Assert.That(!accepted || IsFound(history), () => Describe(seed, history));
         }

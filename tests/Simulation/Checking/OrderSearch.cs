@@ -25,7 +25,8 @@ internal sealed record OrderSearch<TState>(Func<TState, Call, TState?> Step, Fun
 
     private bool Search(List<Call> calls, TState state, ulong done, HashSet<(ulong Done, string State)> dead)
     {
-        if (calls.Select((call, index) => (call, index)).All(each => IsDone(done, each.index) || MayStayOut(each.call)))
+        if (calls.Select((call, index) => (call, index))
+            .All(each => IsDone(done, each.index) || MayBeOmitted(each.call)))
         {
             return true;
         }
@@ -51,5 +52,5 @@ internal sealed record OrderSearch<TState>(Func<TState, Call, TState?> Step, Fun
 
     private static bool IsDone(ulong done, int index) => ((done >> index) & 1) != 0;
 
-    private static bool MayStayOut(Call call) => call.Outcome == CallOutcome.Unknown;
+    private static bool MayBeOmitted(Call call) => call.Outcome == CallOutcome.Unknown;
 }

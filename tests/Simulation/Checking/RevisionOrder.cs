@@ -49,8 +49,8 @@ internal static class RevisionOrder
             }
 
             bool mayBeOld = call.Request is Operation.Range { Serializable: true };
-            long least = (newest?.Revision ?? 0) + (ChangesSurely(call) ? 1 : 0);
-            if (call.Revision < least && (!mayBeOld || ChangesSurely(call)))
+            long least = (newest?.Revision ?? 0) + (IsKnownChange(call) ? 1 : 0);
+            if (call.Revision < least && (!mayBeOld || IsKnownChange(call)))
             {
                 return $"{call}\nis older than what was finished before it began:\n{newest}";
             }
@@ -66,7 +66,7 @@ internal static class RevisionOrder
         foreach (Call call in placed.GroupBy(call => call.Revision).OrderBy(revision => revision.Key)
             .SelectMany(revision => revision.OrderBy(call => Rank(model, call)).ThenBy(call => call.Number)))
         {
-            if (IsElsewhere(call.Request))
+            if (IsCheckedElsewhere(call.Request))
             {
                 if (model.Revision != call.Revision)
                 {
@@ -76,7 +76,7 @@ internal static class RevisionOrder
                 continue;
             }
 
-            HaveLeases(model, call.Request);
+            EnsureLeases(model, call.Request);
             OperationResult expected = model.Apply(call.Request);
             bool isAnswered = call.Outcome == CallOutcome.Answered;
             if (expected.Revision != call.Revision || (isAnswered && !expected.Equals(call.Result)))
@@ -89,7 +89,7 @@ internal static class RevisionOrder
     }
 
     /// <summary>Other checks cover compactions, leases and alarms.</summary>
-    private static bool IsElsewhere(Operation request) =>
+    private static bool IsCheckedElsewhere(Operation request) =>
         request is Operation.Compact or Operation.LeaseKeepAlive or Operation.LeaseGrant
             or Operation.LeaseTimeToLive or Operation.LeaseLeases or Operation.Alarm;
 
@@ -97,14 +97,14 @@ internal static class RevisionOrder
     /// At one revision, the call that created it comes before those that saw it. A revocation created it if the lease
     /// had keys and no other call did, which could have deleted them.
     /// </summary>
-    private static int Rank(EtcdModel model, Call call) => ChangesSurely(call) ? 0
+    private static int Rank(EtcdModel model, Call call) => IsKnownChange(call) ? 0
         : call.Request is Operation.LeaseRevoke revoke && HasKeys(model, revoke.Id) ? 1
         : 2;
 
     private static bool HasKeys(EtcdModel model, long lease) =>
         model.Apply(new Operation.LeaseTimeToLive(lease, Keys: true)).Keys.Count > 0;
 
-    internal static bool ChangesSurely(Call call) =>
+    internal static bool IsKnownChange(Call call) =>
         call.Succeeded ? Changed(call.Request, call.Result!) : call.PlacedRevision > 0;
 
     private static bool Changed(Operation request, OperationResult result) => request switch
@@ -117,7 +117,7 @@ internal static class RevisionOrder
     };
 
     /// <summary>Leases are checked elsewhere; here every lease that a request names exists.</summary>
-    internal static void HaveLeases(EtcdModel model, Operation request)
+    internal static void EnsureLeases(EtcdModel model, Operation request)
     {
         switch (request)
         {
@@ -130,7 +130,7 @@ internal static class RevisionOrder
             case Operation.Txn txn:
                 foreach (Operation inner in txn.Success.Concat(txn.Failure))
                 {
-                    HaveLeases(model, inner);
+                    EnsureLeases(model, inner);
                 }
 
                 break;

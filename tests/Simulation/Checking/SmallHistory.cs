@@ -4,7 +4,7 @@ namespace Keelson.Simulation.Checking;
 
 /// <summary>
 /// Random histories of a few overlapping calls. They are linearizable, because the model executes each call at one
-/// moment between invocation and return. <see cref="Spoil"/> turns some into invalid ones.
+/// moment between invocation and return. <see cref="Corrupt"/> turns some into invalid ones.
 /// </summary>
 internal sealed class SmallHistory
 {
@@ -28,7 +28,7 @@ internal sealed class SmallHistory
             }
             else if (own.Result is null)
             {
-                Happen(client, own.Call, mayBeLost: losesAnswers);
+                TakeEffect(client, own.Call, mayBeLost: losesAnswers);
             }
             else
             {
@@ -42,7 +42,7 @@ internal sealed class SmallHistory
     public List<Call> Calls { get; }
 
     /// <summary>Changes one result, which does not always make the history invalid; returns a description.</summary>
-    public string Spoil()
+    public string Corrupt()
     {
         int position = _random.Below(Calls.Count);
         Call call = Calls[position];
@@ -85,7 +85,7 @@ internal sealed class SmallHistory
         }
     }
 
-    private void Happen(int client, Call call, bool mayBeLost)
+    private void TakeEffect(int client, Call call, bool mayBeLost)
     {
         if (mayBeLost && _random.Below(6) == 0)
         {

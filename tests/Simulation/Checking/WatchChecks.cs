@@ -51,12 +51,12 @@ internal static class WatchChecks
         Dictionary<(long, string), int> came = [];
         foreach (WatchEvent change in log.Changes)
         {
-            CollectionsMarshal.GetValueRefOrAddDefault(came, PlaceOf(change), out _)++;
+            CollectionsMarshal.GetValueRefOrAddDefault(came, PositionOf(change), out _)++;
         }
 
         // Duplicates are rare, so only they are looked up in the model.
         return came
-            .Where(each => each.Value > 1 && each.Value > all.Count(change => PlaceOf(change) == each.Key))
+            .Where(each => each.Value > 1 && each.Value > all.Count(change => PositionOf(change) == each.Key))
             .Select(each => $"{each.Key} comes {each.Value} times").FirstOrDefault();
     }
 
@@ -208,7 +208,7 @@ internal static class WatchChecks
             : null;
     }
 
-    private static (long Revision, string Key) PlaceOf(WatchEvent change) =>
+    private static (long Revision, string Key) PositionOf(WatchEvent change) =>
         (change.KeyValue.ModRevision, change.KeyValue.Key);
 
     private static bool Same(WatchEvent came, WatchEvent? owed) =>

@@ -27,7 +27,7 @@ internal sealed class ClusterNode : StoreNode
     private ReplicaOrdering? _ordering;
     private StateSender? _sender;
     private StateReceiver? _receiver;
-    private long _gaveWayAt = long.MaxValue;
+    private long _yieldedAt = long.MaxValue;
 
     public ClusterNode(
         SimulatedWorld world,
@@ -40,7 +40,7 @@ internal sealed class ClusterNode : StoreNode
         _network = network;
         _cluster = cluster;
         Id = id;
-        HasJoined = IsFounder;
+        HasJoined = IsInitialMember;
     }
 
     public MemberId Id { get; }
@@ -65,9 +65,9 @@ internal sealed class ClusterNode : StoreNode
     /// <summary>Number of installed snapshots.</summary>
     public int InstalledStates { get; private set; }
 
-    protected override bool IsInsideAProgram() => false;
+    protected override bool IsEmbedded() => false;
 
-    private bool IsFounder => _cluster.Members.Contains(Id);
+    private bool IsInitialMember => _cluster.Members.Contains(Id);
 
     /// <summary>Adds it to the cluster; it may start with an empty disk.</summary>
     public void Join() => HasJoined = true;
@@ -95,7 +95,7 @@ internal sealed class ClusterNode : StoreNode
     {
         Self = Id,
         Bootstrap = Canary == ClusterCanary.DecidesAlone ? Configuration.Of(Id)
-            : IsFounder ? Configuration.Of(_cluster.Members)
+            : IsInitialMember ? Configuration.Of(_cluster.Members)
             : Configuration.Empty,
         Send = message => _network.Send(
             Id, message.To, new MemberMessage(BrokenMessages.Of(Canary, message), null)),
@@ -119,13 +119,13 @@ internal sealed class ClusterNode : StoreNode
     /// <summary>Uncommitted entries of the log are not applied yet, so their record is kept.</summary>
     protected override void Opened(StoreEngine engine, EngineDependencies dependencies)
     {
-        if (engine.State.AppliedIndex.Value > _gaveWayAt)
+        if (engine.State.AppliedIndex.Value > _yieldedAt)
         {
             // An installed snapshot replaces the log from this index on.
-            Recorder.TruncateAfter(_gaveWayAt);
+            Recorder.TruncateAfter(_yieldedAt);
         }
 
-        _gaveWayAt = long.MaxValue;
+        _yieldedAt = long.MaxValue;
         Recorder.Recover(entry => Holds(new EntryId(new LogIndex(entry.Index), new Term(entry.Term))));
         _sender = new StateSender(engine, dependencies.Clock, Send) { CannotRead = () => Replica?.YieldLeadership() };
         _receiver = new StateReceiver(engine, dependencies, new StateReceiverOptions
@@ -204,7 +204,7 @@ internal sealed class ClusterNode : StoreNode
     private void Install(RootRecord state)
     {
         ReplicaOrder order = _ordering!.Order;
-        _gaveWayAt = Engine!.State.AppliedIndex.Value;
+        _yieldedAt = Engine!.State.AppliedIndex.Value;
         if (StopForReplacement() is not { } promised)
         {
             return;

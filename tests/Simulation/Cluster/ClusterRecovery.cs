@@ -87,7 +87,7 @@ internal sealed class ClusterRecovery(ClusterStage stage)
     {
         List<ClusterNode> whole =
             [.. stage.Nodes.Zip(stage.Faults)
-                .Where(each => each.First.HasJoined && !each.Second.IsRuined).Select(each => each.First)];
+                .Where(each => each.First.HasJoined && !each.Second.IsDestroyed).Select(each => each.First)];
         for (int away = _random.Below(2) == 0 ? 0 : _random.Below(whole.Count); away > 0; away--)
         {
             ClusterNode one = whole[_random.Below(whole.Count)];

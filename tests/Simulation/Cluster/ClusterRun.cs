@@ -24,8 +24,8 @@ internal sealed class ClusterRun(ulong seed, ClusterCanary canary = ClusterCanar
             complaint = recovery.Run();
             if (complaint is null)
             {
-                var verdict = new ClusterVerdict(_stage, recovery.Core);
-                complaint = verdict.Judge();
+                var verdict = new ClusterChecker(_stage, recovery.Core);
+                complaint = verdict.Check();
                 expired = verdict.ExpiredLeases;
             }
         }
@@ -40,7 +40,7 @@ internal sealed class ClusterRun(ulong seed, ClusterCanary canary = ClusterCanar
 
     private SeedReport Report(string? complaint, int expired) => new(seed, $"{_stage.Settings}\n{_stage.Load}")
     {
-        Complaint = complaint,
+        Violation = complaint,
         Journal = _stage.World.Journal,
         TraceHash = _stage.World.Trace.Value,
         Events = _stage.World.Count,
@@ -54,6 +54,6 @@ internal sealed class ClusterRun(ulong seed, ClusterCanary canary = ClusterCanar
         States = _stage.Nodes.Sum(node => node.InstalledStates),
         Changes = _stage.MembershipChanges?.Made ?? 0,
         Faults = [.. Enum.GetValues<NodeFault>()
-            .Select(fault => _stage.Faults.Sum(plan => plan.Struck[(int)fault]))],
+            .Select(fault => _stage.Faults.Sum(plan => plan.Injected[(int)fault]))],
     };
 }

@@ -12,13 +12,13 @@ internal sealed record ClusterSettings(
     public required NetworkFaultSettings NetworkFaults { get; init; }
 
     /// <summary>Members that may join later.</summary>
-    public IReadOnlyList<MemberId> Newcomers { get; init; } = [];
+    public IReadOnlyList<MemberId> SpareMembers { get; init; } = [];
 
     /// <summary>Time between membership changes; null if there are none.</summary>
-    public Spread? MembershipChangePause { get; init; }
+    public Distribution? MembershipChangeInterval { get; init; }
 
     /// <summary>All members that take part at some time.</summary>
-    public IReadOnlyList<MemberId> All => [.. Members, .. Newcomers];
+    public IReadOnlyList<MemberId> All => [.. Members, .. SpareMembers];
 
     /// <summary>Log segments that members keep for followers; those that need older entries get a snapshot.</summary>
     public int LogSegmentsKept { get; init; } = 1_000_000;
@@ -39,10 +39,10 @@ internal sealed record ClusterSettings(
             NetworkFaults = NetworkFaultSettings.Draw(random),
             WindowBytes = random.Below(2) == 0 ? random.Below(20_000) : 32 << 20,
             LogSegmentsKept = random.Below(4),
-            Newcomers = isChanged
+            SpareMembers = isChanged
                 ? [.. Enumerable.Range(size + 1, 1 + random.Below(4)).Select(number => new MemberId((ulong)number))]
                 : [],
-            MembershipChangePause = isChanged ? new Spread(1000, 100_000 + random.Below(3_000_000)) : null,
+            MembershipChangeInterval = isChanged ? new Distribution(1000, 100_000 + random.Below(3_000_000)) : null,
         };
     }
 
@@ -53,7 +53,7 @@ internal sealed record ClusterSettings(
         return drawn with
         {
             Faults = [.. Enum.GetValues<NodeFault>().Where(_ => random.Below(2) == 0)],
-            FaultPause = new Spread(100_000, 1_000_000 + random.Below(30_000_000)),
+            FaultInterval = new Distribution(100_000, 1_000_000 + random.Below(30_000_000)),
         };
     }
 
@@ -66,12 +66,12 @@ internal sealed record ClusterSettings(
             ClusterCanary.LeasesByWallClock => [NodeFault.WallJump],
             _ => [NodeFault.Kill, NodeFault.Pause],
         },
-        Disk = Disk.DiskTiming.Good with { Durable = new Spread(10_000, 100_000) },
-        FaultPause = new Spread(100_000, 2_000_000),
+        Disk = Disk.DiskTiming.Good with { Durable = new Distribution(10_000, 100_000) },
+        FaultInterval = new Distribution(100_000, 2_000_000),
     };
 
     public override string ToString() =>
         $"{Members.Count} members, heartbeat {HeartbeatMilliseconds} ms, election {ElectionTicks} ticks, "
         + $"window {WindowBytes}, {LogSegmentsKept} segments kept, "
-        + $"{Newcomers.Count} newcomers every {MembershipChangePause?.Mean} us, {Network}, {NetworkFaults}";
+        + $"{SpareMembers.Count} newcomers every {MembershipChangeInterval?.Mean} us, {Network}, {NetworkFaults}";
 }

@@ -21,29 +21,29 @@ internal sealed class ClusterStage
         World = new SimulatedWorld(seed);
         SeededRandom random = World.RandomOf("settings");
         Settings = ClusterSettings.Draw(random);
-        Settings = hasLoad ? Settings : Settings with { Newcomers = [], MembershipChangePause = null };
+        Settings = hasLoad ? Settings : Settings with { SpareMembers = [], MembershipChangeInterval = null };
         VoterTracker = new VoterTracker(Configuration.Of(Settings.Members));
         _invariants = new ClusterInvariants(VoterTracker);
         Load = NodeSettings.Draw(random);
         Load = hasLoad ? Load : Load with { Clients = 0, Watchers = 0 };
         History = new CallHistory(World);
-        ClientLoad = new ClientLoad(World, History, Load.Think);
+        ClientLoad = new ClientLoad(World, History, Load.ThinkTime);
         Network = new SimulatedNetwork<MemberMessage>(World, Settings.Network, MemberMessage.Format);
         foreach (MemberId id in Settings.All)
         {
             NodeSettings machine = ClusterSettings.Member(random);
             machine = canary == ClusterCanary.None ? machine : ClusterSettings.Member(canary, machine);
-            IsPunctual &= machine.Disk.SlowPauseMean == 0;
+            HasTimelyExpiry &= machine.Disk.SlowIntervalMean == 0;
             var node = new ClusterNode(World, machine, Settings, Network, id) { Ended = Lose, Canary = canary };
             node.Recorder.Written = (entry, previous) =>
                 _logs.Observe(entry.Index, entry.Term, entry.Hash, previous);
             Nodes.Add(node);
-            Faults.Add(new FaultPlan(World, node, machine) { MayRuin = () => MayRuin(node) });
+            Faults.Add(new FaultPlan(World, node, machine) { MayDestroy = () => MayDestroy(node) });
         }
 
         if (random.Below(3) == 0 || canary == ClusterCanary.AcknowledgesBeforeDurable)
         {
-            PlanBlackout(World.RandomOf("blackouts"), new Spread(500_000, 8_000_000));
+            PlanBlackout(World.RandomOf("blackouts"), new Distribution(500_000, 8_000_000));
         }
 
         NetworkFaults = new NetworkFaults<MemberMessage>(World, Network, Settings.All, Settings.NetworkFaults);
@@ -57,7 +57,7 @@ internal sealed class ClusterStage
             Watchers.Add(new NodeWatcher(World, Nodes[number % Nodes.Count], number));
         }
 
-        if (Settings.MembershipChangePause is { } pause)
+        if (Settings.MembershipChangeInterval is { } pause)
         {
             MembershipChanges = new MembershipChanges(this, pause);
         }
@@ -93,7 +93,7 @@ internal sealed class ClusterStage
     public int Terms => _invariants.Leaders;
 
     /// <summary>No disk has slow periods, so leases expire in time.</summary>
-    public bool IsPunctual { get; } = true;
+    public bool HasTimelyExpiry { get; } = true;
 
     /// <summary>Tracks the committed configuration during membership changes.</summary>
     public VoterTracker VoterTracker { get; }
@@ -105,8 +105,8 @@ internal sealed class ClusterStage
     public bool IsQuiet => Clients.TrueForAll(client => !client.IsWaiting);
 
     /// <summary>The member runs, or can be restarted.</summary>
-    public bool IsWhole(MemberId member) =>
-        Nodes.Zip(Faults).Any(each => each.First.Id == member && each.First.HasJoined && !each.Second.IsRuined);
+    public bool IsIntact(MemberId member) =>
+        Nodes.Zip(Faults).Any(each => each.First.Id == member && each.First.HasJoined && !each.Second.IsDestroyed);
 
     /// <summary>Runs until a time or condition is reached, and checks the invariants after each event.</summary>
     public bool RunUntil(long time, Func<bool> isReached)
@@ -146,16 +146,17 @@ internal sealed class ClusterStage
     }
 
     /// <summary>A quorum must remain that can be repaired.</summary>
-    private bool MayRuin(ClusterNode node) =>
-        VoterTracker.Survives(member => member != node.Id && IsWhole(member));
+    private bool MayDestroy(ClusterNode node) =>
+        VoterTracker.Survives(member => member != node.Id && IsIntact(member));
 
     /// <summary>All members lose power at the same time, as in one rack.</summary>
-    private void PlanBlackout(SeededRandom random, Spread pause) => World.After(pause.Draw(random), "blackout", () =>
-    {
-        if (!ClientLoad.IsOver)
+    private void PlanBlackout(SeededRandom random, Distribution pause) =>
+        World.After(pause.Draw(random), "blackout", () =>
         {
-            Nodes.Where(node => node.Engine is not null).ToList().ForEach(node => node.Crash(losesPower: true));
-            PlanBlackout(random, pause);
-        }
-    });
+            if (!ClientLoad.IsOver)
+            {
+                Nodes.Where(node => node.Engine is not null).ToList().ForEach(node => node.Crash(losesPower: true));
+                PlanBlackout(random, pause);
+            }
+        });
 }

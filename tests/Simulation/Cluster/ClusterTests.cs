@@ -13,7 +13,7 @@ public sealed class ClusterTests
     {
         SeedReport report = new ClusterRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
-        Assert.That(report.Complaint, Is.Null, () => $"{report.Journal}\n{report}");
+        Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
     /// <summary>
@@ -36,7 +36,7 @@ public sealed class ClusterTests
     {
         for (ulong seed = 1; seed <= CanarySeedsMax; seed++)
         {
-            if (new ClusterRun(seed, canary).Run().Complaint is { } complaint)
+            if (new ClusterRun(seed, canary).Run().Violation is { } complaint)
             {
                 TestContext.Out.WriteLine($"found with seed {seed}: {complaint}");
                 return;

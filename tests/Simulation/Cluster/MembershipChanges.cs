@@ -16,29 +16,29 @@ internal sealed class MembershipChanges
     private readonly ClusterStage _stage;
     private readonly SimulatedWorld _world;
     private readonly SeededRandom _random;
-    private readonly Spread _pause;
-    private (ClusterNode Leader, int Boot, IMemberChange Change, ConfigurationRequest Request)? _underWay;
+    private readonly Distribution _interval;
+    private (ClusterNode Leader, int Boot, IMemberChange Change, ConfigurationRequest Request)? _inProgress;
 
     /// <param name="stage">The cluster.</param>
     /// <param name="pause">Time between two changes.</param>
-    public MembershipChanges(ClusterStage stage, Spread pause)
+    public MembershipChanges(ClusterStage stage, Distribution pause)
     {
         _stage = stage;
         _world = stage.World;
         _random = _world.RandomOf("turnover");
-        _pause = pause;
+        _interval = pause;
         PlanNext();
     }
 
     /// <summary>Number of changes.</summary>
     public int Made { get; private set; }
 
-    private void PlanNext() => _world.After(_pause.Draw(_random), "members change", () =>
+    private void PlanNext() => _world.After(_interval.Draw(_random), "members change", () =>
     {
         if (!_stage.ClientLoad.IsOver)
         {
-            LookAtLast();
-            if (_underWay is null && FindLeader() is { } leader)
+            CheckLast();
+            if (_inProgress is null && FindLeader() is { } leader)
             {
                 TryChange(leader);
             }
@@ -48,15 +48,15 @@ internal sealed class MembershipChanges
     });
 
     /// <summary>If the member that was asked has ended, the logs show the outcome.</summary>
-    private void LookAtLast()
+    private void CheckLast()
     {
-        if (_underWay is not var (leader, boot, change, request)
+        if (_inProgress is not var (leader, boot, change, request)
             || (!request.Outcome.IsCompleted && leader.IsServing && leader.Boots == boot))
         {
             return;
         }
 
-        _underWay = null;
+        _inProgress = null;
         _stage.VoterTracker.Wanted = null;
         if (request.Outcome is { IsCompletedSuccessfully: true, Result.Outcome: ConfigurationOutcome.Committed })
         {
@@ -74,9 +74,9 @@ internal sealed class MembershipChanges
     {
         if (_random.Below(3) != 0)
         {
-            _world.After(new Spread(1000, 3_000_000).Draw(_random), $"{removed.Name} is not needed", () =>
+            _world.After(new Distribution(1000, 3_000_000).Draw(_random), $"{removed.Name} is not needed", () =>
             {
-                if (!removed.IsOut)
+                if (!removed.IsDownForGood)
                 {
                     removed.LoseMachine();
                 }
@@ -117,7 +117,7 @@ internal sealed class MembershipChanges
         }
 
         _stage.VoterTracker.Wanted = Configuration.Of(after);
-        if (after.Count == 0 || !_stage.VoterTracker.Survives(_stage.IsWhole))
+        if (after.Count == 0 || !_stage.VoterTracker.Survives(_stage.IsIntact))
         {
             _stage.VoterTracker.Wanted = null;
             return;
@@ -126,7 +126,7 @@ internal sealed class MembershipChanges
         _world.Note($"{leader.Name} is to change the members: {change}");
         var request = new ConfigurationRequest(roster.Seen, change.Steps, MemberChanges.Encode(change, roster));
         _ = leader.Replica.Changes.ProposeAsync(request);
-        _underWay = (leader, leader.Boots, change, request);
+        _inProgress = (leader, leader.Boots, change, request);
     }
 
     private IMemberChange? Draw(MemberRoster roster, Configuration configuration)
@@ -144,12 +144,12 @@ internal sealed class MembershipChanges
         {
             0 when newcomer is not null =>
                 new MemberAddition(newcomer.Id, UrlsOf(newcomer.Id), IsLearner: _random.Below(2) == 0),
-            1 => members.Where(id => !configuration.IsVoter(id)).Select(GiveVote).FirstOrDefault(),
+            1 => members.Where(id => !configuration.IsVoter(id)).Select(Promote).FirstOrDefault(),
             2 => new MemberRemoval(one),
             _ => null,
         };
 
-        IMemberChange GiveVote(MemberId id) =>
+        IMemberChange Promote(MemberId id) =>
             roster.Find(id)!.IsLearner ? new MemberPromotion(id) : new AutomaticPromotion(id);
     }
 

@@ -33,7 +33,7 @@ public sealed class SlowReadsTests
         NodeSettings machine = ClusterSettings.Member(random) with
         {
             Schedule = ScheduleSettings.Quiet,
-            Disk = DiskTiming.Good with { Read = new Spread(3 * Second, 4 * Second) },
+            Disk = DiskTiming.Good with { Read = new Distribution(3 * Second, 4 * Second) },
         };
         _network = new SimulatedNetwork<MemberMessage>(_world, NetworkSettings.Good, MemberMessage.Format);
         _nodes = [.. members.Select(id => new ClusterNode(_world, machine, cluster, _network, id))];
@@ -58,7 +58,7 @@ public sealed class SlowReadsTests
         }
 
         long term = leader.Replica!.Status.Term.Value;
-        Link(leader, behind, _network.Mend);
+        Link(leader, behind, _network.Repair);
         long begun = _world.Now;
         RunUntil(() => behind.Engine!.State.Revision == leader.Engine!.State.Revision, "the member has caught up");
         Assert.That(_world.Now - begun, Is.GreaterThan(3 * Second), "the entries were read from the slow disk");

@@ -13,7 +13,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class AttachmentScenario(ClusterUser user, Verdict verdict) : IScenario
 {
-    private const string Space = "disks";
+    private const string NamespaceName = "disks";
     private const string Finalizer = "external-attacher/hold";
     private const int Moves = 5;
 
@@ -24,7 +24,7 @@ internal sealed class AttachmentScenario(ClusterUser user, Verdict verdict) : IS
     public async Task RunAsync()
     {
         await CreateVolumeAsync();
-        var set = new StatefulSet { Metadata = ClusterUser.Meta(Space, "db") };
+        var set = new StatefulSet { Metadata = ClusterUser.Meta(NamespaceName, "db") };
         set.Spec.Template = ClusterUser.Template("app=db", ("stop-after", "2s"));
         set.Spec.Selector = new() { MatchLabels = set.Spec.Template.Metadata.Labels };
         set.Spec.Template.Spec.Volumes = [new() { Name = "v", PersistentVolumeClaim = new() { ClaimName = "data" } }];
@@ -41,7 +41,7 @@ internal sealed class AttachmentScenario(ClusterUser user, Verdict verdict) : IS
         }
     }
 
-    public void See(ObjectChange change)
+    public void Observe(ObjectChange change)
     {
         if (change.Resource == "volumeattachments")
         {
@@ -55,7 +55,7 @@ internal sealed class AttachmentScenario(ClusterUser user, Verdict verdict) : IS
     {
         IEnumerable<string> found =
         [
-            .. (await user.Client.ListAsync<Pod>(Space)).Items.Select(static pod => pod.Spec.NodeName),
+            .. (await user.Client.ListAsync<Pod>(NamespaceName)).Items.Select(static pod => pod.Spec.NodeName),
             .. (await user.Client.ListAsync<VolumeAttachment>()).Items.Select(static one => one.Spec.NodeName),
             .. (await user.Client.ListAsync<Node>()).Items.Where(static node => node.Status.VolumesAttached is [_])
                 .Select(static node => node.Metadata.Name),
@@ -67,13 +67,13 @@ internal sealed class AttachmentScenario(ClusterUser user, Verdict verdict) : IS
 
     private async Task CreateVolumeAsync()
     {
-        await user.Client.CreateAsync(new Namespace { Metadata = { Name = Space } });
+        await user.Client.CreateAsync(new Namespace { Metadata = { Name = NamespaceName } });
         var volume = new PersistentVolume { Metadata = { Name = "disk" } };
         (volume.Spec.AccessModes, volume.Spec.Capacity) =
             (["ReadWriteOnce"], new() { ["storage"] = Quantity.Parse("1Gi") });
         volume.Spec.Csi = new() { Driver = "hold.example", VolumeHandle = "7" };
         await user.Client.CreateAsync(volume);
-        var claim = new PersistentVolumeClaim { Metadata = ClusterUser.Meta(Space, "data") };
+        var claim = new PersistentVolumeClaim { Metadata = ClusterUser.Meta(NamespaceName, "data") };
         (claim.Spec.AccessModes, claim.Spec.Resources.Requests) = (volume.Spec.AccessModes, volume.Spec.Capacity);
         (claim.Spec.StorageClassName, claim.Spec.VolumeName) = ("", "disk");
         await user.Client.CreateAsync(claim);

@@ -14,7 +14,7 @@ internal sealed class BarePods(ClusterUser user, string space)
     public IReadOnlyList<Pod> All => [.. _pods.Values];
 
     /// <summary>False if the change is of something else.</summary>
-    public bool See(ObjectChange change)
+    public bool Observe(ObjectChange change)
     {
         if (change.Resource != "pods" || change.Namespace != space)
         {

@@ -11,19 +11,19 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class BudgetScenario(ClusterUser user, Verdict verdict) : IScenario
 {
-    private const string Space = "guarded";
+    private const string NamespaceName = "guarded";
     private const int Needed = 2;
     private const int Rounds = 8;
 
     /// <summary>They last until the controller has answered the first ones, with whatever it knew by then.</summary>
     private const int Waves = 10;
 
-    private readonly BarePods _pods = new(user, Space);
+    private readonly BarePods _pods = new(user, NamespaceName);
 
     public async Task RunAsync()
     {
-        await user.Client.CreateAsync(new Namespace { Metadata = ClusterUser.Meta("", Space) });
-        var budget = new PodDisruptionBudget { Metadata = ClusterUser.Meta(Space, "all") };
+        await user.Client.CreateAsync(new Namespace { Metadata = ClusterUser.Meta("", NamespaceName) });
+        var budget = new PodDisruptionBudget { Metadata = ClusterUser.Meta(NamespaceName, "all") };
         budget.Spec = new PodDisruptionBudgetSpec { MinAvailable = Needed, Selector = new LabelSelector() };
         await user.Client.CreateAsync(budget);
         await Task.WhenAll(Enumerable.Range(0, Needed).Select(_ => AddAsync()));
@@ -42,12 +42,14 @@ internal sealed class BudgetScenario(ClusterUser user, Verdict verdict) : IScena
     }
 
     /// <summary>Only evictions delete these pods, and all are ready by then.</summary>
-    public void See(ObjectChange change) => verdict.Require(
-        !_pods.See(change) || !change.IsDelete || _pods.All.Count >= Needed, $"{change.Key} was evicted over budget");
+    public void Observe(ObjectChange change) => verdict.Require(
+        !_pods.Observe(change) || !change.IsDelete || _pods.All.Count >= Needed,
+        $"{change.Key} was evicted over budget");
 
     public async Task<string?> FindUnfinishedAsync()
     {
-        PodDisruptionBudgetStatus status = (await user.Client.GetAsync<PodDisruptionBudget>(Space, "all")).Status;
+        PodDisruptionBudgetStatus status =
+            (await user.Client.GetAsync<PodDisruptionBudget>(NamespaceName, "all")).Status;
         return status.DisruptionsAllowed == _pods.All.Count - Needed && status.DisruptedPods is null
             ? null
             : $"the budget allows {status.DisruptionsAllowed} evictions of {_pods.All.Count} pods";
@@ -64,10 +66,10 @@ internal sealed class BudgetScenario(ClusterUser user, Verdict verdict) : IScena
     {
         var request = new ApiRequest(ApiVerb.Create, Pod.Definition)
         {
-            Namespace = Space,
+            Namespace = NamespaceName,
             Name = pod.Metadata.Name,
             Subresource = "eviction",
-            Body = new Eviction { Metadata = ClusterUser.Meta(Space, pod.Metadata.Name) },
+            Body = new Eviction { Metadata = ClusterUser.Meta(NamespaceName, pod.Metadata.Name) },
             Answer = Status.Definition,
         };
         return BarePods.TryAsync(user.Client.Connection.SendAsync(request, CancellationToken.None), 429);

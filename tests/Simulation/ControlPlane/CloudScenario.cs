@@ -10,18 +10,18 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenario
 {
-    private const string Space = "dock";
+    private const string NamespaceName = "dock";
     private const int Services = 6;
 
     private readonly SortedDictionary<string, int> _balancers = new(StringComparer.Ordinal);
     private IReadOnlyList<CloudRoute> _routes = [];
-    private bool _isShaky = true;
+    private bool _isFlaky = true;
 
     public ICloudProvider Connect(SimulatedProcess caller) => new Connection(this, caller);
 
     public async Task RunAsync()
     {
-        await user.Client.CreateAsync(new Namespace { Metadata = { Name = Space } });
+        await user.Client.CreateAsync(new Namespace { Metadata = { Name = NamespaceName } });
         for (int number = 0; number < Services; number++)
         {
             var pier = new Node { Metadata = { Name = $"pier-{number / 2}" } };
@@ -29,13 +29,13 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
             await (number % 2 == 0 ? user.Client.CreateAsync(pier)
                 : number == 3 ? user.Client.DeleteAsync(pier)
                 : Task.CompletedTask);
-            var service = new Service { Metadata = ClusterUser.Meta(Space, $"s{number}") };
+            var service = new Service { Metadata = ClusterUser.Meta(NamespaceName, $"s{number}") };
             (service.Spec.Type, service.Spec.Ports) = ("LoadBalancer", [new() { Port = 80 }]);
             await user.Client.CreateAsync(service);
             await user.PauseAsync(50);
             if (number % 3 == 1)
             {
-                await user.Client.DeleteAsync<Service>(Space, service.Metadata.Name);
+                await user.Client.DeleteAsync<Service>(NamespaceName, service.Metadata.Name);
             }
             else if (number % 3 == 2)
             {
@@ -43,10 +43,10 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
             }
         }
 
-        _isShaky = false;
+        _isFlaky = false;
     }
 
-    public void See(ObjectChange change)
+    public void Observe(ObjectChange change)
     {
         if (change.IsDelete && change.Key.Split("/registry/services/specs/dock/") is ["", var name])
         {
@@ -57,7 +57,8 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
     public async Task<string?> FindUnfinishedAsync()
     {
         IReadOnlyList<Node> nodes = (await user.Client.ListAsync<Node>()).Items;
-        string services = string.Join(' ', (await user.Client.ListAsync<Service>(Space)).Items.Select(static one =>
+        List<Service> all = [.. (await user.Client.ListAsync<Service>(NamespaceName)).Items];
+        string services = string.Join(' ', all.Select(static one =>
             $"{one.Metadata.Name}:{one.Status.LoadBalancer.Ingress?.Count ?? 0}:"
                 + $"{one.Metadata.Finalizers?.Count ?? 0}"));
         string balancers = string.Join(' ', _balancers.Select(static one => $"{one.Key}:{one.Value}"));
@@ -69,13 +70,13 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
     }
 
     /// <summary>For the next call: how long its answer takes, and whether that is lost.</summary>
-    private (TimeSpan Delay, bool IsLost) DrawFate() =>
-        (TimeSpan.FromSeconds(user.Random.Below(3)), _isShaky && user.Random.Below(4) == 0);
+    private (TimeSpan Delay, bool IsLost) DrawOutcome() =>
+        (TimeSpan.FromSeconds(user.Random.Below(3)), _isFlaky && user.Random.Below(4) == 0);
 
     private sealed class Connection(CloudScenario cloud, SimulatedProcess caller)
         : ICloudProvider, ICloudRoutes, ICloudBalancers
     {
-        private static readonly TimeSpan Way = TimeSpan.FromMilliseconds(5);
+        private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(5);
 
         public ICloudRoutes Routes => this;
 
@@ -114,10 +115,10 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
         /// </summary>
         private async Task CallAsync(Action effect, CancellationToken cancellation)
         {
-            await Task.Delay(Way, caller.Time, cancellation);
-            await Task.Delay(caller.Death.IsCompleted ? Timeout.InfiniteTimeSpan : Way, caller.Time, cancellation);
+            await Task.Delay(Latency, caller.Time, cancellation);
+            await Task.Delay(caller.Death.IsCompleted ? Timeout.InfiniteTimeSpan : Latency, caller.Time, cancellation);
             effect();
-            (TimeSpan delay, bool isLost) = cloud.DrawFate();
+            (TimeSpan delay, bool isLost) = cloud.DrawOutcome();
             await Task.Delay(delay, caller.Time, cancellation);
             if (isLost)
             {

@@ -23,7 +23,7 @@ internal sealed class ControlPlaneRun(ulong seed)
 {
     private const int Nodes = 3;
     private const int Pauses = 4;
-    private static readonly TimeSpan Settling = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromMinutes(5);
 
     /// <summary>New keys take longer than a run, so a thread's runs share them.</summary>
     private static readonly ThreadLocal<CertificateFiles> Certificates = new(static () =>
@@ -46,7 +46,7 @@ internal sealed class ControlPlaneRun(ulong seed)
     private CloudScenario? _cloud;
     private int _starts;
     private int _users;
-    private string? _complaint;
+    private string? _violation;
 
     /// <summary>Plants a fault: see <see cref="NetworkFaults.HidesOneIn"/>.</summary>
     public int HidesOneIn { init => _faults.HidesOneIn = value; }
@@ -63,7 +63,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         VirtualThread.Run(RunAsync);
         return new SeedReport(seed, "")
         {
-            Complaint = _complaint,
+            Violation = _violation,
             Journal = _journal.ToString(),
             TraceHash = _journal.Trace,
             Events = _journal.Changes,
@@ -82,11 +82,11 @@ internal sealed class ControlPlaneRun(ulong seed)
         var outages = new NodeOutages(NewUser(), await StartNodesAsync());
         var rollouts = new RolloutScenario(NewUser(), verdict, outages);
         IScenario[] scenarios = [rollouts, .. IsAboutMachines ? OfMachines(verdict) : OfWorkloads(verdict)];
-        _store.OnChange = change => See(ObjectChange.Of(change), scenarios);
+        _store.OnChange = change => Observe(ObjectChange.Of(change), scenarios);
         for (int copy = 0; copy < 2; copy++)
         {
-            _ = KeepAsync("controllers", RunControllersAsync);
-            _ = KeepAsync("scheduler", RunSchedulerAsync);
+            _ = SuperviseAsync("controllers", RunControllersAsync);
+            _ = SuperviseAsync("scheduler", RunSchedulerAsync);
         }
 
         await rollouts.BeginAsync();
@@ -96,7 +96,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         ]);
         (_faults.LosesOneIn, _faults.KillsOneIn, _faults.PausesOneIn, _faultsOfNodes.LosesOneIn) = (0, 0, 0, 0);
         string? unfinished = await SettleAsync(scenarios);
-        _complaint = verdict.Complaint ?? unfinished;
+        _violation = verdict.Violation ?? unfinished;
     }
 
     private IScenario[] OfWorkloads(Verdict verdict) =>
@@ -112,18 +112,18 @@ internal sealed class ControlPlaneRun(ulong seed)
         _cloud = new CloudScenario(NewUser(), verdict),
     ];
 
-    private void See(ObjectChange change, IScenario[] scenarios)
+    private void Observe(ObjectChange change, IScenario[] scenarios)
     {
         _journal.Add(change);
-        Array.ForEach(scenarios, scenario => scenario.See(change));
+        Array.ForEach(scenarios, scenario => scenario.Observe(change));
     }
 
     /// <returns>What users still miss, or what does not come to rest.</returns>
     private async Task<string?> SettleAsync(IScenario[] scenarios)
     {
-        await Task.Delay(Settling, _time);
+        await Task.Delay(SettleTime, _time);
         long settled = _journal.WritesWithCause;
-        await Task.Delay(Settling, _time);
+        await Task.Delay(SettleTime, _time);
         long late = _journal.WritesWithCause - settled;
         foreach (IScenario scenario in scenarios)
         {
@@ -188,7 +188,7 @@ internal sealed class ControlPlaneRun(ulong seed)
     }
 
     /// <summary>Starts a program again whenever it has died.</summary>
-    private async Task KeepAsync(string name, Func<SimulatedProcess, string, Task> program)
+    private async Task SuperviseAsync(string name, Func<SimulatedProcess, string, Task> program)
     {
         while (true)
         {

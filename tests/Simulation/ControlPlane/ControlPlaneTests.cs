@@ -16,14 +16,14 @@ public sealed class ControlPlaneTests
     {
         SeedReport report = new ControlPlaneRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
-        Assert.That(report.Complaint, Is.Null, () => $"{report.Journal}\n{report}");
+        Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
     [Test]
     public void Run_ASeedAboutMachines_KeepsAllPromises([Range(1, 3)] int seed)
     {
         SeedReport report = new ControlPlaneRun((ulong)seed) { IsAboutMachines = true }.Run();
-        Assert.That(report.Complaint, Is.Null, () => $"{report.Journal}\n{report}");
+        Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
     [Test]
@@ -47,7 +47,7 @@ public sealed class ControlPlaneTests
     {
         foreach (ulong seed in TellingSeeds.Union(Enumerable.Range(1, SeedsMax).Select(static seed => (ulong)seed)))
         {
-            if (create(seed).Run().Complaint is { } complaint)
+            if (create(seed).Run().Violation is { } complaint)
             {
                 TestContext.Out.WriteLine($"seed {seed}: {complaint}");
                 return;

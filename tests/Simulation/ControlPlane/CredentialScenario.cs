@@ -14,7 +14,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class CredentialScenario(ClusterUser user, Verdict verdict) : IScenario
 {
-    private const string Space = "keys";
+    private const string NamespaceName = "keys";
     private const int Rounds = 4;
 
     private static readonly ECDsa NodeKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -25,15 +25,16 @@ internal sealed class CredentialScenario(ClusterUser user, Verdict verdict) : IS
 
     public async Task RunAsync()
     {
-        await user.Client.CreateAsync(new Namespace { Metadata = { Name = Space } });
+        await user.Client.CreateAsync(new Namespace { Metadata = { Name = NamespaceName } });
         for (int round = 0; round < Rounds; round++)
         {
             await user.PauseAsync(60);
             await user.Client.CreateAsync(RequestOf($"node-{round}", "kube-apiserver-client-kubelet"));
             await user.Client.CreateAsync(RequestOf($"unapproved-{round}", "kube-apiserver-client"));
             ServiceAccount account =
-                await user.Client.CreateAsync(new ServiceAccount { Metadata = ClusterUser.Meta(Space, $"a{round}") });
-            var secret = new Secret { Metadata = ClusterUser.Meta(Space, $"a{round}") };
+                await user.Client.CreateAsync(
+                    new ServiceAccount { Metadata = ClusterUser.Meta(NamespaceName, $"a{round}") });
+            var secret = new Secret { Metadata = ClusterUser.Meta(NamespaceName, $"a{round}") };
             secret.Type = "kubernetes.io/service-account-token";
             secret.Metadata.Annotations = new() { ["kubernetes.io/service-account.name"] = account.Metadata.Name };
             await user.Client.CreateAsync(secret);
@@ -46,7 +47,7 @@ internal sealed class CredentialScenario(ClusterUser user, Verdict verdict) : IS
         }
     }
 
-    public void See(ObjectChange change)
+    public void Observe(ObjectChange change)
     {
         switch (change.Before, change.After)
         {

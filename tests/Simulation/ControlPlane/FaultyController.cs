@@ -40,7 +40,7 @@ internal sealed class FaultyController(IApiConnection connection, ControllerFaul
         ObjectList<KubernetesObject> list = await connection.ListAsync(request, cancellation);
         foreach (KubernetesObject value in list.Items)
         {
-            Confuse(request.Kind, value);
+            InjectFault(request.Kind, value);
         }
 
         return list;
@@ -51,12 +51,12 @@ internal sealed class FaultyController(IApiConnection connection, ControllerFaul
     {
         await foreach (WatchEvent<KubernetesObject> next in connection.WatchAsync(request, cancellation))
         {
-            Confuse(request.Kind, next.Object);
+            InjectFault(request.Kind, next.Object);
             yield return next;
         }
     }
 
-    private void Confuse(KindDescription kind, KubernetesObject value)
+    private void InjectFault(KindDescription kind, KubernetesObject value)
     {
         ObjectMeta metadata = value.Metadata;
         if (fault == ControllerFault.EvictionsOverlooked && value is PodDisruptionBudget budget)

@@ -7,7 +7,7 @@ internal interface IScenario
     Task RunAsync();
 
     /// <summary>Sees each change as the store commits it.</summary>
-    void See(ObjectChange change);
+    void Observe(ObjectChange change);
 
     /// <summary>What is not as the users want it when nothing fails any more; null if all is.</summary>
     Task<string?> FindUnfinishedAsync();

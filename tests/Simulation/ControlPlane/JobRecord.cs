@@ -21,7 +21,7 @@ internal sealed class JobRecord(Job job)
 
     /// <summary>What a job has said of its pods and its end is never taken back.</summary>
     /// <returns>What must not be; null if all is well.</returns>
-    public string? See(Job job)
+    public string? Observe(Job job)
     {
         JobStatus before = Job.Status;
         Job = job;
@@ -38,8 +38,8 @@ internal sealed class JobRecord(Job job)
             : null;
     }
 
-    /// <inheritdoc cref="See(Job)"/>
-    public string? See(Pod pod)
+    /// <inheritdoc cref="Observe(Job)"/>
+    public string? Observe(Pod pod)
     {
         string name = $"{Job.Metadata.Name}: {pod.Metadata.Name}";
         string? fault = !_pods.ContainsKey(pod.Metadata.Uid) && IsFinished ? $"{name} begins after the end" : null;

@@ -11,7 +11,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class JobScenario(ClusterUser user, Verdict verdict) : IScenario
 {
-    private const string Space = "work";
+    private const string NamespaceName = "work";
     private const int Jobs = 8;
 
     /// <summary>By uid.</summary>
@@ -19,14 +19,14 @@ internal sealed class JobScenario(ClusterUser user, Verdict verdict) : IScenario
 
     public async Task RunAsync()
     {
-        await user.Client.CreateAsync(new Namespace { Metadata = new ObjectMeta { Name = Space } });
+        await user.Client.CreateAsync(new Namespace { Metadata = new ObjectMeta { Name = NamespaceName } });
         string name = "";
         for (int number = 0; number < Jobs; number++)
         {
             if (name.Length > 0 && user.Random.Below(2) == 0)
             {
                 await user.Client.DeleteAsync<Job>(
-                    Space, name, new DeleteOptions { PropagationPolicy = "Background" });
+                    NamespaceName, name, new DeleteOptions { PropagationPolicy = "Background" });
             }
             else
             {
@@ -39,19 +39,19 @@ internal sealed class JobScenario(ClusterUser user, Verdict verdict) : IScenario
         }
     }
 
-    public void See(ObjectChange change)
+    public void Observe(ObjectChange change)
     {
         switch (change)
         {
             case { After: Job job }:
                 _jobs.TryAdd(job.Metadata.Uid, new JobRecord(job));
-                Require(_jobs[job.Metadata.Uid].See(job));
+                Require(_jobs[job.Metadata.Uid].Observe(job));
                 break;
             case { IsDelete: true, Before: Job job }:
                 _jobs.Remove(job.Metadata.Uid);
                 break;
             case { After: Pod pod } when RecordOf(pod) is { } record:
-                Require(record.See(pod));
+                Require(record.Observe(pod));
                 break;
             case { IsDelete: true, Before: Pod pod } when RecordOf(pod) is { } record:
                 record.Forget(pod);
@@ -71,7 +71,7 @@ internal sealed class JobScenario(ClusterUser user, Verdict verdict) : IScenario
     private Job JobOf(string name)
     {
         SeededRandom random = user.Random;
-        var job = new Job { Metadata = ClusterUser.Meta(Space, name) };
+        var job = new Job { Metadata = ClusterUser.Meta(NamespaceName, name) };
         bool fails = random.Below(4) == 0;
         job.Spec.Completions = 1 + random.Below(5);
         job.Spec.Parallelism = 1 + random.Below(3);
@@ -102,7 +102,7 @@ internal sealed class JobScenario(ClusterUser user, Verdict verdict) : IScenario
     /// <summary>Deletes a pod now and then.</summary>
     private async Task DisturbAsync()
     {
-        IReadOnlyList<Pod> pods = (await user.Client.ListAsync<Pod>(Space)).Items;
+        IReadOnlyList<Pod> pods = (await user.Client.ListAsync<Pod>(NamespaceName)).Items;
         if (pods.Count > 0 && user.Random.Below(2) == 0)
         {
             Pod pod = pods[user.Random.Below(pods.Count)];

@@ -41,7 +41,7 @@ internal sealed class MemoryStore : IKeyValueStore
         var events = new List<WatchEvent>();
         TxnOutcome[] outcomes = [.. chosen.Select(one => Execute(one, events))];
         _revision = events.Count == 0 ? before : _revision;
-        Tell(events);
+        Notify(events);
         return new(new TxnReply(Header, holds, outcomes));
     }
 
@@ -163,7 +163,7 @@ internal sealed class MemoryStore : IKeyValueStore
         return new WatchEvent(value is null, next, before);
     }
 
-    private void Tell(List<WatchEvent> events)
+    private void Notify(List<WatchEvent> events)
     {
         _events.AddRange(events);
         events.ForEach(OnChange);

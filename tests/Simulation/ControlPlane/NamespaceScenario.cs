@@ -10,7 +10,7 @@ namespace Keelson.Simulation.ControlPlane;
 internal sealed class NamespaceScenario(ClusterUser user, Verdict verdict) : IScenario
 {
     private const string Prefix = "fleet-";
-    private const int Spaces = 3;
+    private const int NamespaceCount = 3;
 
     /// <summary>Keys of the objects in each namespace.</summary>
     private readonly Dictionary<string, HashSet<string>> _content = new(StringComparer.Ordinal);
@@ -19,7 +19,7 @@ internal sealed class NamespaceScenario(ClusterUser user, Verdict verdict) : ISc
 
     public async Task RunAsync()
     {
-        for (int number = 0; number < Spaces; number++)
+        for (int number = 0; number < NamespaceCount; number++)
         {
             await user.PauseAsync(40);
             string space = $"{Prefix}{number}";
@@ -30,7 +30,7 @@ internal sealed class NamespaceScenario(ClusterUser user, Verdict verdict) : ISc
         }
     }
 
-    public void See(ObjectChange change)
+    public void Observe(ObjectChange change)
     {
         if (change is { Resource: "namespaces", IsDelete: true })
         {
@@ -47,7 +47,7 @@ internal sealed class NamespaceScenario(ClusterUser user, Verdict verdict) : ISc
     }
 
     public Task<string?> FindUnfinishedAsync() => Task.FromResult(
-        _gone.Count == Spaces ? null : $"only {_gone.Count} of {Spaces} namespaces have gone");
+        _gone.Count == NamespaceCount ? null : $"only {_gone.Count} of {NamespaceCount} namespaces have gone");
 
     private void Note(ObjectChange change)
     {

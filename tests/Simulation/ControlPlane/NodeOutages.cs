@@ -14,7 +14,7 @@ internal sealed class NodeOutages(ClusterUser user, IReadOnlyList<SimulatedProce
     private const int SecondsMax = 150;
 
     /// <summary>Programs that stood still may act on what they knew, and the nodes have to put it right.</summary>
-    private static readonly TimeSpan Aftermath = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RecoveryTime = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan GivenUpAfter = TimeSpan.FromMinutes(1);
 
@@ -29,7 +29,7 @@ internal sealed class NodeOutages(ClusterUser user, IReadOnlyList<SimulatedProce
         {
             await user.PauseAsync(90);
             TimeSpan duration = TimeSpan.FromSeconds(1 + user.Random.Below(SecondsMax));
-            DateTimeOffset end = user.Time.GetUtcNow() + duration + Aftermath;
+            DateTimeOffset end = user.Time.GetUtcNow() + duration + RecoveryTime;
             _end = end > _end ? end : _end;
             int node = user.Random.Below(nodes.Count);
             nodes[node].Pause(duration);

@@ -9,7 +9,7 @@ internal sealed class OwnerCheck : IScenario
 
     public Task RunAsync() => Task.CompletedTask;
 
-    public void See(ObjectChange change)
+    public void Observe(ObjectChange change)
     {
         if (change.After is { } value)
         {

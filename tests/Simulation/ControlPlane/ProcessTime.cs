@@ -6,16 +6,16 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class ProcessTime(TimeProvider time) : TimeProvider
 {
-    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(1);
 
-    private DateTimeOffset _goesOn;
+    private DateTimeOffset _resumesAt;
 
     public override long TimestampFrequency => time.TimestampFrequency;
 
     /// <summary>Until the program goes on; not positive if it runs.</summary>
-    public TimeSpan Left => _goesOn - time.GetUtcNow();
+    public TimeSpan Left => _resumesAt - time.GetUtcNow();
 
-    public void StandStill(TimeSpan duration) => _goesOn = time.GetUtcNow() + duration;
+    public void Pause(TimeSpan duration) => _resumesAt = time.GetUtcNow() + duration;
 
     public override DateTimeOffset GetUtcNow() => time.GetUtcNow();
 
@@ -31,7 +31,7 @@ internal sealed class ProcessTime(TimeProvider time) : TimeProvider
         {
             if (Left > TimeSpan.Zero)
             {
-                timer!.Change(Left + Moment, period);
+                timer!.Change(Left + Margin, period);
             }
             else
             {

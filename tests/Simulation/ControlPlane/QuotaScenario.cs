@@ -9,17 +9,17 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class QuotaScenario(ClusterUser user, Verdict verdict) : IScenario
 {
-    private const string Space = "rationed";
+    private const string NamespaceName = "rationed";
     private const int PodsMax = 3;
     private const int Rounds = 8;
 
-    private readonly BarePods _pods = new(user, Space);
+    private readonly BarePods _pods = new(user, NamespaceName);
 
     private Pod[] Active => [.. _pods.All.Where(static pod => pod.Status.Phase != "Succeeded")];
 
     public async Task RunAsync()
     {
-        await user.Client.CreateAsync(new Namespace { Metadata = ClusterUser.Meta("", Space) });
+        await user.Client.CreateAsync(new Namespace { Metadata = ClusterUser.Meta("", NamespaceName) });
         // The tighter one comes second: it is not written with the pod.
         await LimitAsync("a", "pods", $"{PodsMax + 1}");
         await LimitAsync("b", "cpu", $"{PodsMax}00m");
@@ -36,13 +36,13 @@ internal sealed class QuotaScenario(ClusterUser user, Verdict verdict) : IScenar
         }
     }
 
-    public void See(ObjectChange change) =>
-        verdict.Require(!_pods.See(change) || Active.Length <= PodsMax, $"more than {PodsMax} pods under a quota");
+    public void Observe(ObjectChange change) =>
+        verdict.Require(!_pods.Observe(change) || Active.Length <= PodsMax, $"more than {PodsMax} pods under a quota");
 
     public async Task<string?> FindUnfinishedAsync()
     {
-        long pods = (await user.Client.GetAsync<ResourceQuota>(Space, "a")).Status.Used!["pods"].Value;
-        long cpu = (await user.Client.GetAsync<ResourceQuota>(Space, "b")).Status.Used!["cpu"].MilliValue;
+        long pods = (await user.Client.GetAsync<ResourceQuota>(NamespaceName, "a")).Status.Used!["pods"].Value;
+        long cpu = (await user.Client.GetAsync<ResourceQuota>(NamespaceName, "b")).Status.Used!["cpu"].MilliValue;
         return pods == Active.Length && cpu == 100 * pods
             ? null
             : $"quotas say {pods} pods and {cpu}m, and there are {Active.Length} pods";
@@ -51,10 +51,12 @@ internal sealed class QuotaScenario(ClusterUser user, Verdict verdict) : IScenar
     /// <summary>A quota holds when it has been counted.</summary>
     private async Task LimitAsync(string name, string resource, string amount)
     {
-        var quota = new ResourceQuota { Metadata = ClusterUser.Meta(Space, name) };
+        var quota = new ResourceQuota { Metadata = ClusterUser.Meta(NamespaceName, name) };
         quota.Spec.Hard = new() { [resource] = Quantity.Parse(amount) };
         await user.Client.CreateAsync(quota);
-        for (int tries = 0; (await user.Client.GetAsync<ResourceQuota>(Space, name)).Status.Used is null; tries++)
+        for (int tries = 0;
+            (await user.Client.GetAsync<ResourceQuota>(NamespaceName, name)).Status.Used is null;
+            tries++)
         {
             Assert.That(tries, Is.LessThan(1000), "the quota is never counted");
             await Task.Delay(TimeSpan.FromSeconds(2), user.Time);

@@ -11,7 +11,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class RolloutScenario(ClusterUser user, Verdict verdict, NodeOutages outages) : IScenario
 {
-    private const string Space = "default";
+    private const string NamespaceName = "default";
     private const string Labels = "app=web";
     private const int Replicas = 4;
     private const int Rollouts = 4;
@@ -25,12 +25,12 @@ internal sealed class RolloutScenario(ClusterUser user, Verdict verdict, NodeOut
     /// <summary>What users have before the faults begin.</summary>
     public async Task BeginAsync()
     {
-        var deployment = new Deployment { Metadata = ClusterUser.Meta(Space, "web") };
+        var deployment = new Deployment { Metadata = ClusterUser.Meta(NamespaceName, "web") };
         deployment.Spec.Replicas = Replicas;
         deployment.Spec.Template = ClusterUser.Template(Labels);
         deployment.Spec.Selector = new LabelSelector { MatchLabels = deployment.Spec.Template.Metadata.Labels };
         await user.Client.CreateAsync(deployment);
-        var service = new Service { Metadata = ClusterUser.Meta(Space, "web") };
+        var service = new Service { Metadata = ClusterUser.Meta(NamespaceName, "web") };
         service.Spec.Selector = deployment.Spec.Template.Metadata.Labels;
         service.Spec.Ports = [new ServicePort { Port = 80 }];
         await user.Client.CreateAsync(service);
@@ -41,16 +41,16 @@ internal sealed class RolloutScenario(ClusterUser user, Verdict verdict, NodeOut
         for (int rollout = 1; rollout <= Rollouts; rollout++)
         {
             await user.PauseAsync(60);
-            Deployment deployment = await user.Client.GetAsync<Deployment>(Space, "web");
+            Deployment deployment = await user.Client.GetAsync<Deployment>(NamespaceName, "web");
             deployment.Spec.Template.Spec.Containers![0].Image = $"main:{rollout}";
             deployment.Metadata.ResourceVersion = "";
             await user.Client.UpdateAsync(deployment);
         }
     }
 
-    public void See(ObjectChange change)
+    public void Observe(ObjectChange change)
     {
-        if (change.Resource != "pods" || change.Namespace != Space)
+        if (change.Resource != "pods" || change.Namespace != NamespaceName)
         {
             return;
         }
@@ -76,7 +76,7 @@ internal sealed class RolloutScenario(ClusterUser user, Verdict verdict, NodeOut
 
     public async Task<string?> FindUnfinishedAsync()
     {
-        Deployment deployment = await user.Client.GetAsync<Deployment>(Space, "web");
+        Deployment deployment = await user.Client.GetAsync<Deployment>(NamespaceName, "web");
         DeploymentStatus status = deployment.Status;
         bool isDone = status is { Replicas: Replicas, UpdatedReplicas: Replicas, AvailableReplicas: Replicas }
             && status.ObservedGeneration == deployment.Metadata.Generation;
@@ -92,10 +92,10 @@ internal sealed class RolloutScenario(ClusterUser user, Verdict verdict, NodeOut
     private async Task<string?> FindWrongEndpointsAsync()
     {
         string expected = Join(_pods.Values.Where(IsUp).Select(static pod => pod.Status.PodIP));
-        IReadOnlyList<EndpointSlice> slices = (await user.Client.ListAsync<EndpointSlice>(Space)).Items;
+        IReadOnlyList<EndpointSlice> slices = (await user.Client.ListAsync<EndpointSlice>(NamespaceName)).Items;
         string inSlices = Join(slices.SelectMany(static slice => slice.Endpoints ?? [])
             .Where(static one => one.Conditions.Ready == true).SelectMany(static one => one.Addresses!));
-        string inEndpoints = Join(((await user.Client.FindAsync<Endpoints>(Space, "web"))?.Subsets ?? [])
+        string inEndpoints = Join(((await user.Client.FindAsync<Endpoints>(NamespaceName, "web"))?.Subsets ?? [])
             .SelectMany(static subset => subset.Addresses ?? []).Select(static one => one.Ip));
         return inSlices != expected ? $"slices lead to {inSlices}, and the ready pods are {expected}"
             : inEndpoints != expected ? $"endpoints lead to {inEndpoints}, and the ready pods are {expected}"

@@ -15,7 +15,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
 {
-    private const string Space = "sets";
+    private const string NamespaceName = "sets";
     private const int Changes = 5;
     private const int ReplicasMax = 4;
 
@@ -27,10 +27,10 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
 
     public async Task RunAsync()
     {
-        await user.Client.CreateAsync(new Namespace { Metadata = new ObjectMeta { Name = Space } });
+        await user.Client.CreateAsync(new Namespace { Metadata = new ObjectMeta { Name = NamespaceName } });
         DaemonSet daemons = await user.Client.CreateAsync(new DaemonSet
         {
-            Metadata = ClusterUser.Meta(Space, "agent"),
+            Metadata = ClusterUser.Meta(NamespaceName, "agent"),
             Spec =
             {
                 Selector = SelectorOf("agent"), Template = ClusterUser.Template("app=agent", ("stop-after", "3s")),
@@ -50,15 +50,15 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
         await PatchAsync(cron, """{"suspend":true}""");
     }
 
-    public void See(ObjectChange change)
+    public void Observe(ObjectChange change)
     {
-        switch (change.Namespace == Space ? change.After ?? change.Before : null)
+        switch (change.Namespace == NamespaceName ? change.After ?? change.Before : null)
         {
             case Pod { Metadata.OwnerReferences: [{ Kind: "DaemonSet" }] } pod:
-                SeeDaemon(pod, isEnding: change.IsDelete || pod.Metadata.DeletionTimestamp is not null);
+                ObserveDaemon(pod, isEnding: change.IsDelete || pod.Metadata.DeletionTimestamp is not null);
                 break;
             case Job job:
-                SeeJob(job, change);
+                ObserveJob(job, change);
                 break;
             case ReplicaSet set:
                 verdict.Require(set.Spec.Replicas is >= 1 and <= ReplicasMax, $"scaled to {set.Spec.Replicas}");
@@ -69,10 +69,10 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
     public async Task<string?> FindUnfinishedAsync()
     {
         int nodes = (await user.Client.ListAsync<Node>()).Items.Count;
-        DaemonSetStatus daemons = (await user.Client.GetAsync<DaemonSet>(Space, "agent")).Status;
-        ObjectList<Pod> pods = await user.Client.ListAsync<Pod>(Space, new() { LabelSelector = "app=agent" });
+        DaemonSetStatus daemons = (await user.Client.GetAsync<DaemonSet>(NamespaceName, "agent")).Status;
+        ObjectList<Pod> pods = await user.Client.ListAsync<Pod>(NamespaceName, new() { LabelSelector = "app=agent" });
         int newest = pods.Items.Count(static pod => pod.Spec.Containers![0].Image == $"main:{Changes}");
-        int scaled = (await user.Client.GetAsync<ReplicaSet>(Space, "busy")).Status.ReadyReplicas;
+        int scaled = (await user.Client.GetAsync<ReplicaSet>(NamespaceName, "busy")).Status.ReadyReplicas;
         return (pods.Items.Count, newest, daemons.UpdatedNumberScheduled, daemons.NumberReady) != (
             nodes, nodes, nodes, nodes)
             ? $"{nodes} nodes have {pods.Items.Count} daemons, {newest} new, {daemons.NumberReady} ready"
@@ -85,7 +85,7 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
 
     private static CronJob NewCronJob()
     {
-        var cron = new CronJob { Metadata = ClusterUser.Meta(Space, "often") };
+        var cron = new CronJob { Metadata = ClusterUser.Meta(NamespaceName, "often") };
         (cron.Spec.Schedule, cron.Spec.TimeZone, cron.Spec.ConcurrencyPolicy) = ("* * * * *", "Etc/UTC", "Forbid");
         cron.Spec.JobTemplate.Spec.Template = ClusterUser.Template("app=often", ("run-for", "70s"));
         cron.Spec.JobTemplate.Spec.Template.Spec.RestartPolicy = "Never";
@@ -99,12 +99,12 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
         template.Spec.Containers![0].Resources.Requests = new() { ["cpu"] = Quantity.Parse("100m") };
         await user.Client.CreateAsync(new ReplicaSet
         {
-            Metadata = ClusterUser.Meta(Space, "busy"),
+            Metadata = ClusterUser.Meta(NamespaceName, "busy"),
             Spec = { Replicas = 1, Selector = SelectorOf("busy"), Template = template },
         });
         return await user.Client.CreateAsync(new HorizontalPodAutoscaler
         {
-            Metadata = ClusterUser.Meta(Space, "busy"),
+            Metadata = ClusterUser.Meta(NamespaceName, "busy"),
             Spec =
             {
                 ScaleTargetRef = { ApiVersion = "apps/v1", Kind = "ReplicaSet", Name = "busy" },
@@ -118,7 +118,7 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
     private async Task PatchAsync(KubernetesObject target, string spec) => await user.Client.PatchAsync(
         target, Encoding.UTF8.GetBytes($$"""{"spec":{{spec}} }"""), PatchType.Merge);
 
-    private void SeeDaemon(Pod pod, bool isEnding)
+    private void ObserveDaemon(Pod pod, bool isEnding)
     {
         _daemons.Remove(pod.Metadata.Uid);
         if (!isEnding && pod.Status.Phase is not ("Succeeded" or "Failed"))
@@ -130,7 +130,7 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
         }
     }
 
-    private void SeeJob(Job job, ObjectChange change)
+    private void ObserveJob(Job job, ObjectChange change)
     {
         string name = job.Metadata.Name;
         if (change.Before is null)

@@ -14,7 +14,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class SimulatedProcess : IApiConnection
 {
-    private readonly ServerDoor _door;
+    private readonly DirectHandler _handler;
     private readonly HttpConnection _connection;
     private readonly NetworkFaults _faults;
     private readonly TimeProvider _time;
@@ -24,8 +24,8 @@ internal sealed class SimulatedProcess : IApiConnection
 
     public SimulatedProcess(ApiServerCore server, string name, NetworkFaults faults, TimeProvider time)
     {
-        _door = new ServerDoor(server.Application, KnownUser.Of(name, ["system:masters"]));
-        _connection = new HttpConnection(new HttpMessageInvoker(_door), new Uri("https://simulated"), name);
+        _handler = new DirectHandler(server.Application, KnownUser.Of(name, ["system:masters"]));
+        _connection = new HttpConnection(new HttpMessageInvoker(_handler), new Uri("https://simulated"), name);
         _faults = faults;
         _time = time;
         _own = new ProcessTime(time);
@@ -38,7 +38,7 @@ internal sealed class SimulatedProcess : IApiConnection
     public TimeProvider Time => _own;
 
     /// <summary>Its timers and requests wait, as if the process got no processor.</summary>
-    public void Pause(TimeSpan duration) => _own.StandStill(duration);
+    public void Pause(TimeSpan duration) => _own.Pause(duration);
 
     public async Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation)
     {
@@ -75,7 +75,7 @@ internal sealed class SimulatedProcess : IApiConnection
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _leaving.Token);
         var lines = new WatchLines();
         Task watching = EndAsync(
-            _door.WatchAsync(
+            _handler.WatchAsync(
                 RequestUri.Of(request, isWatch: true), AcceptedForm.Of(request.Kind), lines, ending.Token),
             lines);
         try
@@ -99,7 +99,7 @@ internal sealed class SimulatedProcess : IApiConnection
         {
             ending.Cancel();
             await watching;
-            await LiveAsync();
+            await HangIfDeadAsync();
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class SimulatedProcess : IApiConnection
     {
         TimeSpan delay = _faults.Delay();
         await Task.Delay(_own.Left > delay ? _own.Left : delay, _time, cancellation);
-        await LiveAsync();
+        await HangIfDeadAsync();
         if (_faults.LosesMessage())
         {
             throw new HttpRequestException("the connection broke");
@@ -128,5 +128,5 @@ internal sealed class SimulatedProcess : IApiConnection
     }
 
     /// <summary>What a dead process waits for never comes.</summary>
-    private Task LiveAsync() => Death.IsCompleted ? new TaskCompletionSource().Task : Task.CompletedTask;
+    private Task HangIfDeadAsync() => Death.IsCompleted ? new TaskCompletionSource().Task : Task.CompletedTask;
 }

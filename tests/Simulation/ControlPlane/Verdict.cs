@@ -4,13 +4,13 @@ namespace Keelson.Simulation.ControlPlane;
 internal sealed class Verdict(ChangeJournal journal)
 {
     /// <summary>Null if all promises were kept.</summary>
-    public string? Complaint { get; private set; }
+    public string? Violation { get; private set; }
 
     public void Require(bool holds, string otherwise)
     {
-        if (!holds && Complaint is null)
+        if (!holds && Violation is null)
         {
-            Complaint = otherwise;
+            Violation = otherwise;
             journal.Note(otherwise);
         }
     }

@@ -14,7 +14,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScenario
 {
-    private const string Space = "stores";
+    private const string NamespaceName = "stores";
     private const int Nodes = 3;
     private const int Changes = 3;
 
@@ -25,7 +25,7 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
 
     public async Task RunAsync()
     {
-        await user.Client.CreateAsync(new Namespace { Metadata = { Name = Space } });
+        await user.Client.CreateAsync(new Namespace { Metadata = { Name = NamespaceName } });
         foreach ((string name, string mode) in new[] { ("local", "WaitForFirstConsumer"), ("shared", "Immediate") })
         {
             await user.Client.CreateAsync(new StorageClass
@@ -50,9 +50,10 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
         }
     }
 
-    public void See(ObjectChange change)
+    public void Observe(ObjectChange change)
     {
-        if (change.After is PersistentVolume or PersistentVolumeClaim or Node or Pod { Metadata.Namespace: Space })
+        if (change.After is PersistentVolume or PersistentVolumeClaim or Node
+            or Pod { Metadata.Namespace: NamespaceName })
         {
             _objects[change.Key] = change.After;
         }
@@ -90,7 +91,7 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
     {
         IEnumerable<string> faults =
         [
-            .. (await user.Client.ListAsync<StatefulSet>(Space)).Items
+            .. (await user.Client.ListAsync<StatefulSet>(NamespaceName)).Items
                 .Where(static set => set.Status.ReadyReplicas != set.Spec.Replicas)
                 .Select(static set => $"{set.Metadata.Name} has {set.Status.ReadyReplicas} ready pods"),
             .. All<PersistentVolume>().Where(static volume => volume.Status.Phase != "Bound")
@@ -134,7 +135,7 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
             Resources = { Requests = new() { ["storage"] = Quantity.Parse("1Gi") } },
         };
 
-        var set = new StatefulSet { Metadata = ClusterUser.Meta(Space, name) };
+        var set = new StatefulSet { Metadata = ClusterUser.Meta(NamespaceName, name) };
         (set.Spec.Replicas, set.Spec.PodManagementPolicy) = (replicas, "Parallel");
         set.Spec.Template = ClusterUser.Template($"app={name}", ("stop-after", "2s"));
         set.Spec.Selector = new() { MatchLabels = set.Spec.Template.Metadata.Labels };

@@ -7,13 +7,13 @@ namespace Keelson.Simulation.Disk;
 /// <param name="Write">A write to the page cache.</param>
 /// <param name="Durable">A durable write of a few blocks.</param>
 /// <param name="Sync">A sync of a file or directory.</param>
-internal sealed record DiskTiming(Spread Read, Spread Write, Spread Durable, Spread Sync)
+internal sealed record DiskTiming(Distribution Read, Distribution Write, Distribution Durable, Distribution Sync)
 {
     /// <summary>A healthy solid-state disk.</summary>
     public static readonly DiskTiming Good = new(new(5, 20), new(2, 10), new(30, 200), new(100, 1000));
 
     /// <summary>Mean time between slow periods; 0 for none.</summary>
-    public long SlowPauseMean { get; init; }
+    public long SlowIntervalMean { get; init; }
 
     public long SlowDurationMean { get; init; }
 
@@ -30,12 +30,12 @@ internal sealed record DiskTiming(Spread Read, Spread Write, Spread Durable, Spr
 
         bool hasSlowTimes = random.Below(2) == 0;
         return new DiskTiming(
-            new Spread(1, 2 + random.Below(20_000)),
-            new Spread(1, 2 + random.Below(1000)),
-            new Spread(10, 20 + random.Below(20_000)),
-            new Spread(10, 20 + random.Below(50_000)))
+            new Distribution(1, 2 + random.Below(20_000)),
+            new Distribution(1, 2 + random.Below(1000)),
+            new Distribution(10, 20 + random.Below(20_000)),
+            new Distribution(10, 20 + random.Below(50_000)))
         {
-            SlowPauseMean = hasSlowTimes ? 1_000_000 + random.Below(20_000_000) : 0,
+            SlowIntervalMean = hasSlowTimes ? 1_000_000 + random.Below(20_000_000) : 0,
             SlowDurationMean = 100_000 + random.Below(3_000_000),
             SlowFactor = 10 + random.Below(200),
         };

@@ -31,7 +31,7 @@ internal sealed class SimulatedDevice
     public bool IsIdle => _world.Now >= _busyUntil;
 
     /// <summary>Ends slow periods.</summary>
-    public void Mend()
+    public void Heal()
     {
         _timing = DiskTiming.Good;
         _slowUntil = 0;
@@ -40,7 +40,7 @@ internal sealed class SimulatedDevice
     /// <summary>The duration of a call.</summary>
     public long Draw(DiskCallKind kind)
     {
-        Spread spread = kind switch
+        Distribution spread = kind switch
         {
             DiskCallKind.Read => _timing.Read,
             DiskCallKind.WriteDurable => _timing.Durable,
@@ -54,11 +54,11 @@ internal sealed class SimulatedDevice
 
     private void PlanSlowTime()
     {
-        if (_timing.SlowPauseMean > 0)
+        if (_timing.SlowIntervalMean > 0)
         {
-            _world.After(new Spread(1, _timing.SlowPauseMean).Draw(_random), $"{_name} is slow", () =>
+            _world.After(new Distribution(1, _timing.SlowIntervalMean).Draw(_random), $"{_name} is slow", () =>
             {
-                _slowUntil = _world.Now + new Spread(1, _timing.SlowDurationMean).Draw(_random);
+                _slowUntil = _world.Now + new Distribution(1, _timing.SlowDurationMean).Draw(_random);
                 PlanSlowTime();
             });
         }

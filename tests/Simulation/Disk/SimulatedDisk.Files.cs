@@ -100,7 +100,7 @@ public sealed partial class SimulatedDisk
         {
             CheckOpenLocked(file);
             (DiskCall call, DiskFault fault) = EnterLocked(DiskCallKind.Truncate, file.Name, length, 0);
-            RequireRoomLocked(file, length - file.Inode.Live.Length);
+            RequireSpaceLocked(file, length - file.Inode.Live.Length);
             file.Inode.Apply(new(++_operations, UnsyncedKind.Truncate, file.Name)
             {
                 Inode = file.Inode,
@@ -122,11 +122,11 @@ public sealed partial class SimulatedDisk
             Data = source[..^missing].ToArray(),
         };
         file.Inode.Apply(write);
-        RequireRoomLocked(file, missing == 0 ? 0 : long.MaxValue);
+        RequireSpaceLocked(file, missing == 0 ? 0 : long.MaxValue);
         return write;
     }
 
-    private void RequireRoomLocked(SimulatedDiskFile file, long growth)
+    private void RequireSpaceLocked(SimulatedDiskFile file, long growth)
     {
         if (growth > FreeBytesLocked)
         {

@@ -40,7 +40,7 @@ public sealed class SimulatedDiskProperties
                 return false;
             }
 
-            model.Become(after);
+            model.ResetTo(after);
         }
 
         return true;
@@ -120,9 +120,9 @@ public sealed class SimulatedDiskProperties
             }
         }
 
-        public void Sync() => Become(Live);
+        public void Sync() => ResetTo(Live);
 
-        public void Become(byte[] bytes)
+        public void ResetTo(byte[] bytes)
         {
             for (int index = 0; index < FileBytes; index++)
             {

@@ -16,7 +16,7 @@ public sealed class TimedDiskTests
     [Test]
     public void Read_OfAnActor_KeepsItBusy()
     {
-        var slow = new Spread(1_000_000, 2_000_000);
+        var slow = new Distribution(1_000_000, 2_000_000);
         Begin(1, DiskTiming.Good with { Read = slow });
         using IDiskFile file = CreateFile();
         List<long> steps = [];
@@ -137,7 +137,7 @@ public sealed class TimedDiskTests
     [Test]
     public void SlowTimes_OfADevice_ComeAndGo()
     {
-        Begin(1, DiskTiming.Good with { SlowPauseMean = 1_000_000, SlowDurationMean = 300_000, SlowFactor = 100 });
+        Begin(1, DiskTiming.Good with { SlowIntervalMean = 1_000_000, SlowDurationMean = 300_000, SlowFactor = 100 });
         int slow = 0;
         for (int second = 0; second < 1000; second++)
         {

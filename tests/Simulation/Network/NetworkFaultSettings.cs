@@ -3,15 +3,16 @@ using Keelson.Simulation.World;
 namespace Keelson.Simulation.Network;
 
 /// <summary>Frequency and duration of network faults.</summary>
-internal sealed record NetworkFaultSettings(Spread Pause, Spread Duration)
+internal sealed record NetworkFaultSettings(Distribution Interval, Distribution Duration)
 {
-    public static readonly NetworkFaultSettings Calm = new(new Spread(0, 1), new Spread(0, 1)) { IsCalm = true };
+    public static readonly NetworkFaultSettings None =
+        new(new Distribution(0, 1), new Distribution(0, 1)) { IsDisabled = true };
 
-    public bool IsCalm { get; private init; }
+    public bool IsDisabled { get; private init; }
 
     public static NetworkFaultSettings Draw(SeededRandom random) => random.Below(4) == 0
-        ? Calm
+        ? None
         : new NetworkFaultSettings(
-            new Spread(100_000, 200_000 + random.Below(10_000_000)),
-            new Spread(10_000, 20_000 + random.Below(5_000_000)));
+            new Distribution(100_000, 200_000 + random.Below(10_000_000)),
+            new Distribution(10_000, 20_000 + random.Below(5_000_000)));
 }

@@ -41,12 +41,12 @@ internal sealed class NetworkFaults<TMessage>
 
     private void PlanNext()
     {
-        if (_settings.IsCalm || _members.Count < 2)
+        if (_settings.IsDisabled || _members.Count < 2)
         {
             return;
         }
 
-        _world.After(_settings.Pause.Draw(_random), "network fault", () =>
+        _world.After(_settings.Interval.Draw(_random), "network fault", () =>
         {
             if (!_isStopped)
             {
@@ -109,7 +109,7 @@ internal sealed class NetworkFaults<TMessage>
         {
             if (!_isStopped)
             {
-                links.ForEach(link => _network.Mend(link.From, link.To));
+                links.ForEach(link => _network.Repair(link.From, link.To));
             }
         });
     }

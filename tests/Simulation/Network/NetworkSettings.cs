@@ -11,7 +11,7 @@ internal sealed record NetworkSettings
     public static readonly NetworkSettings Good = new();
 
     /// <summary>One-way latency.</summary>
-    public Spread Delay { get; init; } = new(100, 500);
+    public Distribution Delay { get; init; } = new(100, 500);
 
     /// <summary>Lost messages per thousand: a transport drops messages when its queue is full.</summary>
     public int LossPerMille { get; init; }
@@ -41,7 +41,7 @@ internal sealed record NetworkSettings
         bool isNarrow = random.Below(5) == 0;
         return new NetworkSettings
         {
-            Delay = isBad ? new Spread(least, least + 1 + random.Below(70_000)) : Good.Delay,
+            Delay = isBad ? new Distribution(least, least + 1 + random.Below(70_000)) : Good.Delay,
             LossPerMille = isBad ? random.Below(2) * random.Below(300) : 0,
             DuplicatePerMille = isBad ? random.Below(2) * random.Below(300) : 0,
             ReorderPerMille = isBad ? random.Below(2) * random.Below(300) : 0,

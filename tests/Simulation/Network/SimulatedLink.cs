@@ -26,7 +26,7 @@ internal sealed class SimulatedLink(MemberId from, MemberId to)
     /// <summary>The link is busy until then with earlier messages.</summary>
     public long SendingUntil { get; set; }
 
-    public int UnderWay { get; set; }
+    public int InFlight { get; set; }
 
     /// <summary>Messages that arrived while the link was cut, oldest first.</summary>
     public Queue<byte[]> Held { get; } = new();

@@ -55,7 +55,7 @@ internal sealed class SimulatedNetwork<TMessage>
         Sent++;
         _world.Trace.Fold(bytes);
         bool isLost = _random.Below(1000) < Settings.LossPerMille;
-        if (isLost || link.UnderWay >= Settings.CapacityMessages || (link.Cuts > 0 && !Settings.HoldsWhileCut))
+        if (isLost || link.InFlight >= Settings.CapacityMessages || (link.Cuts > 0 && !Settings.HoldsWhileCut))
         {
             Dropped++;
             return;
@@ -68,7 +68,7 @@ internal sealed class SimulatedNetwork<TMessage>
         }
     }
 
-    /// <summary>Cuts a link. Cuts are counted, and each needs its own <see cref="Mend"/>.</summary>
+    /// <summary>Cuts a link. Cuts are counted, and each needs its own <see cref="Repair"/>.</summary>
     public void Cut(MemberId from, MemberId to)
     {
         SimulatedLink link = LinkOf(from, to);
@@ -76,7 +76,7 @@ internal sealed class SimulatedNetwork<TMessage>
         _world.Note($"cut {link.Name}");
     }
 
-    public void Mend(MemberId from, MemberId to)
+    public void Repair(MemberId from, MemberId to)
     {
         SimulatedLink link = LinkOf(from, to);
         link.Cuts = Math.Max(0, link.Cuts - 1);
@@ -143,12 +143,12 @@ internal sealed class SimulatedNetwork<TMessage>
     private void Deliver(SimulatedLink link, byte[] bytes, long arrival)
     {
         long connection = link.Connection;
-        link.UnderWay++;
+        link.InFlight++;
         _world.At(arrival, link.Name, () =>
         {
             if (connection == link.Connection)
             {
-                link.UnderWay--;
+                link.InFlight--;
                 Arrive(link, bytes);
             }
         });
@@ -189,9 +189,9 @@ internal sealed class SimulatedNetwork<TMessage>
 
     private void EndConnection(SimulatedLink link)
     {
-        Dropped += link.UnderWay + link.Held.Count;
+        Dropped += link.InFlight + link.Held.Count;
         link.Connection++;
-        link.UnderWay = 0;
+        link.InFlight = 0;
         link.LastArrival = 0;
         link.SendingUntil = 0;
         link.Held.Clear();

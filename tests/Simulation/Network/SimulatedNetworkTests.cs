@@ -53,7 +53,7 @@ public sealed class SimulatedNetworkTests
         _world.RunUntil(1_000_000);
         Assert.That(_arrived, Is.EqualTo(new[] { 0 }));
 
-        _network.Mend(Two, One);
+        _network.Repair(Two, One);
         _network.Send(Two, One, 6);
         _world.RunUntil(2_000_000);
         Assert.That(_arrived, Is.EqualTo(new[] { 0, 6 }));
@@ -64,9 +64,9 @@ public sealed class SimulatedNetworkTests
     {
         _network.Cut(One, Two);
         _network.Cut(One, Two);
-        _network.Mend(One, Two);
+        _network.Repair(One, Two);
         Assert.That(_network.IsCut(One, Two));
-        _network.Mend(One, Two);
+        _network.Repair(One, Two);
         Assert.That(_network.IsCut(One, Two), Is.False);
     }
 
@@ -81,7 +81,7 @@ public sealed class SimulatedNetworkTests
 
         SendNumbers(10, 10);
         _world.RunUntil(2_000_000);
-        _network.Mend(One, Two);
+        _network.Repair(One, Two);
         SendNumbers(20, 10);
         _world.RunUntil(3_000_000);
         Assert.That(_arrived, Is.EqualTo(Enumerable.Range(holds ? 0 : 20, holds ? 30 : 10)));
@@ -146,7 +146,7 @@ public sealed class SimulatedNetworkTests
     public void NetworkFaults_AnySeed_AreRepaired([Range(1, 10)] int seed)
     {
         Begin((ulong)seed, NetworkSettings.Good);
-        var settings = new NetworkFaultSettings(new Spread(1000, 100_000), new Spread(1000, 300_000));
+        var settings = new NetworkFaultSettings(new Distribution(1000, 100_000), new Distribution(1000, 300_000));
         var faults = new NetworkFaults<int>(_world, _network, [One, Two, new MemberId(3)], settings);
         for (int number = 0; number < 1000; number++)
         {

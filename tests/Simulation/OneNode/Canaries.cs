@@ -18,7 +18,7 @@ internal static class Canaries
     public static NodeSettings Settings(Canary canary) => new()
     {
         Schedule = ScheduleSettings.Quiet,
-        Disk = DiskTiming.Good with { Durable = new Spread(1000, 5000) },
+        Disk = DiskTiming.Good with { Durable = new Distribution(1000, 5000) },
         Tuning = EngineTuning.Default with
         {
             CheckpointRequests = 10,
@@ -28,8 +28,8 @@ internal static class Canaries
         },
         Clients = 6,
         Watchers = 3,
-        Think = new Spread(10, 20_000),
-        FaultPause = new Spread(100_000, canary == Canary.IgnoresDiskErrors ? 300_000 : 2_000_000),
+        ThinkTime = new Distribution(10, 20_000),
+        FaultInterval = new Distribution(100_000, canary == Canary.IgnoresDiskErrors ? 300_000 : 2_000_000),
         Faults = canary switch
         {
             Canary.AcknowledgesBeforeDurable or Canary.SyncsLie or Canary.NamesAreNotSynced =>

@@ -7,14 +7,14 @@ namespace Keelson.Simulation.OneNode;
 /// <summary>
 /// Random operations for all clients of a run. A model that runs alongside helps to generate meaningful ones.
 /// </summary>
-internal sealed class ClientLoad(SimulatedWorld world, CallHistory history, Spread think)
+internal sealed class ClientLoad(SimulatedWorld world, CallHistory history, Distribution think)
 {
-    private readonly EtcdModel _aim = new();
+    private readonly EtcdModel _model = new();
     private readonly OperationGenerator _generator = new(world.RandomOf("workload"), GeneratorOptions.InProcess);
 
     public CallHistory History => history;
 
-    public Spread Think => think;
+    public Distribution ThinkTime => think;
 
     /// <summary>No further calls begin.</summary>
     public bool IsOver { get; set; }
@@ -23,14 +23,14 @@ internal sealed class ClientLoad(SimulatedWorld world, CallHistory history, Spre
     {
         while (true)
         {
-            Operation next = Prepare(_generator.Next(_aim));
-            if (IsAsked(next))
+            Operation next = Prepare(_generator.Next(_model));
+            if (IsAllowed(next))
             {
-                _aim.Apply(next);
+                _model.Apply(next);
                 return next;
             }
 
-            _aim.Apply(next);
+            _model.Apply(next);
         }
     }
 
@@ -43,7 +43,7 @@ internal sealed class ClientLoad(SimulatedWorld world, CallHistory history, Spre
     /// Operations that pass the server's validation. CORRUPT alarms are excluded, because they would end all further
     /// writes.
     /// </summary>
-    private static bool IsAsked(Operation operation) => operation switch
+    private static bool IsAllowed(Operation operation) => operation switch
     {
         Operation.AdvanceTime or Operation.LeaseTimeToLive or Operation.LeaseLeases => false,
         Operation.Alarm alarm => alarm.Type != AlarmType.Corrupt,

@@ -31,7 +31,7 @@ internal sealed class FaultPlan
     }
 
     /// <summary>Number of faults by <see cref="NodeFault"/>.</summary>
-    public long[] Struck { get; } = new long[Enum.GetValues<NodeFault>().Length];
+    public long[] Injected { get; } = new long[Enum.GetValues<NodeFault>().Length];
 
     /// <summary>Total time in which the process was paused.</summary>
     public long PausedMicroseconds { get; private set; }
@@ -39,13 +39,13 @@ internal sealed class FaultPlan
     /// <summary>
     /// Stored bits were flipped, so durable data may be damaged, and the node may report that and stop.
     /// </summary>
-    public bool HasRot => _node.IsRotten;
+    public bool HasRot => _node.HasRot;
 
     /// <summary>Whether the node may be damaged beyond repair: a cluster needs a quorum.</summary>
-    public Func<bool> MayRuin { get; set; } = static () => true;
+    public Func<bool> MayDestroy { get; set; } = static () => true;
 
     /// <summary>The node cannot be expected to work again.</summary>
-    public bool IsRuined => HasRot || _node.IsOut;
+    public bool IsDestroyed => HasRot || _node.IsDownForGood;
 
     /// <summary>Ends faults and repairs what can be repaired.</summary>
     public void End()
@@ -54,7 +54,7 @@ internal sealed class FaultPlan
         _world.Note("faults end");
         _node.Disk.Faults = null;
         _node.Disk.CapacityBytes = long.MaxValue;
-        _node.Device.Mend();
+        _node.Device.Heal();
         if (_node.Machine is { IsPaused: true } machine)
         {
             machine.Resume();
@@ -71,11 +71,11 @@ internal sealed class FaultPlan
     {
         if (_settings.Faults.Count > 0)
         {
-            _world.After(_settings.FaultPause.Draw(_random), "fault", () =>
+            _world.After(_settings.FaultInterval.Draw(_random), "fault", () =>
             {
                 if (!_isOver)
                 {
-                    TryStrike(_settings.Faults[_random.Below(_settings.Faults.Count)]);
+                    TryInject(_settings.Faults[_random.Below(_settings.Faults.Count)]);
                     PlanNext();
                 }
             });
@@ -101,18 +101,18 @@ internal sealed class FaultPlan
         PlanStart();
     });
 
-    private void TryStrike(NodeFault fault)
+    private void TryInject(NodeFault fault)
     {
         bool isRuin = fault is NodeFault.Rot or NodeFault.Loss;
-        if (!_node.IsServing || (isRuin && !IsRuined && !MayRuin()))
+        if (!_node.IsServing || (isRuin && !IsDestroyed && !MayDestroy()))
         {
             return;
         }
 
-        Struck[(int)fault]++;
+        Injected[(int)fault]++;
         try
         {
-            Strike(fault);
+            Inject(fault);
         }
         catch (DiskException)
         {
@@ -121,7 +121,7 @@ internal sealed class FaultPlan
         }
     }
 
-    private void Strike(NodeFault fault)
+    private void Inject(NodeFault fault)
     {
         switch (fault)
         {
@@ -144,12 +144,12 @@ internal sealed class FaultPlan
                 _node.Clock.Drift(_random.Below(2 * NodeSettings.DriftPerMillionMax) - NodeSettings.DriftPerMillionMax);
                 break;
             default:
-                StrikeDisk(fault);
+                InjectDiskFault(fault);
                 break;
         }
     }
 
-    private void StrikeDisk(NodeFault fault)
+    private void InjectDiskFault(NodeFault fault)
     {
         switch (fault)
         {
@@ -179,7 +179,7 @@ internal sealed class FaultPlan
     private void Pause()
     {
         SimulatedMachine machine = _node.Machine!;
-        long duration = new Spread(1000, 1_000_000 + _random.Below(5_000_000)).Draw(_random);
+        long duration = new Distribution(1000, 1_000_000 + _random.Below(5_000_000)).Draw(_random);
         if (machine.IsPaused)
         {
             return;
@@ -257,7 +257,7 @@ internal sealed class FaultPlan
             };
         }
 
-        _world.After(new Spread(1000, 5_000_000).Draw(_random), "disk has room", () =>
+        _world.After(new Distribution(1000, 5_000_000).Draw(_random), "disk has room", () =>
         {
             left = -1;
             _node.Disk.CapacityBytes = long.MaxValue;
@@ -273,7 +273,7 @@ internal sealed class FaultPlan
         List<string> files = [.. _node.Disk.List().Where(name => !IsLog(name) && LengthOf(name) > 0)];
         if (files.Count > 0)
         {
-            _node.IsRotten = true;
+            _node.HasRot = true;
             string file = files[_random.Below(files.Count)];
             long offset = (long)(_random.Next() % (ulong)LengthOf(file));
             _world.Note($"rot in {file} at", offset);

@@ -102,7 +102,7 @@ internal sealed class LogRecorder(SimulatedWorld world)
 
         return new LoggedBatch(header.Index.Value, batch.ClusterTimeMilliseconds, calls)
         {
-            WrittenAt = world.Moment,
+            WrittenAt = world.StepStart,
             Term = header.Term.Value,
         };
     }

@@ -15,7 +15,7 @@ namespace Keelson.Simulation.OneNode;
 /// </summary>
 internal class NodeClient
 {
-    private const int PatienceMillisecondsMax = 20_000;
+    private const int TimeoutMillisecondsMax = 20_000;
 
     private readonly SimulatedWorld _world;
     private readonly ClientLoad _load;
@@ -76,7 +76,7 @@ internal class NodeClient
         }
         else if (!_isRead && _outcome.IsCompleted)
         {
-            Conclude(call);
+            Finish(call);
         }
     }
 
@@ -106,7 +106,7 @@ internal class NodeClient
     protected virtual ValueTask<RequestOutcome> Propose(StoreEngine engine, Call call, ProtoBuffer response)
     {
         // After the faults have ended, a member that has to catch up may take long.
-        long milliseconds = _load.IsOver ? PatienceMillisecondsMax : 1 + _random.Below(PatienceMillisecondsMax);
+        long milliseconds = _load.IsOver ? TimeoutMillisecondsMax : 1 + _random.Below(TimeoutMillisecondsMax);
         var timeout = new ProposalTimeout(milliseconds, CancellationToken.None);
         return engine.ProposeAsync(
             EngineCalls.KindOf(call.Request),
@@ -118,7 +118,7 @@ internal class NodeClient
 
     private bool IsPaused => _node.Machine?.IsPaused ?? true;
 
-    private void PlanNext() => _world.After(_load.Think.Draw(_random), "client", () =>
+    private void PlanNext() => _world.After(_load.ThinkTime.Draw(_random), "client", () =>
     {
         if (_load.IsOver || _waiting is not null)
         {
@@ -200,12 +200,12 @@ internal class NodeClient
         });
     }
 
-    private void Conclude(Call call)
+    private void Finish(Call call)
     {
         _waiting = null;
         try
         {
-            Conclude(call, _outcome.GetAwaiter().GetResult());
+            Finish(call, _outcome.GetAwaiter().GetResult());
         }
         catch (Exception exception) when (exception is StoreException || _node.MayThrow(exception))
         {
@@ -215,7 +215,7 @@ internal class NodeClient
         PlanNext();
     }
 
-    private void Conclude(Call call, RequestOutcome outcome)
+    private void Finish(Call call, RequestOutcome outcome)
     {
         _world.Note($"client {_number} {outcome.Error}", outcome.Revision.Value);
         switch (outcome.Error)

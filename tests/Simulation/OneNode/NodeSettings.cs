@@ -29,10 +29,10 @@ internal sealed record NodeSettings
     public required int Watchers { get; init; }
 
     /// <summary>Time between two calls of a client.</summary>
-    public required Spread Think { get; init; }
+    public required Distribution ThinkTime { get; init; }
 
     /// <summary>Time between two faults; a mean of 0 disables them.</summary>
-    public required Spread FaultPause { get; init; }
+    public required Distribution FaultInterval { get; init; }
 
     /// <summary>The types of faults in this run.</summary>
     public required IReadOnlyList<NodeFault> Faults { get; init; }
@@ -58,8 +58,8 @@ internal sealed record NodeSettings
             Tuning = DrawTuning(random),
             Clients = clients,
             Watchers = random.Below(6),
-            Think = new Spread(10, safety * clients / (200 + random.Below(CallsMax))),
-            FaultPause = new Spread(1000, 100_000 + random.Below(10_000_000)),
+            ThinkTime = new Distribution(10, safety * clients / (200 + random.Below(CallsMax))),
+            FaultInterval = new Distribution(1000, 100_000 + random.Below(10_000_000)),
             Faults = [.. Enum.GetValues<NodeFault>().Except([NodeFault.Loss]).Where(_ => random.Below(2) == 0)],
             DriftPerMillion = random.Below(3) == 0 ? random.Below(2 * DriftPerMillionMax) - DriftPerMillionMax : 0,
             SafetyMicroseconds = safety,
@@ -73,9 +73,9 @@ internal sealed record NodeSettings
         this with { Tuning = DrawTuning(random), LogSegmentBytes = DrawLogSegmentBytes(random) };
 
     public override string ToString() =>
-        $"{Clients} clients every {Think.Mean} us, {Watchers} watchers, {SafetyMicroseconds / 1000} ms, "
-        + $"faults {string.Join(' ', Faults)} every {FaultPause.Mean} us, drift {DriftPerMillion}, {Schedule}, {Disk}, "
-        + $"{Tuning}, tail {TailBytes}, log segments {LogSegmentBytes}";
+        $"{Clients} clients every {ThinkTime.Mean} us, {Watchers} watchers, {SafetyMicroseconds / 1000} ms, "
+        + $"faults {string.Join(' ', Faults)} every {FaultInterval.Mean} us, drift {DriftPerMillion}, {Schedule}, "
+        + $"{Disk}, {Tuning}, tail {TailBytes}, log segments {LogSegmentBytes}";
 
     private static int DrawLogSegmentBytes(SeededRandom random) =>
         LogSegmentBytesMin + (LogOptions.BlockBytes * random.Below(random.Below(2) == 0 ? 8 : 200));

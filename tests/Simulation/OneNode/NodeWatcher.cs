@@ -25,7 +25,7 @@ internal class NodeWatcher
     private readonly StoreNode _node;
     private readonly SeededRandom _random;
     private readonly List<WatchLog> _logs = [];
-    private readonly Spread _pause;
+    private readonly Distribution _interval;
     private WatchSubscription? _stream;
     private WatchLog? _log;
     private long _watchId;
@@ -36,7 +36,7 @@ internal class NodeWatcher
         _world = world;
         _node = node;
         _random = world.RandomOf($"watcher {number}");
-        _pause = new Spread(100, 1000 + _random.Below(_random.Below(2) == 0 ? 10_000 : 2_000_000));
+        _interval = new Distribution(100, 1000 + _random.Below(_random.Below(2) == 0 ? 10_000 : 2_000_000));
         Plan();
     }
 
@@ -61,7 +61,7 @@ internal class NodeWatcher
     /// <summary>The responses that the client sees; changed by planted faults.</summary>
     protected virtual IEnumerable<WatchItem> Receive(WatchItem item) => [item];
 
-    private void Plan() => _world.After(Drains ? 50_000 : _pause.Draw(_random), "watcher", () =>
+    private void Plan() => _world.After(Drains ? 50_000 : _interval.Draw(_random), "watcher", () =>
     {
         if (_node.Engine is { } engine && _node.Machine is { IsPaused: false })
         {

@@ -28,14 +28,14 @@ internal class OneNodeRun
     private readonly FaultPlan _faults;
 
     /// <summary>The store has recovered and must have all data; otherwise it has reported damage.</summary>
-    private bool _isWhole;
+    private bool _isIntact;
 
     public OneNodeRun(ulong seed, Canary canary = Canary.None)
     {
         _world = new SimulatedWorld(seed);
         _settings = canary == Canary.None ? NodeSettings.Draw(_world.RandomOf("settings")) : Canaries.Settings(canary);
         _history = new CallHistory(_world);
-        _load = new ClientLoad(_world, _history, _settings.Think);
+        _load = new ClientLoad(_world, _history, _settings.ThinkTime);
         _node = Canaries.CreateNode(canary, _world, _settings);
         _node.Ended = _ => Lose();
         _faults = new FaultPlan(_world, _node, _settings);
@@ -54,27 +54,27 @@ internal class OneNodeRun
     public SeedReport Run()
     {
         string? complaint;
-        RunVerdict? verdict = null;
+        RunChecker? verdict = null;
         try
         {
             RunUntil(_settings.SafetyMicroseconds, () => false);
             complaint = Recover();
-            if (!_isWhole || _faults.HasRot)
+            if (!_isIntact || _faults.HasRot)
             {
                 // A read of damaged data never succeeds.
                 Lose();
             }
 
-            verdict = new RunVerdict(
+            verdict = new RunChecker(
                 _history.Calls, _node.Recorder.Entries, [.. _watchers.SelectMany(watcher => watcher.Logs)])
             {
                 Engine = _node.Engine,
-                Standstill = _node.DownMicroseconds + _faults.PausedMicroseconds,
-                IsWhole = _isWhole && !_faults.HasRot,
+                Downtime = _node.DownMicroseconds + _faults.PausedMicroseconds,
+                IsIntact = _isIntact && !_faults.HasRot,
                 HasRot = _faults.HasRot,
-                IsPunctual = _settings.Disk.SlowPauseMean == 0,
+                HasTimelyExpiry = _settings.Disk.SlowIntervalMean == 0,
             };
-            complaint ??= verdict.Judge(_world.Now);
+            complaint ??= verdict.Check(_world.Now);
         }
         catch (Exception exception)
         {
@@ -85,9 +85,9 @@ internal class OneNodeRun
         return Report(complaint, verdict);
     }
 
-    private SeedReport Report(string? complaint, RunVerdict? verdict) => new(_world.Seed, $"{_settings}")
+    private SeedReport Report(string? complaint, RunChecker? verdict) => new(_world.Seed, $"{_settings}")
     {
-        Complaint = complaint,
+        Violation = complaint,
         Journal = _world.Journal,
         TraceHash = _world.Trace.Value,
         Events = _world.Count,
@@ -96,7 +96,7 @@ internal class OneNodeRun
         Boots = _node.Boots,
         WatchItems = _watchers.Sum(watcher => watcher.Logs.Sum(log => log.Items.Count)),
         ExpiredLeases = verdict?.ExpiredLeases ?? 0,
-        Faults = _faults.Struck,
+        Faults = _faults.Injected,
     };
 
     /// <summary>After the faults: a store that still exists must work and finish all background work.</summary>
@@ -145,8 +145,8 @@ internal class OneNodeRun
         // Waits until leases have expired, compactions are complete and watches have all events.
         _watchers.ForEach(watcher => watcher.Drains = true);
         RunUntil(_world.Now + (30 * Second), () => false);
-        _isWhole = _node.IsServing;
-        return _isWhole || _faults.HasRot ? null : "does not stay up though nothing is wrong any more";
+        _isIntact = _node.IsServing;
+        return _isIntact || _faults.HasRot ? null : "does not stay up though nothing is wrong any more";
     }
 
     private bool IsQuiet => _clients.TrueForAll(client => !client.IsWaiting);

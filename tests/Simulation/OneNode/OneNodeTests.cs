@@ -15,7 +15,7 @@ public sealed class OneNodeTests
     {
         SeedReport report = new OneNodeRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
-        Assert.That(report.Complaint, Is.Null, () => $"{report.Journal}\n{report}");
+        Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
     /// <summary>1310: a power failure at the end of the faults was wrongly blamed on the store.</summary>
@@ -36,7 +36,7 @@ public sealed class OneNodeTests
     {
         for (ulong seed = 1; seed <= CanarySeedsMax; seed++)
         {
-            if (new OneNodeRun(seed, canary).Run().Complaint is { } complaint)
+            if (new OneNodeRun(seed, canary).Run().Violation is { } complaint)
             {
                 TestContext.Out.WriteLine($"found with seed {seed}: {complaint}");
                 return;

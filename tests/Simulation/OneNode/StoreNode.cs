@@ -15,13 +15,13 @@ namespace Keelson.Simulation.OneNode;
 internal class StoreNode
 {
     /// <summary>How long a stop waits for answers; the same as in the engine.</summary>
-    private const long AnswersMicroseconds = 10_000_000;
+    private const long DrainMicroseconds = 10_000_000;
 
     private readonly SimulatedWorld _world;
     private readonly SimulatedDevice _device;
-    private readonly SeededRandom _chance;
+    private readonly SeededRandom _random;
     private readonly SeededRandom _upgrades;
-    private readonly SeededRandom _programs;
+    private readonly SeededRandom _embedding;
     private SimulatedThreads? _threads;
     private bool _isStopping;
     private bool _isFailing;
@@ -32,9 +32,9 @@ internal class StoreNode
         Settings = settings;
         Name = name;
         _device = new SimulatedDevice(world, name, settings.Disk);
-        _chance = world.RandomOf($"ids of {name}");
+        _random = world.RandomOf($"ids of {name}");
         _upgrades = world.RandomOf($"upgrades of {name}");
-        _programs = world.RandomOf($"programs of {name}");
+        _embedding = world.RandomOf($"programs of {name}");
         Disk = new SimulatedDisk(world.RandomOf($"what survives of {name}"));
         Recorder = new LogRecorder(world);
         Clock = new SimulatedClock(world);
@@ -66,7 +66,7 @@ internal class StoreNode
     public bool MayFail { get; set; }
 
     /// <summary>Stored bits were flipped; only then may durable data be damaged.</summary>
-    public bool IsRotten { get; set; }
+    public bool HasRot { get; set; }
 
     /// <summary>The reported damage of durable data, after which the node does not start again.</summary>
     public StoreDamageException? Damage { get; private set; }
@@ -75,10 +75,10 @@ internal class StoreNode
     public bool IsLost { get; private set; }
 
     /// <summary>The node never starts again.</summary>
-    public bool IsOut => IsLost || Damage is not null;
+    public bool IsDownForGood => IsLost || Damage is not null;
 
     /// <summary>Whether the node may be restarted.</summary>
-    public virtual bool MayStart => !IsOut;
+    public virtual bool MayStart => !IsDownForGood;
 
     /// <summary>Total downtime.</summary>
     public long DownMicroseconds { get; private set; }
@@ -111,11 +111,11 @@ internal class StoreNode
             TailBytesMax = Settings.TailBytes,
             WatchProgressInterval = TimeSpan.FromSeconds(2),
             Failed = OnFailed,
-            Tuning = Settings.Tuning with { SleepsWhenIdle = IsInsideAProgram() },
+            Tuning = Settings.Tuning with { SleepsWhenIdle = IsEmbedded() },
         };
         try
         {
-            var dependencies = new EngineDependencies(disk, WrapClock(Clock), _chance)
+            var dependencies = new EngineDependencies(disk, WrapClock(Clock), _random)
             {
                 Threads = _threads,
                 Ordering = CreateOrdering(),
@@ -140,7 +140,7 @@ internal class StoreNode
 
     /// <summary>Whether an exception of the engine has an external cause.</summary>
     public bool MayThrow(Exception exception) =>
-        exception is StoreDamageException ? IsRotten : exception is DiskException && MayFail;
+        exception is StoreDamageException ? HasRot : exception is DiskException && MayFail;
 
     /// <summary>Ends the process; with a power failure unsynced data may be lost.</summary>
     public void Crash(bool losesPower)
@@ -173,12 +173,12 @@ internal class StoreNode
             _world.Note($"{Name} stops");
             _isStopping = true;
             engine.BeginStop();
-            AwaitStop(engine, _world.Now + AnswersMicroseconds);
+            AwaitStop(engine, _world.Now + DrainMicroseconds);
         }
     }
 
     /// <summary>Whether the store rests when it is idle and leaves a small log, as inside a program.</summary>
-    protected virtual bool IsInsideAProgram() => _programs.Below(2) == 0;
+    protected virtual bool IsEmbedded() => _embedding.Below(2) == 0;
 
     protected virtual IOrdering CreateOrdering() => new SingleNodeOrdering();
 

@@ -14,7 +14,7 @@ namespace Keelson.Simulation.Users;
 internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
 {
     private const string Role = "writers";
-    private const long PauseMicroseconds = 400_000;
+    private const long DelayMicroseconds = 400_000;
 
     private readonly SeededRandom _random = world.RandomOf("administrator");
     private int _attempt;
@@ -37,14 +37,14 @@ internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
         while (!stage.IsOver)
         {
             await ChangeAsync(Draw());
-            await stage.Context.PauseAsync(1 + _random.Below((int)PauseMicroseconds));
+            await stage.Context.PauseAsync(1 + _random.Below((int)DelayMicroseconds));
         }
     }
 
     /// <summary>Makes the users such, step by step.</summary>
-    public async Task ChangeAsync(Rights.Facts wanted)
+    public async Task ChangeAsync(PermissionModel.Facts wanted)
     {
-        Rights.Facts now = stage.Rights.Now;
+        PermissionModel.Facts now = stage.Rights.Now;
         stage.Rights.Begin(world.Count, wanted);
         if (wanted.IsEnabled != now.IsEnabled)
         {
@@ -69,9 +69,9 @@ internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
         stage.Rights.End(world.Count);
     }
 
-    private Rights.Facts Draw()
+    private PermissionModel.Facts Draw()
     {
-        Rights.Facts now = stage.Rights.Now;
+        PermissionModel.Facts now = stage.Rights.Now;
         int user = _random.Below(UsersStage.Names.Count);
         return _random.Below(6) switch
         {
@@ -104,7 +104,7 @@ internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
     /// <summary>Until it was made, by this attempt or by one before that got no answer.</summary>
     private async Task RepeatAsync(Func<AccessState, RpcResult<AccessChange>> compute)
     {
-        while (await stage.AskAsync(_random, member => TryAsync(member, compute, ++_attempt)) is not { IsOK: true })
+        while (await stage.CallAsync(_random, member => TryAsync(member, compute, ++_attempt)) is not { IsOK: true })
         {
             await stage.Context.PauseAsync(1 + _random.Below(100_000));
         }

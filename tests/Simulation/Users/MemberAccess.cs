@@ -17,7 +17,7 @@ namespace Keelson.Simulation.Users;
 /// </summary>
 internal sealed class MemberAccess : IMemberEngine
 {
-    private const int PatienceMilliseconds = 5_000;
+    private const int TimeoutMilliseconds = 5_000;
 
     private readonly ClusterNode _node;
     private readonly UsersFault _fault;
@@ -35,7 +35,7 @@ internal sealed class MemberAccess : IMemberEngine
 
     public Replica Replica => _node.Replica ?? throw new StoreException(StoreError.Stopped);
 
-    public bool MayBeAsked => _node is { IsServing: true, Machine.IsPaused: false };
+    public bool IsAvailable => _node is { IsServing: true, Machine.IsPaused: false };
 
     /// <summary>The users as this member has them now.</summary>
     public AccessState Read() => _guard.Read();
@@ -60,7 +60,7 @@ internal sealed class MemberAccess : IMemberEngine
     /// <summary>Also how the administrator's changes reach the log.</summary>
     public async Task<RpcStatus> ProposeAsync(RequestKind kind, byte[] request)
     {
-        var timeout = new ProposalTimeout(PatienceMilliseconds, CancellationToken.None);
+        var timeout = new ProposalTimeout(TimeoutMilliseconds, CancellationToken.None);
         RequestOutcome outcome = await Engine.ProposeAsync(
             kind, request, new ProtoBuffer(), ContinuesOn.ApplyThread, timeout);
         return ErrorStatus.Of(outcome.Error);

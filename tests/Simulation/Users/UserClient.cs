@@ -8,7 +8,7 @@ namespace Keelson.Simulation.Users;
 /// <summary>Writes as one user, and judges each answer by the rights of that time.</summary>
 internal sealed class UserClient(SimulatedWorld world, UsersStage stage, int number)
 {
-    private const int PauseMicroseconds = 60_000;
+    private const int DelayMicroseconds = 60_000;
 
     private readonly SeededRandom _random = world.RandomOf($"user client {number}");
     private readonly int _user = number % UsersStage.Names.Count;
@@ -19,9 +19,9 @@ internal sealed class UserClient(SimulatedWorld world, UsersStage stage, int num
 
     public async Task RunAsync()
     {
-        while (!stage.IsOver && stage.Complaint is null)
+        while (!stage.IsOver && stage.Violation is null)
         {
-            await stage.Context.PauseAsync(1 + _random.Below(PauseMicroseconds));
+            await stage.Context.PauseAsync(1 + _random.Below(DelayMicroseconds));
             await WriteAsync();
         }
     }
@@ -31,14 +31,14 @@ internal sealed class UserClient(SimulatedWorld world, UsersStage stage, int num
     {
         byte[] request = new PutRequest { Key = ByteString.CopyFromUtf8("a") }.ToByteArray();
         long sent = world.Count;
-        RpcStatus? status = await stage.AskAsync(
+        RpcStatus? status = await stage.CallAsync(
             _random, member => member.PutAsync(UsersStage.Names[_user], request));
         bool? isPermitted = status?.IsOK == true ? true : status == EtcdErrors.PermissionDenied ? false : null;
         if (isPermitted is { } answer)
         {
             Permitted += answer ? 1 : 0;
             Refused += answer ? 0 : 1;
-            stage.Complaint ??= stage.Rights.Check(_user, sent, world.Count, answer);
+            stage.Violation ??= stage.Rights.Check(_user, sent, world.Count, answer);
         }
 
         return isPermitted;

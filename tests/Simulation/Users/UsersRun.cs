@@ -37,7 +37,7 @@ internal sealed class UsersRun
         try
         {
             Task living = Begin(LiveAsync);
-            _stage.RunUntil(_stage.Load.SafetyMicroseconds, () => _users.Complaint is not null || living.IsFaulted);
+            _stage.RunUntil(_stage.Load.SafetyMicroseconds, () => _users.Violation is not null || living.IsFaulted);
             EndFaults();
             complaint = Finish(living, "what was under way does not end")
                 ?? Finish(Begin(SettleAsync), "nobody answers")
@@ -50,7 +50,7 @@ internal sealed class UsersRun
         }
 
         _stage.Nodes.ForEach(node => node.Crash(losesPower: false));
-        return Report(_users.Complaint ?? complaint);
+        return Report(_users.Violation ?? complaint);
     }
 
     private async Task LiveAsync()
@@ -62,8 +62,8 @@ internal sealed class UsersRun
     /// <summary>Without faults, everybody gets an answer, and the right one.</summary>
     private async Task SettleAsync()
     {
-        Rights.Facts now = _users.Rights.Now;
-        foreach (Rights.Facts next in (Rights.Facts[])[
+        PermissionModel.Facts now = _users.Rights.Now;
+        foreach (PermissionModel.Facts next in (PermissionModel.Facts[])[
             now with { IsEnabled = true },
             now with { IsEnabled = true, RoleMayWrite = true },
             (now with { IsEnabled = true, RoleMayWrite = true }).With(0, hasRole: true),
@@ -84,7 +84,7 @@ internal sealed class UsersRun
         }
     }
 
-    private static bool AreSame(Rights.Facts left, Rights.Facts right) =>
+    private static bool AreSame(PermissionModel.Facts left, PermissionModel.Facts right) =>
         (left.IsEnabled, left.RoleMayWrite) == (right.IsEnabled, right.RoleMayWrite)
         && left.HasRole.SequenceEqual(right.HasRole);
 
@@ -110,15 +110,15 @@ internal sealed class UsersRun
         return work.Exception is { } exception ? $"{exception}" : isDone ? null : otherwise;
     }
 
-    private List<ClusterNode> Whole =>
+    private List<ClusterNode> IntactNodes =>
     [
-        .. _stage.Nodes.Zip(_stage.Faults).Where(static each => !each.Second.IsRuined)
+        .. _stage.Nodes.Zip(_stage.Faults).Where(static each => !each.Second.IsDestroyed)
             .Select(static each => each.First),
     ];
 
     /// <summary>They have applied as much, and at least so much: the log is applied again after a start.</summary>
-    private bool HaveConverged(long least) => Whole.TrueForAll(static node => node.IsServing)
-        && Whole.Select(static node => (node.Engine!.State.AppliedIndex, node.Engine.State.ChainHash)).Distinct()
+    private bool HaveConverged(long least) => IntactNodes.TrueForAll(static node => node.IsServing)
+        && IntactNodes.Select(static node => (node.Engine!.State.AppliedIndex, node.Engine.State.ChainHash)).Distinct()
             .ToList() is [{ AppliedIndex: var applied }] && applied.Value >= least;
 
     private string? CheckMembers(string when, long least = 0)
@@ -128,16 +128,16 @@ internal sealed class UsersRun
             return $"the members do not come to the same state{when}";
         }
 
-        return Whole.Select(UsersOf).Distinct().Count() == 1 ? null : $"the members have different users{when}";
+        return IntactNodes.Select(UsersOf).Distinct().Count() == 1 ? null : $"the members have different users{when}";
     }
 
     private string? CheckRestart()
     {
-        string before = UsersOf(Whole[0]);
-        long applied = Whole[0].Engine!.State.AppliedIndex.Value;
-        Whole.ForEach(static node => node.Crash(losesPower: true));
+        string before = UsersOf(IntactNodes[0]);
+        long applied = IntactNodes[0].Engine!.State.AppliedIndex.Value;
+        IntactNodes.ForEach(static node => node.Crash(losesPower: true));
         return CheckMembers(" after a restart", applied)
-            ?? (UsersOf(Whole[0]) == before ? null : "after a restart there are other users");
+            ?? (UsersOf(IntactNodes[0]) == before ? null : "after a restart there are other users");
     }
 
     /// <summary>All that the store has about them.</summary>
@@ -147,7 +147,7 @@ internal sealed class UsersRun
 
     private SeedReport Report(string? complaint) => new(_seed, $"{_stage.Settings}\n{_stage.Load}")
     {
-        Complaint = complaint,
+        Violation = complaint,
         Journal = _stage.World.Journal,
         TraceHash = _stage.World.Trace.Value,
         Events = _stage.World.Count,

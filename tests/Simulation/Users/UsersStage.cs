@@ -10,7 +10,7 @@ namespace Keelson.Simulation.Users;
 /// <summary>What the administrator and the users of a simulated cluster share.</summary>
 internal sealed class UsersStage(SimulatedWorld world, IReadOnlyList<ClusterNode> nodes, UsersFault fault)
 {
-    private const long PatienceMicroseconds = 2_000_000;
+    private const long TimeoutMicroseconds = 2_000_000;
 
     public static IReadOnlyList<string> Names { get; } = ["ann", "bob"];
 
@@ -18,29 +18,29 @@ internal sealed class UsersStage(SimulatedWorld world, IReadOnlyList<ClusterNode
 
     public IReadOnlyList<MemberAccess> Members { get; } = [.. nodes.Select(node => new MemberAccess(node, fault))];
 
-    public Rights Rights { get; } = new(Names.Count);
+    public PermissionModel Rights { get; } = new(Names.Count);
 
     /// <summary>Nobody begins anything new.</summary>
     public bool IsOver { get; set; }
 
     /// <summary>The first wrong answer.</summary>
-    public string? Complaint { get; set; }
+    public string? Violation { get; set; }
 
     /// <summary>Asks some member; null without an answer, since it may have ended.</summary>
-    public async Task<RpcStatus?> AskAsync(SeededRandom random, Func<MemberAccess, Task<RpcStatus>> call)
+    public async Task<RpcStatus?> CallAsync(SeededRandom random, Func<MemberAccess, Task<RpcStatus>> call)
     {
         MemberAccess member = Members[random.Below(Members.Count)];
-        if (!member.MayBeAsked)
+        if (!member.IsAvailable)
         {
             return null;
         }
 
-        Task<RpcStatus?> asked = AskAsync(member, call);
-        await Task.WhenAny(asked, Context.PauseAsync(PatienceMicroseconds));
+        Task<RpcStatus?> asked = CallAsync(member, call);
+        await Task.WhenAny(asked, Context.PauseAsync(TimeoutMicroseconds));
         return asked.IsCompleted ? await asked : null;
     }
 
-    private static async Task<RpcStatus?> AskAsync(MemberAccess member, Func<MemberAccess, Task<RpcStatus>> call)
+    private static async Task<RpcStatus?> CallAsync(MemberAccess member, Func<MemberAccess, Task<RpcStatus>> call)
     {
         try
         {

@@ -10,7 +10,7 @@ public sealed class UsersTests
     {
         SeedReport report = new UsersRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
-        Assert.That(report.Complaint, Is.Null, () => $"{report.Journal}\n{report}");
+        Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
     [Test]
@@ -27,8 +27,8 @@ public sealed class UsersTests
     {
         SeedReport? found = Enumerable.Range(1, FaultSeedsMax)
             .Select(seed => new UsersRun((ulong)seed, fault).Run())
-            .FirstOrDefault(static report => report.Complaint is not null);
-        Assert.That(found?.Complaint, Does.Contain("was acknowledged"), $"not in {FaultSeedsMax} seeds");
+            .FirstOrDefault(static report => report.Violation is not null);
+        Assert.That(found?.Violation, Does.Contain("was acknowledged"), $"not in {FaultSeedsMax} seeds");
         TestContext.Out.WriteLine(found);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class SimulatedWorld(ulong seed)
     /// When the present work began. Clocks show this time: its effects on memory and disk exist from then on, and with
     /// <see cref="Now"/> a crash could leave data from the future.
     /// </summary>
-    public long Moment => _started;
+    public long StepStart => _started;
 
     /// <summary>Number of events. It orders the observations of clients, since no two events happen at once.</summary>
     public long Count { get; private set; }
@@ -96,7 +96,7 @@ internal sealed class SimulatedWorld(ulong seed)
             _events.Dequeue();
             if (!next.IsCanceled)
             {
-                Happen(next);
+                Execute(next);
                 return true;
             }
         }
@@ -114,7 +114,7 @@ internal sealed class SimulatedWorld(ulong seed)
         _started = Math.Max(_started, time);
     }
 
-    private void Happen(WorldEvent next)
+    private void Execute(WorldEvent next)
     {
         _started = Math.Max(_started, next.Time);
         Count++;

@@ -98,7 +98,7 @@ public sealed class SimulatedWorldTests
     public void Draw_Spread_HasItsLeastAndItsMean()
     {
         var random = new SeededRandom(3);
-        var spread = new Spread(100, 1100);
+        var spread = new Distribution(100, 1100);
         List<long> drawn = [.. Enumerable.Range(0, 100_000).Select(_ => spread.Draw(random))];
         Assert.That(drawn.Min(), Is.InRange(100, 110));
         // Five standard errors of the mean of 100,000 values are below 20.

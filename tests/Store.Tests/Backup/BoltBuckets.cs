@@ -20,7 +20,7 @@ internal sealed class BoltBuckets : IBoltSource
     public IBoltCursor Open(int bucket) => new BoltListCursor(_buckets[Buckets[bucket]]);
 
     /// <summary>Entries with ascending keys of <paramref name="keyLength"/> bytes.</summary>
-    public static List<(byte[] Key, byte[] Value)> Rising(int count, int keyLength, Func<int, int> valueLength)
+    public static List<(byte[] Key, byte[] Value)> Ascending(int count, int keyLength, Func<int, int> valueLength)
     {
         var entries = new List<(byte[], byte[])>(count);
         for (int index = 0; index < count; index++)

@@ -120,8 +120,8 @@ public sealed class BoltDamageTests
     private static byte[] Sample() => BoltFiles.Write(new BoltBuckets
     {
         ["empty"] = [],
-        ["key"] = BoltBuckets.Rising(500, 17, index => index == 77 ? 9000 : 50),
-        ["small"] = BoltBuckets.Rising(3, 4, _ => 6),
+        ["key"] = BoltBuckets.Ascending(500, 17, index => index == 77 ? 9000 : 50),
+        ["small"] = BoltBuckets.Ascending(3, 4, _ => 6),
     });
 
     private static void ReadAll(byte[] bytes)

@@ -20,8 +20,8 @@ public sealed class BoltRoundTripTests
         var buckets = new BoltBuckets
         {
             ["empty"] = [],
-            ["key"] = BoltBuckets.Rising(count, keyLength, index => valueLength + (index % 3)),
-            ["small"] = BoltBuckets.Rising(2, 4, _ => 6),
+            ["key"] = BoltBuckets.Ascending(count, keyLength, index => valueLength + (index % 3)),
+            ["small"] = BoltBuckets.Ascending(2, 4, _ => 6),
         };
 
         using IDiskFile file = BoltFiles.Create(BoltFiles.Write(buckets));
@@ -37,7 +37,7 @@ public sealed class BoltRoundTripTests
     {
         var buckets = new BoltBuckets
         {
-            ["key"] = BoltBuckets.Rising(100_000, 17, index => index % 25_000 == 0 ? 1_500_000 : 60),
+            ["key"] = BoltBuckets.Ascending(100_000, 17, index => index % 25_000 == 0 ? 1_500_000 : 60),
         };
 
         using IDiskFile file = BoltFiles.Create(BoltFiles.Write(buckets));
@@ -62,7 +62,7 @@ public sealed class BoltRoundTripTests
             int keyLength = 4 + random.Below(40);
             int valueLengthMax = 1 + random.Below(random.Below(4) == 0 ? 10_000 : 300);
             buckets[$"bucket-{random.Below(100)}"] =
-                BoltBuckets.Rising(random.Below(60), keyLength, _ => random.Below(valueLengthMax));
+                BoltBuckets.Ascending(random.Below(60), keyLength, _ => random.Below(valueLengthMax));
         }
 
         using IDiskFile file = BoltFiles.Create(BoltFiles.Write(buckets, 1 + random.Below(5000)));

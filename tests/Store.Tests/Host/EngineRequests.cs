@@ -28,7 +28,7 @@ internal static class EngineRequests
     }
 
     /// <summary>Makes a request on the calling thread.</summary>
-    public static void ProposeHere(this StoreEngine engine, RequestKind kind, Action<ProtoBuffer> write)
+    public static void ProposeInline(this StoreEngine engine, RequestKind kind, Action<ProtoBuffer> write)
     {
         var request = new ProtoBuffer();
         write(request);

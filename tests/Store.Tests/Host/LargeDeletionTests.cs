@@ -92,10 +92,10 @@ public sealed class LargeDeletionTests
         {
             for (int key = 0; key < Keys; key++)
             {
-                engine.ProposeHere(RequestKind.Put, request => RequestEncoder.Put(request, $"{key}", "value", null));
+                engine.ProposeInline(RequestKind.Put, request => RequestEncoder.Put(request, $"{key}", "value", null));
             }
 
-            engine.ProposeHere(RequestKind.DeleteRange, request => RequestEncoder.DeleteRange(request, KeyRange.All));
+            engine.ProposeInline(RequestKind.DeleteRange, request => RequestEncoder.DeleteRange(request, KeyRange.All));
             engine.Snapshots.Hash(0, out _);
         });
         hashing.Start();

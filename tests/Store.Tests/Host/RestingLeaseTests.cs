@@ -25,7 +25,7 @@ public sealed class RestingLeaseTests : IDisposable
         var clock = new ManualClock();
         await using (StoreEngine engine = Open(clock))
         {
-            engine.ProposeHere(RequestKind.LeaseGrant, static request => RequestEncoder.LeaseGrant(request, 7, 3600));
+            engine.ProposeInline(RequestKind.LeaseGrant, static request => RequestEncoder.LeaseGrant(request, 7, 3600));
         }
 
         for (int run = 1; run <= 3; run++)

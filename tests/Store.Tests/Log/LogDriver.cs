@@ -44,11 +44,11 @@ internal sealed class LogDriver : IDisposable
     /// <summary>Stages an entry. Takes and performs writes and segment work if there is no room.</summary>
     public void Stage(long index, byte[] payload, long term = 1)
     {
-        MakeRoom(payload.Length);
+        EnsureSpace(payload.Length);
         Appender.Stage(new LogIndex(index), new Term(term), payload);
     }
 
-    public void MakeRoom(int payloadBytes)
+    public void EnsureSpace(int payloadBytes)
     {
         while (!Appender.HasSpace(payloadBytes))
         {

@@ -115,7 +115,7 @@ public sealed class LogRoundTripTests
         var state = new HardStateRecord(new Term(7), new MemberId(0xABCD));
         using (var driver = new LogDriver(disk))
         {
-            driver.MakeRoom(LogFormat.HardStateBytes);
+            driver.EnsureSpace(LogFormat.HardStateBytes);
             driver.Appender.StageHardState(state);
             driver.Write();
             for (long index = 1; index <= 60; index++)

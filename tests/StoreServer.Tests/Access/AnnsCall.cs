@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.Tests.Access;
 internal sealed class AnnsCall : RpcCall
 {
     /// <summary>Happens while somebody finds out who calls.</summary>
-    public Action Asked { get; set; } = static () => { };
+    public Action OnIdentify { get; set; } = static () => { };
 
     public override string Method => "";
 
@@ -16,7 +16,7 @@ internal sealed class AnnsCall : RpcCall
     {
         get
         {
-            Asked();
+            OnIdentify();
             return "ann";
         }
     }

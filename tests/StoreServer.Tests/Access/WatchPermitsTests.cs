@@ -17,7 +17,7 @@ internal sealed class WatchPermitsTests
         permits.Add(1, await permits.AuthorizeAsync("/open"u8.ToArray(), default));
         WatchPermit late = await permits.AuthorizeAsync("/seen"u8.ToArray(), default);
         await node.RevokeAsync("/seen");
-        call.Asked = () => permits.Add(2, late);
+        call.OnIdentify = () => permits.Add(2, late);
         Assert.That(await permits.RenewAsync(), Is.True);
         Assert.That(permits.IsCurrent, Is.False);
     }
@@ -33,7 +33,7 @@ internal sealed class WatchPermitsTests
         WatchPermit late = await permits.AuthorizeAsync("/seen"u8.ToArray(), default);
         await node.CallAsync("", "AuthEnable", new AuthEnableRequest());
         permits.Add(1, await permits.AuthorizeAsync("/open"u8.ToArray(), default));
-        call.Asked = () => permits.Add(2, late);
+        call.OnIdentify = () => permits.Add(2, late);
         Assert.That(await permits.RenewAsync(), Is.True);
         Assert.That(permits.IsCurrent, Is.False);
         Assert.That(await permits.RenewAsync(), Is.False);

@@ -16,7 +16,7 @@ internal sealed class WatchReceiverTests
         await using ProtectedNode node = await ProtectedNode.StartAsync();
         StoreEngine engine = node.Node.Node.Engine;
         int uses = 0;
-        var call = new AnnsCall { Asked = () => uses++ };
+        var call = new AnnsCall { OnIdentify = () => uses++ };
         var guard = new AccessGuard(new OneMember(engine), new NoTokens(), trustsCertificates: true);
         using WatchSubscription subscription = engine.Watches.Open();
         var receiver = new WatchReceiver(subscription, new(subscription), new(guard, call));

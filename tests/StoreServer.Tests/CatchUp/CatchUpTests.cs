@@ -42,7 +42,7 @@ public sealed class CatchUpTests
 
         await late.PutAsync("after", "1");
         ReplicaMember leader = await cluster.LeaderAsync();
-        Assert.That(await leader.HandOverAsync(late.Id));
+        Assert.That(await leader.TransferLeadershipAsync(late.Id));
         await late.PutAsync("after", "2");
         await cluster.ConvergeAsync();
         await RequireEqualAsync(cluster);
@@ -108,7 +108,7 @@ public sealed class CatchUpTests
         await isAsked.Task.WaitAsync(TimeSpan.FromMinutes(1));
         Task<RequestOutcome> put = late.PutAsync("during", "1");
         await cluster.Until(() => cluster.Members.Any(member => member.IsUp && member != late
-            && member.Look("during") == "1"));
+            && member.ReadLocal("during") == "1"));
         var clock = Stopwatch.StartNew();
         await late.StopAsync();
         Assert.That(clock.Elapsed, Is.LessThan(TimeSpan.FromSeconds(8)));
@@ -216,7 +216,7 @@ public sealed class CatchUpTests
         await leader.PutAsync("before", "1");
         ReplicaMember late = cluster.Members.First(member => member != leader);
         // The majority may have been the others.
-        await cluster.Until(() => late.Look("before") == "1");
+        await cluster.Until(() => late.ReadLocal("before") == "1");
         await late.StopAsync();
         return late;
     }

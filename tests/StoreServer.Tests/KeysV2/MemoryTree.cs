@@ -56,7 +56,7 @@ internal sealed class MemoryTree : ISettings
     }
 
     /// <summary>Removes what has expired and frees what was deleted, until nothing is left to do.</summary>
-    public void Tidy()
+    public void Sweep()
     {
         while (!Change(WritePlan.Sweep(this, Now)).Changes.IsEmpty)
         {

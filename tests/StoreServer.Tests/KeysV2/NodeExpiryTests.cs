@@ -28,7 +28,7 @@ internal sealed class NodeExpiryTests
         _tree.Send("PUT /first value=2&ttl=5");
         _tree.Send("PUT /stays value=3");
         _tree.Advance(TimeSpan.FromSeconds(8));
-        _tree.Tidy();
+        _tree.Sweep();
         Assert.Multiple(() =>
         {
             Assert.That(_tree.Event(4).Action, Is.EqualTo(KeysAction.Expire));
@@ -45,7 +45,7 @@ internal sealed class NodeExpiryTests
         _tree.Advance(TimeSpan.FromSeconds(6));
         Assert.That(_tree.Send("PUT /a value=2&prevExist=false"), Does.Contain("\"action\":\"create\""));
         Assert.That(_tree.Event(2).Action, Is.EqualTo(KeysAction.Expire));
-        _tree.Tidy();
+        _tree.Sweep();
         Assert.That(_tree.Send("GET /a"), Does.Contain("\"value\":\"2\""));
     }
 
@@ -55,7 +55,7 @@ internal sealed class NodeExpiryTests
         _tree.Send("PUT /a value=1&ttl=5");
         _tree.Send("PUT /a value=1&prevExist=true");
         _tree.Advance(TimeSpan.FromDays(1));
-        _tree.Tidy();
+        _tree.Sweep();
         Assert.That(_tree.Send("GET /a"), Does.Contain("\"value\":\"1\"").And.Not.Contain("ttl"));
     }
 
@@ -67,7 +67,7 @@ internal sealed class NodeExpiryTests
         _tree.Send("DELETE /dir recursive=true");
         _tree.Send("PUT /dir/a value=new");
         _tree.Advance(TimeSpan.FromSeconds(6));
-        _tree.Tidy();
+        _tree.Sweep();
         Assert.That(_tree.Send("GET /dir/a"), Does.Contain("\"value\":\"new\""));
         Assert.That(_tree.Send("PUT /x value=1"), Does.Contain("\"modifiedIndex\":4"));
     }

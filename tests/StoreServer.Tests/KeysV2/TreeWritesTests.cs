@@ -102,7 +102,7 @@ internal sealed class TreeWritesTests
         }
 
         _tree.Send("DELETE /tree recursive=true");
-        _tree.Tidy();
+        _tree.Sweep();
         for (int index = 0; index < 1100; index++)
         {
             _tree.Send("PUT /last value=1");

@@ -15,7 +15,7 @@ public sealed class PeerCallerTests
     {
         await using PeerNode node = PeerNode.Start(1);
         var stranger = new PeerCaller(node.Options with { Cluster = default, Self = default });
-        PeerResponse response = await stranger.AskAsync(default, node.Url, Question, CancellationToken.None);
+        PeerResponse response = await stranger.CallAsync(default, node.Url, Question, CancellationToken.None);
         Assert.That(response.Status, Is.EqualTo(RpcStatus.OK));
         Assert.That(response.Index, Is.EqualTo(new LogIndex(7)));
         Assert.That(response.Message.ToArray(), Is.EqualTo(new byte[] { 1, 2, 3 }));
@@ -26,7 +26,7 @@ public sealed class PeerCallerTests
     {
         await using PeerNode node = PeerNode.Start(1);
         await using PeerNode other = PeerNode.Start(2);
-        PeerResponse response = await new PeerCaller(other.Options).AskAsync(
+        PeerResponse response = await new PeerCaller(other.Options).CallAsync(
             node.Id, node.Url, new PeerRequest(PeerRequestKind.MemberRemove, default), CancellationToken.None);
         Assert.That(response.Status, Is.EqualTo(EtcdErrors.NotLeader));
     }
@@ -39,10 +39,10 @@ public sealed class PeerCallerTests
         await using PeerNode other = PeerNode.Start(2);
         var caller = new PeerCaller(other.Options);
         await Assert.ThatAsync(
-            () => caller.AskAsync(new MemberId(3), node.Url, Question, CancellationToken.None),
+            () => caller.CallAsync(new MemberId(3), node.Url, Question, CancellationToken.None),
             Throws.InstanceOf<PeerUnreachableException>());
         await Assert.ThatAsync(
-            () => caller.AskAsync(node.Id, PeerNode.UrlOf(1), Question, CancellationToken.None),
+            () => caller.CallAsync(node.Id, PeerNode.UrlOf(1), Question, CancellationToken.None),
             Throws.InstanceOf<PeerUnreachableException>());
     }
 
@@ -54,9 +54,9 @@ public sealed class PeerCallerTests
         removed.SetPeersTo(node);
         removed.Transport.Send(removed.Urgent(node, 1));
         await TestWait.UntilAsync(() => node.Messages.Count == 1, "the node received the message");
-        node.Gone[removed.Id] = true;
+        node.RemovedMembers[removed.Id] = true;
         node.Listener.Disconnect(removed.Id);
-        await TestWait.UntilAsync(() => removed.ExpelledBy.Contains(node.Id), "the removed member was told");
+        await TestWait.UntilAsync(() => removed.RemovalReporters.Contains(node.Id), "the removed member was told");
     }
 
     /// <summary>

@@ -92,10 +92,10 @@ internal sealed class PeerNode : IPeerEvents, IAsyncDisposable
     public void Ended(MemberId member) => Ends.Enqueue(member);
 
     /// <summary>The members that are removed from the cluster, as this member knows.</summary>
-    public ConcurrentDictionary<MemberId, bool> Gone { get; } = new();
+    public ConcurrentDictionary<MemberId, bool> RemovedMembers { get; } = new();
 
     /// <summary>The members that have told this one that it was removed.</summary>
-    public ConcurrentQueue<MemberId> ExpelledBy { get; } = new();
+    public ConcurrentQueue<MemberId> RemovalReporters { get; } = new();
 
     /// <summary>The hello of each connection.</summary>
     public ConcurrentQueue<PeerHello> Hellos { get; } = new();
@@ -103,10 +103,10 @@ internal sealed class PeerNode : IPeerEvents, IAsyncDisposable
     public bool Admits(PeerHello hello)
     {
         Hellos.Enqueue(hello);
-        return !Gone.ContainsKey(hello.From);
+        return !RemovedMembers.ContainsKey(hello.From);
     }
 
-    public void RemovedBy(MemberId by) => ExpelledBy.Enqueue(by);
+    public void RemovedBy(MemberId by) => RemovalReporters.Enqueue(by);
 
     /// <summary>Responds to a request with its own bytes.</summary>
     public Task<PeerResponse> RespondAsync(

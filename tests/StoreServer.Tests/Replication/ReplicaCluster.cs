@@ -46,7 +46,7 @@ internal sealed class ReplicaCluster : IAsyncDisposable
         ReplicaMember? leader = null;
         await Until(() =>
         {
-            leader = Members.FirstOrDefault(member => member.Leads && !_isolated.Contains(member.Id));
+            leader = Members.FirstOrDefault(member => member.IsLeader && !_isolated.Contains(member.Id));
             return leader is not null
                 && Members.Count(each => each.IsUp && each.Status!.Leader == leader.Id) > Members.Count / 2;
         });

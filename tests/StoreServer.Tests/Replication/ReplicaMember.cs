@@ -36,7 +36,7 @@ internal sealed class ReplicaMember(
 
     public bool IsUp => _member is not null;
 
-    public bool Leads => IsUp && Status!.Role == RaftRole.Leader;
+    public bool IsLeader => IsUp && Status!.Role == RaftRole.Leader;
 
     /// <summary>The number of times that a state from another member has replaced the member's own.</summary>
     public int Installations { get; private set; }
@@ -100,7 +100,7 @@ internal sealed class ReplicaMember(
         return await Engine.ProposeAsync(RequestKind.Put, request.WrittenMemory, null);
     }
 
-    public Task<bool> HandOverAsync(MemberId target) =>
+    public Task<bool> TransferLeadershipAsync(MemberId target) =>
         _member!.Replica.TransferLeadershipAsync(target, TimeProvider.System);
 
     /// <summary>Changes the configuration, based on the newest state of this member.</summary>
@@ -121,11 +121,11 @@ internal sealed class ReplicaMember(
     {
         StoreError error = await _member!.Replica.ReadAsync();
         Assert.That(error, Is.EqualTo(StoreError.None));
-        return Look(key);
+        return ReadLocal(key);
     }
 
     /// <summary>Reads the member's own state, whatever the others have.</summary>
-    public string? Look(string key)
+    public string? ReadLocal(string key)
     {
         var request = new ProtoBuffer();
         request.Bytes(1, Encoding.UTF8.GetBytes(key));

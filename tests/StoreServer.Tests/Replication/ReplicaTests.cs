@@ -103,7 +103,7 @@ public sealed class ReplicaTests
         Assert.That(outcome.Error, Is.EqualTo(StoreError.None));
         Assert.That(outcome.Revision.Value, Is.EqualTo(3));
         Assert.That(await other.GetAsync("a"), Is.EqualTo("2"));
-        Assert.That(leader.Look("a"), Is.EqualTo("1"));
+        Assert.That(leader.ReadLocal("a"), Is.EqualTo("1"));
         cluster.Heal();
         Assert.That(await leader.GetAsync("a"), Is.EqualTo("2"));
         await cluster.ConvergeAsync();
@@ -189,8 +189,8 @@ public sealed class ReplicaTests
         ReplicaMember leader = await cluster.LeaderAsync();
         Task<RequestOutcome>[] puts =
             [.. Enumerable.Range(0, 200).Select(number => leader.PutAsync($"k{number}", "v"))];
-        Assert.That(await leader.HandOverAsync(default), Is.True);
-        Assert.That(leader.Leads, Is.False);
+        Assert.That(await leader.TransferLeadershipAsync(default), Is.True);
+        Assert.That(leader.IsLeader, Is.False);
         RequestOutcome[] outcomes = await Task.WhenAll(puts);
         Assert.That(outcomes.Select(outcome => outcome.Error), Is.All.EqualTo(StoreError.None));
         Assert.That(outcomes.Select(outcome => outcome.Revision).Distinct().Count(), Is.EqualTo(200));
@@ -203,9 +203,9 @@ public sealed class ReplicaTests
         await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember target = cluster.Members.Last(member => member != leader);
-        Assert.That(await leader.HandOverAsync(target.Id), Is.True);
+        Assert.That(await leader.TransferLeadershipAsync(target.Id), Is.True);
         Assert.That(await cluster.LeaderAsync(), Is.SameAs(target));
-        Assert.That(await leader.HandOverAsync(target.Id), Is.False, "the member does not lead any more");
+        Assert.That(await leader.TransferLeadershipAsync(target.Id), Is.False, "the member does not lead any more");
     }
 
     [Test]
@@ -216,7 +216,7 @@ public sealed class ReplicaTests
         ReplicaMember target = cluster.Members.First(member => member != leader);
         cluster.Isolate(target);
         await leader.PutAsync("a", "1");
-        Assert.That(await leader.HandOverAsync(target.Id), Is.False);
+        Assert.That(await leader.TransferLeadershipAsync(target.Id), Is.False);
         Assert.That((await leader.PutAsync("a", "2")).Error, Is.EqualTo(StoreError.None));
     }
 
@@ -231,7 +231,7 @@ public sealed class ReplicaTests
         cluster.Isolate(others[0]);
         Assert.That((await leader.PutAsync("a", "1")).Error, Is.EqualTo(StoreError.None));
         leader.Served.Replica.YieldLeadership();
-        await cluster.Until(() => others[1].Leads);
+        await cluster.Until(() => others[1].IsLeader);
         cluster.Heal();
         await cluster.ConvergeAsync();
     }

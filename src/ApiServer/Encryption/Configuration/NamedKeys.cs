@@ -5,8 +5,8 @@ internal sealed class NamedKeys
 {
     public NamedKey[]? Keys { get; set; }
 
-    /// <param name="place">The provider's field.</param>
+    /// <param name="path">The provider's field.</param>
     /// <param name="sizes">The lengths that a key may have.</param>
-    public IEnumerable<string> FindFaults(string place, int[] sizes) =>
-        EncryptionConfiguration.FaultsOf($"{place}.keys", Keys, key => key.FindFaults(sizes));
+    public IEnumerable<string> FindFaults(string path, int[] sizes) =>
+        EncryptionConfiguration.FaultsOf($"{path}.keys", Keys, key => key.FindFaults(sizes));
 }

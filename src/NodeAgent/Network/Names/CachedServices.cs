@@ -26,9 +26,9 @@ internal sealed class CachedServices : IServiceSource
 
     public bool IsComplete => _services.HasSynced && _slices.HasSynced;
 
-    public Service? Find(string space, string name) => _services.Lister.Find(space, name);
+    public Service? Find(string ns, string name) => _services.Lister.Find(ns, name);
 
-    public bool HasServices(string space) => _services.Lister.List(space).Count > 0;
+    public bool HasServices(string ns) => _services.Lister.List(ns).Count > 0;
 
     public IReadOnlyList<EndpointSlice> SlicesOf(Service service) => _byService.Of(ObjectKey.Of(service));
 

@@ -147,9 +147,9 @@ internal sealed class ProxyInputs
         }
 
         // Other plugins open host ports themselves.
-        foreach ((string space, string name) in hasPodNetwork ? changes.Pods : [])
+        foreach ((string ns, string name) in hasPodNetwork ? changes.Pods : [])
         {
-            rules.SetHostPorts(space, name, _options.OwnPods!.Lister.Find(space, name));
+            rules.SetHostPorts(ns, name, _options.OwnPods!.Lister.Find(ns, name));
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class ApplyLoop
     private const int BatchesPerDeletionSlice = 2;
 
     /// <summary>If more bytes of changes wait behind a deletion, the rest of it is written in one slice.</summary>
-    private const long AheadBytesMax = 64 << 20;
+    private const long PendingBytesMax = 64 << 20;
 
     private static readonly TimeSpan TrimRetryDelay = TimeSpan.FromSeconds(1);
 
@@ -214,7 +214,7 @@ internal sealed class ApplyLoop
     {
         using (EpochPin pin = _epochs.Enter())
         {
-            bool isLate = _machine.LargeDeletions.AheadBytes > AheadBytesMax;
+            bool isLate = _machine.LargeDeletions.PendingBytes > PendingBytesMax;
             _machine.LargeDeletions.Step(isLate ? int.MaxValue : DeletionStepVersions);
         }
 

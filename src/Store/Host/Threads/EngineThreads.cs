@@ -65,7 +65,7 @@ internal sealed class EngineThreads : IEngineThreads
 
     public ILogWriters CreateLogWriters(
         IDisk disk, Action<LogWrite, Exception?> completed, IStoreObserver? observer) =>
-        new LogWriterPool(disk, completed, observer: observer, lingering: _isOnDemand ? WriterIdleTimeout : null)
+        new LogWriterPool(disk, completed, observer: observer, idleTimeout: _isOnDemand ? WriterIdleTimeout : null)
         {
             Network = _network,
         };

@@ -31,7 +31,7 @@ internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
     private readonly Queue<LogWrite> _waiting = new(LogOptions.WritesInFlightMax);
     private readonly Dictionary<long, SegmentFile> _files = [];
     private readonly int _threads;
-    private readonly TimeSpan _lingering;
+    private readonly TimeSpan _idleTimeout;
     private readonly List<Writer> _writers = [];
     private readonly List<Writer> _idle = [];
     private Exception? _failure;
@@ -42,20 +42,20 @@ internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
     /// <param name="completed">Called on the thread that wrote; must be quick and not throw.</param>
     /// <param name="threads">Writes at a time.</param>
     /// <param name="observer">Notified of each write; optional.</param>
-    /// <param name="lingering">The idle timeout, after which a thread ends; null for ten seconds.</param>
+    /// <param name="idleTimeout">The idle timeout, after which a thread ends; null for ten seconds.</param>
     public LogWriterPool(
         IDisk disk,
         Action<LogWrite, Exception?> completed,
         int threads = LogOptions.WritesInFlightMax,
         IStoreObserver? observer = null,
-        TimeSpan? lingering = null)
+        TimeSpan? idleTimeout = null)
     {
         Invariant.Require(threads is >= 1 and <= LogOptions.WritesInFlightMax);
         _disk = disk;
         _completed = completed;
         _observer = observer;
         _threads = threads;
-        _lingering = lingering ?? TimeSpan.FromSeconds(10);
+        _idleTimeout = idleTimeout ?? TimeSpan.FromSeconds(10);
     }
 
     /// <summary>Lends threads that have just read a socket; optional.</summary>
@@ -213,7 +213,7 @@ internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
                 _idle.Add(writer);
             }
 
-            isNeeded = writer.Signal.Wait(_lingering);
+            isNeeded = writer.Signal.Wait(_idleTimeout);
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class FakeResolver : IAsyncDisposable
     public IPEndPoint Endpoint => _sockets.Endpoint;
 
     /// <summary>The queries over UDP.</summary>
-    public ConcurrentQueue<(ushort Id, int Port)> Asked { get; } = new();
+    public ConcurrentQueue<(ushort Id, int Port)> Queries { get; } = new();
 
     /// <summary>A response with addresses from 192.0.2.x.</summary>
     public static DnsMessage Found(DnsMessage query, int first, int count = 1)
@@ -51,7 +51,7 @@ internal sealed class FakeResolver : IAsyncDisposable
         {
             SocketReceiveFromResult from = await _sockets.Udp.ReceiveFromAsync(buffer, Endpoint, _stop.Token);
             DnsMessage query = DnsReader.Read(buffer.AsSpan(0, from.ReceivedBytes))!;
-            Asked.Enqueue((query.Id, ((IPEndPoint)from.RemoteEndPoint).Port));
+            Queries.Enqueue((query.Id, ((IPEndPoint)from.RemoteEndPoint).Port));
             foreach (DnsMessage response in _respond(query))
             {
                 int length = DnsWriter.Write(response, buffer.AsSpan(0, Responses.BytesMaxOf(query)));

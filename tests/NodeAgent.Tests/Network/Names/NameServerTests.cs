@@ -98,19 +98,19 @@ public sealed partial class NameServerTests
         TestServer server = await TestServer.StartAsync();
         ApiClient client = server.Connect();
         await using var informers = new SharedInformers(client, TimeProvider.System, NullLogger.Instance);
-        await using var names = new TestNames(informers, TestNames.Patient);
-        List<string> answers = [await names.AskAsync($"web{Default}")];
+        await using var names = new TestNames(informers, TestNames.RelaxedLimits);
+        List<string> answers = [await names.QueryAsync($"web{Default}")];
         Service web;
         await using (server)
         {
             informers.Start();
             await informers.WaitForSyncAsync(CancellationToken.None);
-            answers.Add(await names.AskAsync($"web{Default}"));
+            answers.Add(await names.QueryAsync($"web{Default}"));
             web = await client.CreateAsync(ServiceOf("web", new ServiceSpec()));
             await ReachAsync(informers, web);
         }
 
-        answers.Add(await names.AskAsync($"web{Default}"));
+        answers.Add(await names.QueryAsync($"web{Default}"));
 
         Assert.That(answers, Is.EqualTo(["ServFail", "NXDomain", web.Spec.ClusterIP]));
     }
@@ -123,14 +123,14 @@ public sealed partial class NameServerTests
 
         for (int number = 0; number < 20; number++)
         {
-            Assert.That(await names.AskAsync($"n{number / 2}.org"), Is.EqualTo("192.0.2.1"));
+            Assert.That(await names.QueryAsync($"n{number / 2}.org"), Is.EqualTo("192.0.2.1"));
         }
 
         NameCounters counters = names.Server.Counters;
         Assert.That((counters.Queries, counters.Forwarded, counters.CacheHits), Is.EqualTo((20L, 10L, 10L)));
         Assert.That(counters.Responses, Does.Contain(("NOERROR", 20L)));
-        Assert.That(resolver.Asked.DistinctBy(static one => one.Id).Count(), Is.InRange(5, 10));
-        Assert.That(resolver.Asked.DistinctBy(static one => one.Port).Count(), Is.InRange(5, 10));
+        Assert.That(resolver.Queries.DistinctBy(static one => one.Id).Count(), Is.InRange(5, 10));
+        Assert.That(resolver.Queries.DistinctBy(static one => one.Port).Count(), Is.InRange(5, 10));
     }
 
     [Test]
@@ -145,7 +145,7 @@ public sealed partial class NameServerTests
         ]);
         await using TestNames names = Start(resolver);
 
-        Assert.That(await names.AskAsync("example.org"), Is.EqualTo("192.0.2.1"));
+        Assert.That(await names.QueryAsync("example.org"), Is.EqualTo("192.0.2.1"));
     }
 
     [Test]
@@ -157,7 +157,7 @@ public sealed partial class NameServerTests
             : [FakeResolver.Failed(new DnsMessage { Id = query.Id }, ResponseCode.FormErr)]);
         await using TestNames names = Start(failing, old);
 
-        Assert.That(await names.AskAsync("example.org"), Is.EqualTo("192.0.2.1"));
+        Assert.That(await names.QueryAsync("example.org"), Is.EqualTo("192.0.2.1"));
     }
 
     [Test]
@@ -175,18 +175,19 @@ public sealed partial class NameServerTests
 
         Assert.That(TestNames.TextOf(await first.WaitAsync(TimeSpan.FromSeconds(60))), Is.EqualTo("192.0.2.1"));
         await resolvers.QueryAsync(question, CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(60));
-        Assert.That(good.Asked, Has.Count.EqualTo(2));
+        Assert.That(good.Queries, Has.Count.EqualTo(2));
     }
 
     [Test]
     public async Task OutsideName_WhenNoResolverAnswers_Fails()
     {
         await using var silent = new FakeResolver(static _ => []);
-        NameLimits limits = TestNames.Patient with { ResolverTimeout = TimeSpan.FromMilliseconds(20), WaitingMax = 1 };
+        NameLimits limits =
+            TestNames.RelaxedLimits with { ResolverTimeout = TimeSpan.FromMilliseconds(20), WaitingMax = 1 };
         await using var names = new TestNames(_cluster.Informers, limits, silent);
 
-        Assert.That(await names.AskAsync("a.org"), Is.EqualTo("ServFail"));
-        Assert.That(await names.AskAsync("b.org"), Is.EqualTo("ServFail"));
+        Assert.That(await names.QueryAsync("a.org"), Is.EqualTo("ServFail"));
+        Assert.That(await names.QueryAsync("b.org"), Is.EqualTo("ServFail"));
     }
 
     [Test]
@@ -209,18 +210,18 @@ public sealed partial class NameServerTests
         await using TestNames names = Start();
 
         names.Name(names.Endpoint);
-        Assert.That(await names.AskAsync("a.org"), Is.EqualTo("ServFail"));
+        Assert.That(await names.QueryAsync("a.org"), Is.EqualTo("ServFail"));
         names.Name(resolver.Endpoint);
-        Assert.That(await names.AskAsync("a.org"), Is.EqualTo("192.0.2.1"));
+        Assert.That(await names.QueryAsync("a.org"), Is.EqualTo("192.0.2.1"));
         File.Delete(names.Options.ResolverFile);
-        Assert.That(await names.AskAsync("b.org"), Is.EqualTo("192.0.2.1"));
+        Assert.That(await names.QueryAsync("b.org"), Is.EqualTo("192.0.2.1"));
     }
 
     [Test]
     public async Task Flood_TowardsSilentResolver_IsRefusedAndClusterNamesGoOn()
     {
         await using var silent = new FakeResolver(static _ => []);
-        NameLimits limits = TestNames.Patient with { ForwardsMax = 2, WaitingMax = 3 };
+        NameLimits limits = TestNames.RelaxedLimits with { ForwardsMax = 2, WaitingMax = 3 };
         await using var names = new TestNames(_cluster.Informers, limits, silent);
         using var client = new UdpClient(AddressFamily.InterNetwork);
 
@@ -249,7 +250,7 @@ public sealed partial class NameServerTests
         await client.SendAsync(Convert.FromHexString("000701000001000000000000c00c00010001"), names.Endpoint);
 
         Assert.That(TestNames.TextOf(await names.ReceiveAsync(client)), Is.EqualTo("FormErr"));
-        Assert.That(await names.AskAsync(Own), Is.EqualTo("127.0.0.1"));
+        Assert.That(await names.QueryAsync(Own), Is.EqualTo("127.0.0.1"));
         Assert.That(names.Server.Counters.Dropped, Is.EqualTo(2));
     }
 
@@ -275,7 +276,7 @@ public sealed partial class NameServerTests
     [Test]
     public async Task Connections_BeyondTheLimit_CloseTheIdlest()
     {
-        await using var names = new TestNames(_cluster.Informers, TestNames.Patient with { ConnectionsMax = 2 });
+        await using var names = new TestNames(_cluster.Informers, TestNames.RelaxedLimits with { ConnectionsMax = 2 });
         await using NetworkStream busy = await names.ConnectAsync();
         await using NetworkStream idle = await names.ConnectAsync();
         await AskAsync(idle);
@@ -296,7 +297,7 @@ public sealed partial class NameServerTests
     [Test]
     public async Task Connection_ThatSendsNothing_IsClosed()
     {
-        NameLimits limits = TestNames.Patient with { IdleTimeout = TimeSpan.FromMilliseconds(20) };
+        NameLimits limits = TestNames.RelaxedLimits with { IdleTimeout = TimeSpan.FromMilliseconds(20) };
         await using var names = new TestNames(_cluster.Informers, limits);
         await using NetworkStream stream = await names.ConnectAsync();
 
@@ -310,7 +311,7 @@ public sealed partial class NameServerTests
 
         Assert.That(
             () => NameServer.Start(names.Options with { Listen = [names.Endpoint] }), Throws.TypeOf<SocketException>());
-        Assert.That(await names.AskAsync(Own), Is.EqualTo("127.0.0.1"));
+        Assert.That(await names.QueryAsync(Own), Is.EqualTo("127.0.0.1"));
     }
 
     private static Service ServiceOf(string name, ServiceSpec spec)
@@ -343,7 +344,8 @@ public sealed partial class NameServerTests
 
     private string Expand(string text) => text.Replace("~", Default).Replace("$", _address);
 
-    private TestNames Start(params FakeResolver[] resolvers) => new(_cluster.Informers, TestNames.Patient, resolvers);
+    private TestNames Start(params FakeResolver[] resolvers) =>
+        new(_cluster.Informers, TestNames.RelaxedLimits, resolvers);
 
     /// <summary>Lets the first timer end when the test says so.</summary>
     private sealed class FiredTime : TimeProvider

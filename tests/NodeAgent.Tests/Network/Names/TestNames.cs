@@ -12,7 +12,7 @@ namespace Keelson.NodeAgent.Tests.Network.Names;
 internal sealed class TestNames : IAsyncDisposable
 {
     /// <summary>Limits that no busy machine reaches by being slow.</summary>
-    public static readonly NameLimits Patient = new()
+    public static readonly NameLimits RelaxedLimits = new()
     {
         ResolverTimeout = TimeSpan.FromHours(1),
         IdleTimeout = TimeSpan.FromHours(1),
@@ -55,7 +55,7 @@ internal sealed class TestNames : IAsyncDisposable
     public void Name(params IPEndPoint[] resolvers) =>
         File.WriteAllLines(Options.ResolverFile, resolvers.Select(static resolver => $"nameserver {resolver}"));
 
-    public async Task<string> AskAsync(string name)
+    public async Task<string> QueryAsync(string name)
     {
         using var client = new UdpClient(AddressFamily.InterNetwork);
         await SendAsync(client, QueryOf(name));

@@ -1,0 +1,28 @@
+namespace Keelson.Bench.Load.Transport;
+
+/// <summary>What has not left yet of a message for which the peer's windows were too small.</summary>
+internal sealed class MessageRemainder
+{
+    private byte[] _bytes = [];
+    private int _start;
+    private int _end;
+
+    public int Stream { get; private set; }
+
+    /// <summary>Those of the message's last frame.</summary>
+    public FrameFlags Flags { get; private set; }
+
+    public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(_start, _end - _start);
+
+    public bool IsEmpty => _start == _end;
+
+    /// <summary>Room for the whole message with its prefix.</summary>
+    public Span<byte> Begin(int stream, FrameFlags flags, int length)
+    {
+        _bytes = length > _bytes.Length ? new byte[length] : _bytes;
+        (Stream, Flags, _start, _end) = (stream, flags, 0, length);
+        return _bytes.AsSpan(0, length);
+    }
+
+    public void Sent(int length) => _start += length;
+}

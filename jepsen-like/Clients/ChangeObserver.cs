@@ -1,0 +1,80 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Keelson.Simulation.Model;
+
+namespace Keelson.Chaos.Clients;
+
+/// <summary>
+/// Sees every change: one watch of all keys from the first revision on, which continues at another member when it ends.
+/// What it saw tells whether requests without an answer were carried out.
+/// </summary>
+internal sealed class ChangeObserver(IReadOnlyList<MemberCalls> members)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    private readonly ConcurrentDictionary<string, long> _revisions = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _expired = new(StringComparer.Ordinal);
+    private readonly List<Call> _expiries = [];
+    private long _seen = 1;
+
+    /// <summary>Everything up to this revision was seen.</summary>
+    public long Seen => Volatile.Read(ref _seen);
+
+    public List<WatchLog> Logs { get; } = [];
+
+    /// <summary>Deletions of keys with leases, as calls of the store itself.</summary>
+    public IReadOnlyList<Call> Expiries => _expiries;
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        for (int attempt = 0; !stopping.IsCancellationRequested; attempt++)
+        {
+            var log = new WatchLog("\0", "\0", Seen + 1) { PreviousKeyValue = true };
+            await WatchRecorder.FollowAsync(members[attempt % members.Count].Channel, log, Record, stopping);
+            if (log.Items.Count > 0)
+            {
+                Logs.Add(log);
+            }
+
+            await Task.Delay(RetryDelay, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>The revision that wrote a value; 0 if none did.</summary>
+    public long RevisionOf(string value) => _revisions.GetValueOrDefault(value);
+
+    /// <summary>When the deletion of a key with a lease was seen (Stopwatch ticks); null if it was not.</summary>
+    public long? ExpiryOf(string key) => _expired.TryGetValue(key, out long at) ? at : null;
+
+    private void Record(WatchItem item)
+    {
+        if (item is WatchItem.Events events)
+        {
+            foreach (WatchEvent change in events.Changes.Where(static change => !change.Deleted))
+            {
+                _revisions[change.KeyValue.Value] = change.KeyValue.ModRevision;
+            }
+
+            foreach (WatchEvent change in events.Changes.Where(IsExpiry))
+            {
+                _expired[change.KeyValue.Key] = Stopwatch.GetTimestamp();
+                _expiries.Add(new Call(
+                    0, RevisionOrder.Store, new Operation.DeleteRange(change.KeyValue.Key, ""), Invoked: 0)
+                {
+                    PlacedRevision = change.KeyValue.ModRevision,
+                });
+            }
+
+            Volatile.Write(ref _seen, events.Changes[^1].KeyValue.ModRevision);
+        }
+        else if (item is WatchItem.Compacted compacted)
+        {
+            // Its only member was away for long. What it missed is not there any more.
+            Volatile.Write(ref _seen, Math.Max(Seen, compacted.CompactRevision - 1));
+        }
+    }
+
+    /// <summary>No client deletes such keys.</summary>
+    private static bool IsExpiry(WatchEvent change) =>
+        change.Deleted && change.KeyValue.Key.StartsWith(LeaseHolder.KeyPrefix, StringComparison.Ordinal);
+}

@@ -1,0 +1,11 @@
+namespace Keelson.Chaos.Masters.Checking;
+
+/// <summary>A violation.</summary>
+/// <param name="Guarantee">What was broken.</param>
+/// <param name="At">When that showed.</param>
+/// <param name="Summary">How.</param>
+/// <param name="Evidence">The calls, events or containers that contradict each other, a line each.</param>
+internal sealed record Anomaly(Guarantee Guarantee, TimeSpan At, string Summary, IReadOnlyList<string> Evidence)
+{
+    public override string ToString() => string.Join("\n    ", Evidence.Prepend($"{Guarantee}: {Summary}"));
+}

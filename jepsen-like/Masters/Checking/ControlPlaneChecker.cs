@@ -1,0 +1,86 @@
+using Keelson.Chaos.Masters.History;
+using Keelson.Client;
+
+namespace Keelson.Chaos.Masters.Checking;
+
+/// <summary>Decides whether a control plane has kept each <see cref="Guarantee"/>.</summary>
+internal static class ControlPlaneChecker
+{
+    /// <summary>One error often spoils all that follows it.</summary>
+    public const int PerGuaranteeMax = 10;
+
+    /// <summary>The first violations of each promise, in the order of their times.</summary>
+    public static IReadOnlyList<Anomaly> Check(RunHistory history)
+    {
+        var order = new ChangeOrder(history);
+        IEnumerable<Anomaly> all = order.Anomalies
+            .Concat(new RealTimeOrder(order).Check(history.Calls))
+            .Concat(history.Watches.Select(watch => CheckWatch(watch, order)).OfType<Anomaly>())
+            .Concat(history.FinalReads.SelectMany(list => CheckFinalRead(list, history.Inserts)))
+            .Concat(history.Containers.GroupBy(static span => span.Pod).SelectMany(CheckOrdinal))
+            .Concat(history.Unsettled.Count == 0 ? []
+                : [new(Guarantee.Converges, history.Ended, "the cluster did not recover", history.Unsettled)]);
+        return
+        [
+            .. all.GroupBy(static one => one.Guarantee)
+                .SelectMany(static group => group.OrderBy(static one => one.At).Take(PerGuaranteeMax))
+                .OrderBy(static one => one.At),
+        ];
+    }
+
+    /// <summary>A watch is resumed from the last version that it told, so nothing can hide between two.</summary>
+    private static Anomaly? CheckWatch(WatchSession watch, ChangeOrder order)
+    {
+        long reached = watch.From;
+        foreach (ObjectChange next in watch.Events)
+        {
+            bool isBookmark = next.Type == WatchEventType.Bookmark;
+            ObjectChange? due = order.After(reached).FirstOrDefault();
+            bool isSkipped = due?.Version < next.Version || (isBookmark && due?.Version == next.Version);
+            bool isBehind = next.Version < reached || (next.Version == reached && !isBookmark);
+            string? fault =
+                isSkipped ? watch.Events.Contains(due) ? "a watch reordered events" : "a watch skipped an event"
+                : isBehind ? "a watch repeated what it had passed"
+                : null;
+            if (fault is not null)
+            {
+                string expected = due is null ? "nothing" : order.Describe(due);
+                return new Anomaly(
+                    Guarantee.WatchesExact,
+                    (due is null ? null : order.CauseOf(due.Version)?.Began) ?? watch.Began,
+                    fault,
+                    [$"{watch}", $"it had reached version {reached}, and brought: {next}", $"expected: {expected}"]);
+            }
+
+            reached = next.Version;
+        }
+
+        return null;
+    }
+
+    private static IEnumerable<Anomaly> CheckFinalRead(ObjectCall list, IEnumerable<ObjectCall> inserts)
+    {
+        HashSet<SeenObject> found = [.. list.Objects];
+        return inserts.Where(call => call.Outcome == ObjectOutcome.Done && !found.Contains(call.Objects[0]))
+            .Select(call => new Anomaly(
+                Guarantee.NothingLost,
+                call.Ended,
+                $"{list.Master} has lost {call.Name}",
+                [$"{call}", $"it is not among the {found.Count} objects of the last list, at version {list.Version}"]));
+    }
+
+    private static IEnumerable<Anomaly> CheckOrdinal(IEnumerable<ContainerSpan> spans)
+    {
+        ContainerSpan? longest = null;
+        foreach (ContainerSpan span in spans.OrderBy(static span => span.From))
+        {
+            if (span.From < longest?.To)
+            {
+                yield return new Anomaly(
+                    Guarantee.OnePerOrdinal, span.From, $"{span.Pod} ran twice at once", [$"{longest}", $"{span}"]);
+            }
+
+            longest = longest?.To > span.To ? longest : span;
+        }
+    }
+}

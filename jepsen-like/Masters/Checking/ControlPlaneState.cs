@@ -1,0 +1,73 @@
+using Keelson.Chaos.Masters.History;
+using Keelson.Objects;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Chaos.Masters.Checking;
+
+/// <summary>What the API and the runtimes say at one time.</summary>
+internal sealed record ControlPlaneState
+{
+    public IReadOnlyList<Node> Nodes { get; init; } = [];
+
+    public IReadOnlyList<Deployment> Deployments { get; init; } = [];
+
+    public IReadOnlyList<StatefulSet> Sets { get; init; } = [];
+
+    public IReadOnlyList<Pod> Pods { get; init; } = [];
+
+    /// <summary>The containers that run; null where nodes are simulated.</summary>
+    public IReadOnlyList<ContainerSpan>? Running { get; init; }
+
+    /// <summary>Where it is not yet as it was asked for. Pods are counted, since a status may lie.</summary>
+    public IEnumerable<string> FindUnsettled() =>
+    [
+        .. Nodes.Where(static node => !IsReady(node)).Select(static node => $"node {node.Metadata.Name} is not ready"),
+        .. Deployments.SelectMany(one => Compare(
+            one, one.Spec.Template, one.Spec.Replicas, (one.Status.ObservedGeneration, one.Status.ReadyReplicas))),
+        .. Sets.SelectMany(one => Compare(
+            one, one.Spec.Template, one.Spec.Replicas, (one.Status.ObservedGeneration, one.Status.ReadyReplicas))),
+        .. Pods.Where(static pod => !IsReady(pod)).Select(static pod =>
+            $"pod {pod.Metadata.Name} on '{pod.Spec.NodeName}' is "
+            + (pod.Metadata.DeletionTimestamp is null ? $"{pod.Status.Phase} and not ready" : "terminating")),
+        .. Running is null ? [] : Compare(Running),
+    ];
+
+    public static bool IsReady(Node node) =>
+        node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+
+    public static bool IsReady(Pod pod) => pod.Metadata.DeletionTimestamp is null
+        && pod.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+
+    private static bool IsOf(Pod pod, PodTemplateSpec template, string label) =>
+        pod.Metadata.Labels?.GetValueOrDefault(label) == template.Metadata.Labels![label];
+
+    private IEnumerable<string> Compare(
+        KubernetesObject owner, PodTemplateSpec template, int? wanted, (long Generation, int Ready) status)
+    {
+        Pod[] own = [.. Pods.Where(pod => IsOf(pod, template, "app"))];
+        int current = own.Count(pod => IsOf(pod, template, "release"));
+        string name = $"{owner.Kind.Name} {owner.Metadata.Name}";
+        if (own.Length != wanted || current != wanted)
+        {
+            yield return $"{name} wants {wanted} pods and has {own.Length}, {current} of them of its last template";
+        }
+        else if (status.Generation != owner.Metadata.Generation || status.Ready != wanted)
+        {
+            yield return $"{name} wants {wanted} pods in generation {owner.Metadata.Generation}, and its status has "
+                + $"{status.Ready} ready in generation {status.Generation}";
+        }
+    }
+
+    private IEnumerable<string> Compare(IReadOnlyList<ContainerSpan> running) =>
+    [
+        .. from pod in Pods
+           let count = running.Count(one => Runs(one, pod))
+           where count != 1 && IsReady(pod)
+           select $"pod {pod.Metadata.Name} is ready, and {pod.Spec.NodeName} runs {count} containers of it",
+        .. running.Where(one => !Pods.Any(pod => Runs(one, pod))).Select(static one => $"without a pod: {one}"),
+    ];
+
+    private static bool Runs(ContainerSpan container, Pod pod) =>
+        container.PodUid == pod.Metadata.Uid && container.Node == pod.Spec.NodeName;
+}

@@ -1,0 +1,53 @@
+using Keelson.Client;
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.Chaos.Masters.Machines;
+
+/// <summary>Asks servers that may be down or slow.</summary>
+internal static class Polling
+{
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Whether it is what a client has to expect of a server.</summary>
+    public static bool IsExpected(Exception exception) =>
+        exception is ApiException or HttpRequestException or IOException or OperationCanceledException
+            or RuntimeException;
+
+    /// <summary>The default if the call fails, or takes too long.</summary>
+    public static async Task<T?> TryAsync<T>(Func<CancellationToken, Task<T>> call, TimeSpan? limit = null)
+    {
+        using var timeout = new CancellationTokenSource(limit ?? RequestTimeout);
+        try
+        {
+            return await call(timeout.Token);
+        }
+        catch (Exception exception) when (IsExpected(exception))
+        {
+            return default;
+        }
+    }
+
+    /// <exception cref="TimeoutException">It does not come about.</exception>
+    public static async Task UntilAsync(string goal, Func<CancellationToken, Task<bool>> condition)
+    {
+        using var timeout = new CancellationTokenSource(WaitTimeout);
+        while (!await TryAsync(condition))
+        {
+            if (timeout.IsCancellationRequested)
+            {
+                throw new TimeoutException($"waited {WaitTimeout.TotalSeconds} s in vain until {goal}");
+            }
+
+            await Task.Delay(PollInterval);
+        }
+    }
+
+    /// <summary>Pauses, and says whether to go on.</summary>
+    public static async Task<bool> SleepAsync(TimeSpan time, CancellationToken stopping)
+    {
+        await Task.Delay(time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !stopping.IsCancellationRequested;
+    }
+}

@@ -1,0 +1,74 @@
+using System.Net;
+using Keelson.ApiServer.Access;
+using Keelson.ApiServer.Edge;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Keelson.Simulation.ControlPlane;
+
+/// <summary>
+/// Passes the requests of one user to the API server, on the one thread of the simulation. Responses are read when they
+/// are whole; those of watches never are, and are taken line by line.
+/// </summary>
+internal sealed class DirectHandler(ApiApplication application, KnownUser user) : HttpMessageHandler
+{
+    /// <summary>Follows a watch: a line is an event. Ends when the server ends it, or with the request.</summary>
+    public async Task WatchAsync(string path, string form, WatchLines lines, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"https://simulated{path}");
+        request.Headers.TryAddWithoutValidation("Accept", form);
+        using var body = new LineStream(lines);
+        HttpContext context = await ProcessAsync(request, body, cancellation);
+        if (context.Response.StatusCode != StatusCodes.Status200OK)
+        {
+            throw new HttpRequestException($"{path}: {context.Response.StatusCode}");
+        }
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        using var body = new MemoryStream();
+        HttpContext context = await ProcessAsync(request, body, cancellationToken);
+        var response = new HttpResponseMessage((HttpStatusCode)context.Response.StatusCode)
+        {
+            Content = new ByteArrayContent(body.ToArray()),
+        };
+        response.Content.Headers.TryAddWithoutValidation("Content-Type", context.Response.ContentType);
+        return response;
+    }
+
+    private async Task<HttpContext> ProcessAsync(
+        HttpRequestMessage message, Stream body, CancellationToken cancellation)
+    {
+        var features = new FeatureCollection();
+        features.Set<IHttpRequestFeature>(new HttpRequestFeature());
+        features.Set<IHttpResponseFeature>(new HttpResponseFeature());
+        features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(body));
+        features.Set(user);
+        HttpContext context = application.CreateContext(features);
+        context.RequestAborted = cancellation;
+        await InProcessHandler.CopyAsync(message, context.Request, cancellation);
+        await application.ProcessRequestAsync(context);
+        await context.Response.BodyWriter.FlushAsync(CancellationToken.None);
+        return context;
+    }
+
+    /// <summary>All ways to write to a memory stream lead to this one, if it is overridden.</summary>
+    private sealed class LineStream(WatchLines lines) : MemoryStream
+    {
+        public override void Write(byte[] buffer, int offset, int count)
+        {
+            int end = offset + count;
+            while (Array.IndexOf(buffer, (byte)'\n', offset, end - offset) is >= 0 and var newline)
+            {
+                base.Write(buffer, offset, newline - offset);
+                lines.Add(ToArray());
+                SetLength(0);
+                offset = newline + 1;
+            }
+
+            base.Write(buffer, offset, end - offset);
+        }
+    }
+}
