@@ -119,6 +119,8 @@ internal sealed class StoreCommandTests
     [TestCase("--store-port takes 0", "up", "--store-port", "65536")]
     [TestCase("--api-port takes 0 (any that is free) to 65535, not \"x\"", "up", "--api-port", "x")]
     [TestCase("--listen-metrics-urls takes URLs such as", "up", "--listen-metrics-urls", "127.0.0.1:2381")]
+    [TestCase("--eviction-hard takes thresholds such as", "up", "--eviction-hard", "memory<1Gi")]
+    [TestCase("--eviction-hard takes thresholds such as", "node", "--eviction-hard", "memory.available<lots")]
     [TestCase("--quota-backend-bytes takes 67108864 or more", "up", "--quota-backend-bytes", "1")]
     [TestCase("is for a store of its own", "up", "--store-endpoints=http://127.0.0.1:1",
         "--quota-backend-bytes=99999999")]

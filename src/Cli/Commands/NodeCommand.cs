@@ -47,6 +47,7 @@ internal static class NodeCommand
         {
             ApiClient AsNetwork() => options.Connect(session.Access with { ActsAs = MachineNetwork.User });
             string node = flags.GetRequiredValue(name);
+            await pods.CheckRuntimeAsync(flags, flags.GetRequiredValue(runtime), flags.GetRequiredValue(data));
             (NetworkChoices choices, ApiClient reader) =
                 await MachineNetwork.FindReaderAsync(network.Read(flags), session, AsNetwork);
             await using var ofNetwork = OwnPrograms.CreateCaches(reader, session.Logger);

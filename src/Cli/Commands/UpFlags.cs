@@ -91,6 +91,10 @@ internal static class UpFlags
         RemoteStore.AddTo(command);
     }
 
+    /// <inheritdoc cref="NodePodFlags.CheckRuntimeAsync"/>
+    public static Task CheckRuntimeAsync(UpSettings settings) =>
+        NodePods.CheckRuntimeAsync(settings.Flags, settings.ControlPlane.RuntimeEndpoint, settings.Directory);
+
     public static UpSettings Read(ParseResult flags) => new(
         Path.GetFullPath(flags.GetRequiredValue(DataDirectory)),
         flags.GetRequiredValue(Port),

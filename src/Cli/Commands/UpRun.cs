@@ -42,6 +42,8 @@ internal sealed class UpRun(UpSettings settings)
                     + "starts it");
             }
 
+            // Before the store starts: a master that has become a member and then exits may cost the majority.
+            await UpFlags.CheckRuntimeAsync(settings);
             return settings.RemoteStore.ReadServers(Flags) is { Length: > 0 } servers
                 ? await RunOverRemoteStoreAsync(servers.Split(','))
                 : await RunOverOwnStoreAsync();

@@ -46,11 +46,6 @@ internal sealed class MachineNode : IAsyncDisposable
         string address = options.Address ?? FindAddress();
         try
         {
-            if (!options.TakesOverRuntime)
-            {
-                await ForeignPods.RequireNoneAsync(node._runtime, options, client);
-            }
-
             node._network = options.Network.HasAny ? await node.StartNetworkAsync(options, client) : null;
             node._agent = await NodeAgentHost.StartAsync(new NodeAgentOptions
             {
@@ -72,6 +67,21 @@ internal sealed class MachineNode : IAsyncDisposable
         {
             await node.DisposeAsync();
             throw;
+        }
+    }
+
+    /// <exception cref="IOException">The runtime runs pods, and none was started from this directory.</exception>
+    /// <exception cref="RuntimeException">The container runtime does not answer.</exception>
+    public static async Task RequireNoForeignPodsAsync(string endpoint, string directory)
+    {
+        using var runtime = new CriRuntime(ContainerRuntimes.PathOf(endpoint), TimeProvider.System);
+        string own = Path.Combine(directory, "node");
+        if (await NodePreflight.FindForeignPodAsync(runtime, own, CancellationToken.None) is { } pod)
+        {
+            throw new IOException(
+                $"the container runtime at {endpoint} runs pods that were not started from {directory}, such as "
+                + $"{pod.Namespace}/{pod.Name}, and a node removes all pods that its cluster does not know: name "
+                + "another runtime with --container-runtime-endpoint, or go ahead with --take-over-runtime");
         }
     }
 

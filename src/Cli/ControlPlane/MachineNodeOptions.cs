@@ -52,7 +52,4 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
 
     /// <inheritdoc cref="MachineNode.EndsPods"/>
     public bool EndsPods { get; init; }
-
-    /// <summary>Skips the check of <see cref="ForeignPods"/>.</summary>
-    public bool TakesOverRuntime { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.ControlPlane;
+using Keelson.NodeAgent;
 
 namespace Keelson.Cli.Tools;
 
@@ -32,7 +33,8 @@ internal sealed class NodePodFlags
         _eviction = RoleOptions.Text(
             "--eviction-hard",
             hasKubeletDefaults ? "memory.available<100Mi,nodefs.available<10%,imagefs.available<15%" : "",
-            "Pods are evicted when less is left; empty for never.");
+            "Pods are evicted when less is left; empty for never.")
+            .Accepting(NodePreflight.IsEvictionValid, "thresholds such as memory.available<100Mi,nodefs.available<10%");
         _images = new Option<int>("--image-gc-high-threshold")
         {
             Description = "Unused images are removed when so many percent of their disk are full; 0 for never.",
@@ -40,7 +42,7 @@ internal sealed class NodePodFlags
         }.Between(0, 100, "0 to 100");
         _takesOver = new Option<bool>(TakeOver)
         {
-            Description = "A new node starts even if its runtime runs the pods of another cluster, and removes them.",
+            Description = "Starts even if the runtime runs pods of another node, and removes those it does not know.",
             DefaultValueFactory = _ => hasKubeletDefaults,
         };
     }
@@ -56,6 +58,11 @@ internal sealed class NodePodFlags
         StaticPodDirectory = flags.GetRequiredValue(_manifests),
         EvictionHard = flags.GetRequiredValue(_eviction),
         ImageHighPercent = flags.GetRequiredValue(_images),
-        TakesOverRuntime = flags.GetValue(_takesOver),
     };
+
+    /// <summary>Refuses a runtime with foreign pods, unless the flags allow that or there is no runtime.</summary>
+    public Task CheckRuntimeAsync(ParseResult flags, string endpoint, string directory) =>
+        flags.GetValue(_takesOver) || endpoint.Length == 0
+            ? Task.CompletedTask
+            : MachineNode.RequireNoForeignPodsAsync(endpoint, directory);
 }

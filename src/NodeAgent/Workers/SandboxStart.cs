@@ -1,5 +1,6 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
 using Keelson.Objects.NodeV1;
@@ -33,6 +34,7 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
             WarnAboutDns(pod, _inputs.NodeDns);
             limits.Forget();
             limits.Follow(pod);
+            CreateFolder(pod);
             using var late = new LateCancellation(agent.Time, cancellation);
             await agent.Runtime.RunPodSandboxAsync(config, late.Token);
         }
@@ -50,6 +52,22 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
     /// <exception cref="ConfigException">The pod cannot have what it asks for.</exception>
     public async Task<PodSandboxConfig> ConfigureAsync(Pod pod, int attempt, CancellationToken cancellation) =>
         SandboxConfigs.Of(pod, attempt, agent.Settings, _inputs ??= await ReadInputsAsync(pod, cancellation));
+
+    /// <summary>The folder shows the next agent that the sandbox is this node's own.</summary>
+    private void CreateFolder(Pod pod)
+    {
+        try
+        {
+            if (agent.Settings.KeepsFiles)
+            {
+                new PodFolder(agent.Settings.DataDirectory, pod.Metadata.Uid).Create();
+            }
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigException(exception.Message);
+        }
+    }
 
     private async Task<SandboxInputs> ReadInputsAsync(Pod pod, CancellationToken cancellation)
     {

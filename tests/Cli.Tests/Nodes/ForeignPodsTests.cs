@@ -12,10 +12,10 @@ namespace Keelson.Cli.Tests.Nodes;
 [Category("Long")]
 internal sealed class ForeignPodsTests
 {
-    private const string Refusal = "runs pods of another cluster, such as default/cook";
+    private const string Refusal = "such as default/cook, and a node removes all pods";
 
     [Test]
-    public async Task NewNode_OnARuntimeWithPods_StartsOnlyIfItKnowsThem_OrMayRemoveThem()
+    public async Task Node_OnARuntimeWithPods_StartsOnlyIfTheyAreItsOwn_OrItMayRemoveThem()
     {
         if (TestContainerd.Fault is { } fault)
         {
@@ -32,6 +32,8 @@ internal sealed class ForeignPodsTests
         await machines[1].KillAsync();
         string[] sandboxes = await ListReadyAsync(runtime);
 
+        // Having run other pods before does not make these its own.
+        Directory.CreateDirectory(Path.Combine(machines.DirectoryOf(2), "node", "pods", $"{Guid.NewGuid()}"));
         (int code, string text) = await machines.RunAsync(2, up);
         Assert.That(text, Does.Contain(Refusal));
         Assert.That(code, Is.EqualTo(1));
@@ -39,10 +41,12 @@ internal sealed class ForeignPodsTests
         (_, text) = await machines.RunAsync(
             4, [.. await machines.CreateLineAsync(3), .. node, "--port", "0", "--hostname-override", "annex"]);
         Assert.That(text, Does.Contain(Refusal));
+        (_, text) = await machines.RunAsync(
+            5, [.. await machines.CreateLineAsync(3, "--master"), .. machines.FlagsOf(5)[..4], .. node]);
+        Assert.That(text, Does.Contain(Refusal));
+        Assert.That(Path.Combine(machines.DirectoryOf(5), "store"), Does.Not.Exist, "it has not become a member");
         Assert.That(await ListReadyAsync(runtime), Is.EqualTo(sandboxes).And.Not.Empty);
 
-        // As after a restore: the store knows the pod, but the node's files are gone.
-        Directory.Delete(Path.Combine(machines.DirectoryOf(1), "node"), recursive: true);
         await machines.Start(1, [.. up, "--keep-pods"]).WaitForLineAsync("Ctrl+C");
         await machines[1].KillAsync();
 

@@ -1,0 +1,40 @@
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Resources;
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent;
+
+/// <summary>Checks that need no cluster, so that a machine can be refused before it has joined one.</summary>
+public static class NodePreflight
+{
+    /// <summary>Whether the text is a valid <see cref="NodeSettings.EvictionHard"/>.</summary>
+    public static bool IsEvictionValid(string thresholds)
+    {
+        try
+        {
+            _ = EvictionThreshold.ParseAll(thresholds);
+            return true;
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// A running pod, if the runtime has some and this node started none of them; otherwise null. An agent removes
+    /// every pod that its API server does not know, as a kubelet does, so it would destroy another node's pods.
+    /// </summary>
+    /// <param name="runtime">The runtime that the node is going to use.</param>
+    /// <param name="dataDirectory">Its <see cref="NodeSettings.DataDirectory"/>.</param>
+    /// <param name="cancellation">Ends the wait for the runtime.</param>
+    /// <exception cref="RuntimeException">The container runtime cannot be reached.</exception>
+    public static async Task<PodIdentity?> FindForeignPodAsync(
+        IContainerRuntime runtime, string dataDirectory, CancellationToken cancellation)
+    {
+        IReadOnlyList<RuntimeSandbox> sandboxes = await runtime.ListPodSandboxAsync("", cancellation);
+        PodIdentity[] running = [.. sandboxes.Where(static one => one.IsReady).Select(static one => one.Pod)];
+        HashSet<string> own = [.. PodFolder.All(dataDirectory).Select(static folder => folder.Uid)];
+        return running.Length == 0 || running.Any(pod => own.Contains(pod.Uid)) ? null : running[0];
+    }
+}
