@@ -8,8 +8,8 @@ namespace Keelson.Base;
 public static class RetryDelays
 {
     /// <summary>
-    /// The store or another member was not ready, as at a start or during an election. That passes soon, and the
-    /// caller is held up meanwhile.
+    /// The store or another member was not ready, as at a start or during an election. That passes soon, and the caller
+    /// is held up meanwhile.
     /// </summary>
     public static TimeSpan UntilReady => TimeSpan.FromMilliseconds(100);
 

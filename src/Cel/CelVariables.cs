@@ -3,8 +3,8 @@ using Keelson.Cel.Evaluation;
 namespace Keelson.Cel;
 
 /// <summary>
-/// The value of a policy's "variables": each field is an expression that is evaluated when it is first read
-/// (apiserver, pkg/admission/plugin/cel/composition.go).
+/// The value of a policy's "variables": each field is an expression that is evaluated when it is first read (apiserver,
+/// pkg/admission/plugin/cel/composition.go).
 /// </summary>
 /// <param name="programs">By name. Each was compiled with only those before it declared, so none needs itself.</param>
 /// <param name="bindings">For the expressions; they may have this value among them.</param>

@@ -33,8 +33,8 @@ namespace Keelson.Store;
 /// </para>
 /// <para>
 /// A failed write or sync ends the process, unless <see cref="StoreOptions.Failed"/> is set. Then all calls end with
-/// Stopped, and the inner exception says what failed: close the store and open it again.
-/// Calls after <see cref="DisposeAsync"/> end with an <see cref="ObjectDisposedException"/>.
+/// Stopped, and the inner exception says what failed: close the store and open it again. Calls after
+/// <see cref="DisposeAsync"/> end with an <see cref="ObjectDisposedException"/>.
 /// </para>
 /// <para>
 /// No call needs the thread that made it, so any thread may block until its task completes. Do not interrupt one inside

@@ -4,8 +4,7 @@ namespace Keelson.Cel.Tests;
 
 /// <summary>
 /// Goal: results, messages and costs are Kubernetes'. testdata/expressions.txt has expressions, each with a line on
-/// what
-/// Kubernetes 1.34 makes of it: errors, or the type, the estimate, the cost and the result.
+/// what Kubernetes 1.34 makes of it: errors, or the type, the estimate, the cost and the result.
 /// </summary>
 public sealed class LanguageTests
 {

@@ -3,8 +3,8 @@ using Keelson.Bench.Load.Transport;
 namespace Keelson.Bench.Load.Workloads;
 
 /// <summary>
-/// Kubernetes' write: compare the mod revision, then put, else get. Each key's revision is learned from the replies,
-/// so that only the first write of a key and real conflicts take the other branch.
+/// Kubernetes' write: compare the mod revision, then put, else get. Each key's revision is learned from the replies, so
+/// that only the first write of a key and real conflicts take the other branch.
 /// </summary>
 internal sealed class TxnWorkload : IWorkload
 {

@@ -1,8 +1,8 @@
 namespace Keelson.ApiServer.Fairness;
 
 /// <summary>
-/// Decides which requests run, wait or are refused (decision 20). A level has its own seats at any time, and
-/// borrows what others leave idle. Within a level, a free seat goes to the flow that has the fewest. Not thread-safe.
+/// Decides which requests run, wait or are refused (decision 20). A level has its own seats at any time, and borrows
+/// what others leave idle. Within a level, a free seat goes to the flow that has the fewest. Not thread-safe.
 /// </summary>
 /// <param name="threadsPerFlow">How many threads may work for one flow.</param>
 internal sealed class SeatTable(int threadsPerFlow)

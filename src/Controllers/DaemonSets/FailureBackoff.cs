@@ -4,8 +4,8 @@ using Keelson.Controllers.Plans;
 namespace Keelson.Controllers.DaemonSets;
 
 /// <summary>
-/// When the failed pods of one generation of a DaemonSet may be replaced: on each node the first at once, then after
-/// 1, 2, 4 seconds and so on. A node that rejects the pod would otherwise get new ones as fast as it can.
+/// When the failed pods of one generation of a DaemonSet may be replaced: on each node the first at once, then after 1,
+/// 2, 4 seconds and so on. A node that rejects the pod would otherwise get new ones as fast as it can.
 /// </summary>
 internal sealed class FailureBackoff
 {

@@ -14,8 +14,8 @@ namespace Keelson.Network.Balancers;
 internal static class AnnouncementPlan
 {
     /// <summary>
-    /// The controller of the pool names its addresses in this condition. Others belong to a cloud or another
-    /// balancer, which may answer for them itself.
+    /// The controller of the pool names its addresses in this condition. Others belong to a cloud or another balancer,
+    /// which may answer for them itself.
     /// </summary>
     public const string PoolCondition = "AddressFromPool";
 

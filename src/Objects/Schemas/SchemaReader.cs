@@ -5,9 +5,9 @@ using Keelson.Objects.Patches;
 namespace Keelson.Objects.Schemas;
 
 /// <summary>
-/// Reads a value and leaves out what its schema does not know, and nulls where it allows none
-/// (apiextensions-apiserver, pkg/apiserver/schema: pruning, defaulting/prunenulls.go, objectmeta). Values of a wrong
-/// type are read as they are: validation names them.
+/// Reads a value and leaves out what its schema does not know, and nulls where it allows none (apiextensions-apiserver,
+/// pkg/apiserver/schema: pruning, defaulting/prunenulls.go, objectmeta). Values of a wrong type are read as they are:
+/// validation names them.
 /// </summary>
 internal static class SchemaReader
 {

@@ -176,8 +176,8 @@ internal sealed class FrameReader
 
     private FrameOutcome WaitForMore(in ReadOnlySequence<byte> buffer)
     {
-        // Everything counts as examined, because the flow control window opens again by the examined bytes.
-        // Otherwise a message larger than the window could not arrive.
+        // Everything counts as examined, because the flow control window opens again by the examined bytes. Otherwise a
+        // message larger than the window could not arrive.
         _pipe!.AdvanceTo(buffer.Start, buffer.End);
         return FrameOutcome.Incomplete;
     }

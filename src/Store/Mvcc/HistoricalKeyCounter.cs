@@ -6,8 +6,7 @@ using Keelson.Store.Requests;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// Counts the keys of an interval at an earlier revision, from their current count and the changes since
-/// (decision 5).
+/// Counts the keys of an interval at an earlier revision, from their current count and the changes since (decision 5).
 /// </summary>
 /// <remarks>
 /// Example: an interval has 100 keys now. Since the requested revision, 3 keys were created and 1 was deleted, so it

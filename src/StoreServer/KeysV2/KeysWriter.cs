@@ -19,7 +19,9 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     private const long WaitingBytesMax = 64 << 20;
     private const int BatchWritesMax = 500;
 
-    /// <summary>With five members writing constantly, one loses this many races in a row once in 10⁹ writes.</summary>
+    /// <summary>
+    /// With five members writing constantly, one loses this many races in a row once in 10⁹ writes.
+    /// </summary>
     private const int AttemptsMax = 100;
 
     private readonly Channel<PendingWrite> _waiting = Channel.CreateBounded<PendingWrite>(WaitingMax);

@@ -1,6 +1,8 @@
 namespace Keelson.StoreServer.Options;
 
-/// <summary>An etcd or store at which the members of a new cluster find each other (etcd 3.6: --discovery-…).</summary>
+/// <summary>
+/// An etcd or store at which the members of a new cluster find each other (etcd 3.6: --discovery-…).
+/// </summary>
 public sealed record DiscoveryOptions
 {
     /// <summary>Empty: none is used.</summary>

@@ -35,7 +35,7 @@ internal static partial class CommentRules
 
     /// <summary>Advice about a comment that promises work; null for others.</summary>
     public static string? AdviceFor(string comment) =>
-        BareFix().IsMatch(comment) ? "mend it now, or open an issue and write `TODO #number: what`"
+        BareFix().IsMatch(comment) ? "fix it now, or open an issue and write `TODO #number: what`"
         : BareTodo().IsMatch(comment) ? "write `TODO #number: what`, with the number of the issue that will do it"
         : null;
 

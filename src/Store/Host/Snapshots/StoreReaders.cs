@@ -82,9 +82,7 @@ internal sealed class StoreReaders(
             : TreeCounter.CountEntries(pages, published().Keys, interval.Start, interval.End, interval.ToEnd);
     }
 
-    /// <summary>
-    /// The same for the program that owns the store: see <see cref="RangeReader.Collect"/>.
-    /// </summary>
+    /// <summary>The same for the program that owns the store: see <see cref="RangeReader.Collect"/>.</summary>
     public StoreError Range(
         scoped in RangeRequest request, List<KeyValue> results, ProtoBuffer response, out Revision current)
     {

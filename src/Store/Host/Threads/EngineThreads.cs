@@ -3,9 +3,7 @@ using Keelson.Store.Log;
 
 namespace Keelson.Store.Host.Threads;
 
-/// <summary>
-/// The real threads: for loops, for log writes, and the thread pool for callers' continuations.
-/// </summary>
+/// <summary>The real threads: for loops, for log writes, and the thread pool for callers' continuations.</summary>
 /// <remarks>
 /// The engine is a set of loops. A loop is a step function that never runs twice at a time, and is called again when
 /// the loop is woken or the sleep that it returned is over. A write passes through them like this:
@@ -29,11 +27,10 @@ namespace Keelson.Store.Host.Threads;
 /// </code>
 /// The rest of this folder serves two purposes. <b>Fewer thread switches</b>, each of which costs more than most steps:
 /// a thread that brings work may run the step itself (<see cref="ILoop.StepInline"/>), write the log itself
-/// (<see cref="ILogWriters.TryPerform"/>) and then run the caller's continuation (<see cref="NextOnThread"/>).
-/// A server's socket threads do the same once they have handled a read (<see cref="INetworkThreads"/>).
-/// <b>Progress while callers block</b> every thread of the pool: a blocking call announces itself to
-/// <see cref="PooledSteps"/>, and <see cref="StarvationMonitor"/> notices those that do not; steps then move to
-/// <see cref="LoopWorkers"/>.
+/// (<see cref="ILogWriters.TryPerform"/>) and then run the caller's continuation (<see cref="NextOnThread"/>). A
+/// server's socket threads do the same once they have handled a read (<see cref="INetworkThreads"/>). <b>Progress while
+/// callers block</b> every thread of the pool: a blocking call announces itself to <see cref="PooledSteps"/>, and
+/// <see cref="StarvationMonitor"/> notices those that do not; steps then move to <see cref="LoopWorkers"/>.
 /// </remarks>
 internal sealed class EngineThreads : IEngineThreads
 {

@@ -22,9 +22,7 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
     /// <summary>After this many steps a borrowed thread hands the loop back to the loop's own thread.</summary>
     private const int BorrowedStepsMax = 4;
 
-    /// <summary>
-    /// How late a timed step may begin. It saves waking the loop's thread only to shorten its sleep.
-    /// </summary>
+    /// <summary>How late a timed step may begin. It saves waking the loop's thread only to shorten its sleep.</summary>
     private static readonly long TimerSlack = Stopwatch.Frequency / 1000;
 
     private readonly Func<TimeSpan> _step;

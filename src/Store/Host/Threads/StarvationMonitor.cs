@@ -2,8 +2,8 @@ namespace Keelson.Store.Host.Threads;
 
 /// <summary>
 /// Detects thread pool starvation. A program may block every pool thread on asynchronous calls
-/// (<c>PutAsync(…).Result</c>), and the pool adds threads slowly: 64 such calls took 13 s. Until the pool recovers, the
-/// store's own threads run its steps and complete its callers.
+/// (<c>PutAsync(…).Result</c>), and the pool adds threads slowly: 64 such calls took 13 s. Until the pool recovers,
+/// the store's own threads run its steps and complete its callers.
 /// </summary>
 /// <remarks>
 /// One thread watches, from the first step that needs the pool until a second after the last one.

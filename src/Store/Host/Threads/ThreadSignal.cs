@@ -47,9 +47,7 @@ internal sealed class ThreadSignal
         }
     }
 
-    /// <summary>
-    /// Waits for <see cref="Set"/>, at most this long; false if it did not come. One thread only.
-    /// </summary>
+    /// <summary>Waits for <see cref="Set"/>, at most this long; false if it did not come. One thread only.</summary>
     public bool Wait(TimeSpan timeout)
     {
         if (Interlocked.CompareExchange(ref _state, Sleeping, Idle) == Idle)
