@@ -5,12 +5,10 @@ namespace Keelson.Chaos;
 /// <summary>What a run does.</summary>
 internal sealed record ChaosOptions
 {
-    /// <summary>The server's program and the words before its flags.</summary>
+    /// <summary>The server's executable and the arguments that come before its flags.</summary>
     public required IReadOnlyList<string> Server { get; init; }
 
-    /// <summary>
-    /// Another version of it, which members change to when they are started again, and back the next time.
-    /// </summary>
+    /// <summary>Another server version. Members alternate between the two versions each time they restart.</summary>
     public IReadOnlyList<string>? OtherServer { get; init; }
 
     public int Members { get; init; } = 3;
@@ -19,7 +17,7 @@ internal sealed record ChaosOptions
 
     public TimeSpan Duration { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Determines faults and requests. What the servers make of them depends on the machine too.</summary>
+    /// <summary>Determines faults and requests. How the servers react also depends on the machine.</summary>
     public int Seed { get; init; }
 
     public IReadOnlyList<FaultKind> Faults { get; init; } = Enum.GetValues<FaultKind>();
@@ -28,13 +26,13 @@ internal sealed record ChaosOptions
     public required string Folder { get; init; }
 
     /// <summary>
-    /// A planted error: reads are sent as serializable, which may be old, and judged as linearizable. The judge has to
-    /// notice.
+    /// A planted error that the checker must find: reads are sent as serializable, so they may be stale, but are
+    /// checked as linearizable.
     /// </summary>
     public bool HasStaleReads { get; init; }
 
     /// <summary>
-    /// Another one: pods of the StatefulSet are deleted without a grace period, so that their successors do not wait.
+    /// A planted error: the StatefulSet's pods are deleted without a grace period, so their replacements do not wait.
     /// </summary>
     public bool HasForcedDeletions { get; init; }
 }

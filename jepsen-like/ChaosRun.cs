@@ -4,12 +4,12 @@ using Keelson.Chaos.Servers;
 
 namespace Keelson.Chaos;
 
-/// <summary>Clients and faults against a cluster of real processes, and then the verdict.</summary>
+/// <summary>Runs clients and faults against a cluster of real processes, then checks the history.</summary>
 internal sealed class ChaosRun(ChaosOptions options, Action<string> report)
 {
     private readonly RunClock _clock = new(report);
 
-    /// <summary>Describes a broken promise; null if the cluster kept all.</summary>
+    /// <summary>Describes a violated guarantee; null if there is none.</summary>
     public async Task<string?> RunAsync(CancellationToken stopping)
     {
         using Cluster cluster = await Cluster.StartAsync(options);

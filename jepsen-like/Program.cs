@@ -84,7 +84,7 @@ root.SetAction(async (line, stopping) =>
     }
     else
     {
-        // A watch that went wrong is printed with all its events.
+        // A faulty watch is described with all its events, which can be very long.
         await File.WriteAllTextAsync(Path.Combine(folder, "verdict"), fault, CancellationToken.None);
         string beginning = fault.Length > 2000 ? $"{fault[..2000]}..." : fault;
         Console.WriteLine($"BROKEN PROMISE; the verdict and the members' data are in {folder}\n{beginning}");
@@ -92,6 +92,6 @@ root.SetAction(async (line, stopping) =>
 
     return fault is null ? 0 : 1;
 });
-// Whoever stops a run does not want to find its members later.
+// Stopping a run must not leave its members running.
 return await root.Parse(args).InvokeAsync(
     new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromMinutes(1) });

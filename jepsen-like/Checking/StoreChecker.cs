@@ -4,10 +4,7 @@ using Keelson.Simulation.Model;
 
 namespace Keelson.Chaos.Checking;
 
-/// <summary>
-/// Decides whether all answers and events are those of one store that does one thing after the other, by the rules of
-/// the simulation.
-/// </summary>
+/// <summary>Checks that all answers and events are linearizable, with the same checks as the simulation.</summary>
 internal sealed class StoreChecker(
     IReadOnlyList<Call> clientCalls, ChangeObserver observer, IEnumerable<WatchLog> watches)
 {
@@ -25,7 +22,7 @@ internal sealed class StoreChecker(
     }
 
     /// <summary>
-    /// A lease lives at least as long as was promised after the last renewal that was answered had been asked for.
+    /// A lease must live for at least its TTL, counted from when its last acknowledged renewal was sent.
     /// </summary>
     public string? CheckLease(HeldLease lease)
     {
@@ -41,7 +38,7 @@ internal sealed class StoreChecker(
             .FirstOrDefault(static fault => fault is not null);
     }
 
-    /// <summary>The order was checked before: it is the one in which the changes happened.</summary>
+    /// <summary>Replays the changes in revision order, which has already been checked.</summary>
     private EtcdModel Replay()
     {
         var model = new EtcdModel();
@@ -51,7 +48,7 @@ internal sealed class StoreChecker(
             model.Apply(call.Request);
         }
 
-        // One without an answer may have happened: then old values of events may be missing.
+        // An unanswered compaction may have taken effect, so events may lack their previous values.
         long compacted = clientCalls.Where(static call => call.Succeeded || call.Outcome == CallOutcome.Unknown)
             .Select(static call => call.Request).OfType<Operation.Compact>()
             .Select(static compact => compact.Revision).DefaultIfEmpty(0).Max();

@@ -5,8 +5,8 @@ using Keelson.Simulation.Model;
 namespace Keelson.Chaos.Clients;
 
 /// <summary>
-/// Sees every change: one watch of all keys from the first revision on, which continues at another member when it ends.
-/// What it saw tells whether requests without an answer were carried out.
+/// Records every change with one watch of all keys from the first revision, resumed at another member when it ends. Its
+/// events show whether unanswered requests took effect.
 /// </summary>
 internal sealed class ChangeObserver(IReadOnlyList<MemberCalls> members)
 {
@@ -22,7 +22,7 @@ internal sealed class ChangeObserver(IReadOnlyList<MemberCalls> members)
 
     public List<WatchLog> Logs { get; } = [];
 
-    /// <summary>Deletions of keys with leases, as calls of the store itself.</summary>
+    /// <summary>Lease expiries, recorded as calls made by the store itself.</summary>
     public IReadOnlyList<Call> Expiries => _expiries;
 
     public async Task RunAsync(CancellationToken stopping)
@@ -69,12 +69,12 @@ internal sealed class ChangeObserver(IReadOnlyList<MemberCalls> members)
         }
         else if (item is WatchItem.Compacted compacted)
         {
-            // Its only member was away for long. What it missed is not there any more.
+            // Its only member was down for long, and the events that it missed have been compacted.
             Volatile.Write(ref _seen, Math.Max(Seen, compacted.CompactRevision - 1));
         }
     }
 
-    /// <summary>No client deletes such keys.</summary>
+    /// <summary>No client deletes keys with leases, so such a deletion is an expiry.</summary>
     private static bool IsExpiry(WatchEvent change) =>
         change.Deleted && change.KeyValue.Key.StartsWith(LeaseHolder.KeyPrefix, StringComparison.Ordinal);
 }

@@ -2,7 +2,7 @@ using Keelson.Simulation.Model;
 
 namespace Keelson.Chaos.Clients;
 
-/// <summary>Compacts now and then, but only what the witness has seen.</summary>
+/// <summary>Compacts periodically, but only revisions that the observer has seen.</summary>
 internal sealed class Compactor(
     int number, IReadOnlyList<MemberCalls> members, Recorder recorder, ChangeObserver observer)
 {

@@ -4,8 +4,8 @@ namespace Keelson.Chaos.Clients;
 internal sealed record HeldLease(string Key, TimeSpan TimeToLive)
 {
     /// <summary>
-    /// When the last renewal that was answered had been asked for (Stopwatch ticks). The lease lives at least as long
-    /// from then on.
+    /// When the last acknowledged renewal was sent (Stopwatch ticks). The lease must live for at least its TTL from
+    /// then.
     /// </summary>
     public long RenewedAt { get; set; }
 }

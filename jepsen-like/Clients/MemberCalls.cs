@@ -5,7 +5,7 @@ using Keelson.Simulation.Model;
 
 namespace Keelson.Chaos.Clients;
 
-/// <summary>Calls one member, and never twice for one request.</summary>
+/// <summary>Calls one member, and never retries a request.</summary>
 internal sealed class MemberCalls : IDisposable
 {
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(static bytes => bytes, static bytes => bytes);
@@ -20,7 +20,9 @@ internal sealed class MemberCalls : IDisposable
 
     public EtcdChannel Channel { get; }
 
-    /// <summary>Null without an answer: the request may have been carried out, may still be, or never.</summary>
+    /// <summary>
+    /// Null if there was no answer: the request may have taken effect, may still do so, or never will.
+    /// </summary>
     public async Task<OperationResult?> CallAsync(Operation request, TimeSpan timeout)
     {
         Operation sent = _hasStaleReads && request is Operation.Range range
@@ -35,7 +37,7 @@ internal sealed class MemberCalls : IDisposable
         }
         catch (RpcException exception)
         {
-            // Errors of the model are answers. With all others, "no leader" for example, nothing is certain.
+            // Errors that the model knows count as answers. Others, such as "no leader", leave the outcome unknown.
             return EtcdErrorText.TryParse(exception.Status.Detail, out EtcdError error)
                 ? OperationResult.Failed(error)
                 : null;

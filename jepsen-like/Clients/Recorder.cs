@@ -3,8 +3,7 @@ using Keelson.Simulation.Model;
 namespace Keelson.Chaos.Clients;
 
 /// <summary>
-/// Records what clients asked and were told. Time is a counter, so that every beginning and end has a moment of its
-/// own.
+/// Records requests and their results. Time is a counter, so that every invocation and return has a distinct time.
 /// </summary>
 internal sealed class Recorder
 {
@@ -12,7 +11,7 @@ internal sealed class Recorder
     private readonly List<Call> _calls = [];
     private long _logicalTime;
 
-    /// <summary>In order of their beginning. To be read when nobody calls any more.</summary>
+    /// <summary>In order of invocation. Read it only after all clients have stopped.</summary>
     public IReadOnlyList<Call> Calls => _calls;
 
     public Call Begin(int client, Operation request)

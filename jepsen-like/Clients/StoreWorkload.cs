@@ -17,7 +17,9 @@ internal sealed class StoreWorkload : IDisposable
     private readonly MemberCalls[] _members;
     private readonly ChangeObserver _observer;
 
-    /// <summary>One for each member, where it always returns: each has to tell of everything in the end.</summary>
+    /// <summary>
+    /// One observer for each member, which it never leaves: every member must deliver all changes in the end.
+    /// </summary>
     private readonly ChangeObserver[] _memberObservers;
     private readonly TrafficClient[] _clients;
     private readonly Compactor _compactor;
@@ -46,7 +48,7 @@ internal sealed class StoreWorkload : IDisposable
             + $"{_holders.Sum(static each => each.Leases.Count)} leases";
     }
 
-    /// <summary>Until it is stopped, and then until the witness has seen the end of it all.</summary>
+    /// <summary>Runs until it is stopped, then waits until the observers have seen the final write.</summary>
     /// <param name="untilReady">Waits until all members serve.</param>
     /// <param name="stopping">Ends the clients.</param>
     public async Task RunAsync(Func<Task> untilReady, CancellationToken stopping)
@@ -67,7 +69,7 @@ internal sealed class StoreWorkload : IDisposable
         await observing;
     }
 
-    /// <summary>Describes a broken promise; null if there is none.</summary>
+    /// <summary>Describes a violated guarantee; null if there is none.</summary>
     public string? Check()
     {
         IEnumerable<WatchLog> watches = _memberObservers.Append(_observer).SelectMany(static observer => observer.Logs)
@@ -85,7 +87,8 @@ internal sealed class StoreWorkload : IDisposable
         [.. Enumerable.Range(first, count).Select(make)];
 
     /// <summary>
-    /// A last write succeeds, and the witnesses see it at each member, and with it all before. All leases expire.
+    /// Makes a final write and waits until every observer has seen it, and so all earlier ones, and all leases have
+    /// expired.
     /// </summary>
     private async Task WaitForFinalWriteAsync()
     {

@@ -3,8 +3,8 @@ using Keelson.Simulation.Model;
 namespace Keelson.Chaos.Clients;
 
 /// <summary>
-/// What one client asks. Each of its changes writes a value that nobody else writes, by which the judge finds out
-/// whether a request without an answer was carried out.
+/// Generates one client's requests. Every change writes a unique value, from which the checker learns whether an
+/// unanswered request took effect.
 /// </summary>
 internal sealed class Traffic(int client, int seed)
 {
@@ -32,7 +32,7 @@ internal sealed class Traffic(int client, int seed)
         _ => new Operation.Txn([], [new Operation.Put(Key(), Value()), new Operation.Put(OwnKey, Value())], []),
     };
 
-    /// <summary>Remembers which versions of keys it saw, to change them.</summary>
+    /// <summary>Remembers the key versions in a result, for later conditional updates.</summary>
     public void Learn(OperationResult result)
     {
         _revision = Math.Max(_revision, result.Revision);
@@ -50,7 +50,9 @@ internal sealed class Traffic(int client, int seed)
 
     private long PastRevision() => Math.Max(1, _revision - _random.Next(RevisionsBack));
 
-    /// <summary>As Kubernetes writes: only if the object is still the one that was read.</summary>
+    /// <summary>
+    /// A conditional update as in Kubernetes: it applies only if the key is unchanged since it was read.
+    /// </summary>
     private Operation.Txn Change(string key)
     {
         var isSame = new Comparison(ComparisonResult.Equal, ComparisonTarget.Mod, key)
@@ -61,7 +63,9 @@ internal sealed class Traffic(int client, int seed)
         return new Operation.Txn([isSame], [new Operation.Put(key, Value())], [new Operation.Range(key, "")]);
     }
 
-    /// <summary>A deletion leaves no value: a key of the client's own tells of it.</summary>
+    /// <summary>
+    /// A deletion leaves no value to identify it, so the transaction also writes the client's own key.
+    /// </summary>
     private Operation.Txn Delete(string key) => new(
         [],
         [new Operation.DeleteRange(key, "") { PreviousKeyValues = true }, new Operation.Put(OwnKey, Value())],

@@ -7,7 +7,7 @@ using WatchEvent = Keelson.Simulation.Model.WatchEvent;
 
 namespace Keelson.Chaos.Clients;
 
-/// <summary>Follows one watch and writes down what comes.</summary>
+/// <summary>Runs one watch and records its responses.</summary>
 internal static class WatchRecorder
 {
     private static readonly Method<WatchRequest, WatchResponse> Watch =
@@ -16,8 +16,8 @@ internal static class WatchRecorder
 
     /// <summary>Ends with the watch, the connection or the token.</summary>
     /// <param name="channel">A member.</param>
-    /// <param name="log">What is asked for; receives the answers.</param>
-    /// <param name="onItem">Is told of each answer.</param>
+    /// <param name="log">The watch's request; also receives its responses.</param>
+    /// <param name="onItem">Called for each response.</param>
     /// <param name="stopping">Ends the watch from the client's side.</param>
     public static async Task FollowAsync(
         EtcdChannel channel, WatchLog log, Action<WatchItem> onItem, CancellationToken stopping)
@@ -26,7 +26,7 @@ internal static class WatchRecorder
         {
             using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call = channel.AsyncDuplexStreamingCall(
                 Watch, null, new CallOptions(cancellationToken: stopping));
-            // If the member is gone before it has read this, the answer says so.
+            // If the member is gone before it reads the request, reading the response reports that.
             await CallStatus.TrySendAsync(call.RequestStream, RequestOf(log));
             while (await call.ResponseStream.MoveNext(stopping))
             {

@@ -1,6 +1,6 @@
 namespace Keelson.Chaos.Clients;
 
-/// <summary>Opens watches from the past, the present and the future, and leaves them after a while.</summary>
+/// <summary>Opens watches at past, current and future revisions, and cancels each after a while.</summary>
 internal sealed class Watcher(IReadOnlyList<MemberCalls> members, ChangeObserver observer, int seed)
 {
     private const int RevisionsAround = 100;

@@ -1,9 +1,9 @@
 namespace Keelson.Chaos.Faults;
 
-/// <summary>A fault, and when it is over.</summary>
+/// <summary>A fault and its timing.</summary>
 /// <param name="Kind">What happens.</param>
-/// <param name="Members">To whom, by index.</param>
-/// <param name="Wait">How long nothing happens before it.</param>
+/// <param name="Members">The indexes of the affected members.</param>
+/// <param name="Wait">The delay before it starts.</param>
 /// <param name="Length">How long it lasts.</param>
 internal sealed record Fault(FaultKind Kind, IReadOnlyList<int> Members, TimeSpan Wait, TimeSpan Length)
 {

@@ -1,6 +1,6 @@
 namespace Keelson.Chaos.Faults;
 
-/// <summary>Chooses the faults of a run. It is data, so that a seed gives the same ones again.</summary>
+/// <summary>Chooses the faults of a run in advance, so that a seed reproduces them.</summary>
 internal static class FaultPlan
 {
     private const double WaitSecondsMax = 3;
@@ -10,8 +10,8 @@ internal static class FaultPlan
 
     /// <param name="options">Seed, time, kinds, and how many members there are.</param>
     /// <param name="canCut">Otherwise members are only killed and paused.</param>
-    /// <param name="timeScale">Says for each fault how many times as long as usual its times are.</param>
-    /// <param name="areNodes">Only those lose their power.</param>
+    /// <param name="timeScale">Returns the factor by which the next fault's times are scaled.</param>
+    /// <param name="areNodes">Only nodes can lose power.</param>
     public static IReadOnlyList<Fault> Make(
         ChaosOptions options,
         bool canCut,
@@ -34,7 +34,7 @@ internal static class FaultPlan
             left -= fault.Wait;
             if (left > TimeSpan.Zero)
             {
-                // Shortened, not left out: or else short runs would never have a long fault.
+                // Shortened rather than dropped, or short runs would never have a long fault.
                 faults.Add(fault.Length < left ? fault : fault with { Length = left });
             }
 

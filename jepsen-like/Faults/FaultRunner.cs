@@ -2,10 +2,10 @@ using Keelson.Chaos.Servers;
 
 namespace Keelson.Chaos.Faults;
 
-/// <summary>Brings faults about, one after the other, and ends each.</summary>
+/// <summary>Injects faults one at a time, and heals each.</summary>
 /// <param name="servers">In the order of the network's members.</param>
-/// <param name="network">Between them.</param>
-/// <param name="clock">Tells of each fault.</param>
+/// <param name="network">The network between them.</param>
+/// <param name="clock">Logs each fault.</param>
 internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNetwork network, RunClock clock)
 {
     private readonly List<FaultSpan> _spans = [];
@@ -13,7 +13,7 @@ internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNe
     /// <summary>Needed for <see cref="FaultKind.PowerLoss"/>.</summary>
     public IPowerSwitch? Power { get; init; }
 
-    /// <summary>To be read when the faults are over.</summary>
+    /// <summary>Read it only after the last fault has ended.</summary>
     public IReadOnlyList<FaultSpan> Spans => _spans;
 
     public async Task RunAsync(IReadOnlyList<Fault> faults, CancellationToken stopping)
@@ -29,7 +29,7 @@ internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNe
             clock.Log(fault.Describe(member => servers[member].Name));
             TimeSpan began = clock.Now;
             Begin(fault);
-            // Whoever stops the run gets a whole cluster too.
+            // Heal the fault even if the run is stopped.
             await Task.Delay(fault.Length, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await EndAsync(fault);
             _spans.AddRange(

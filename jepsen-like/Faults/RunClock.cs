@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Keelson.Chaos.Faults;
 
-/// <summary>The time since a run began, and lines that begin with it.</summary>
+/// <summary>Measures the time since the run started, and prefixes log lines with it.</summary>
 internal sealed class RunClock(Action<string> report)
 {
     private readonly long _began = Stopwatch.GetTimestamp();

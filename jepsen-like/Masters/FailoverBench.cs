@@ -6,7 +6,9 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.Chaos.Masters;
 
-/// <summary>Measures how long clients wait when the master is lost that leads the store and the scheduler.</summary>
+/// <summary>
+/// Measures how long clients wait after the loss of the master that leads both the store and the scheduler.
+/// </summary>
 internal sealed class FailoverBench(Testbed testbed, RunClock clock)
 {
     private static readonly TimeSpan AttemptInterval = TimeSpan.FromMilliseconds(50);
@@ -46,7 +48,7 @@ internal sealed class FailoverBench(Testbed testbed, RunClock clock)
 
     private async Task MeasureAsync(FaultKind kind)
     {
-        // Also so that no master does this for the first time while it is measured.
+        // Also warms up every master, so that none is measured on its first attempt.
         foreach (MasterMachine master in testbed.Masters)
         {
             await ScheduleAsync(master, WriteAsync(master));
@@ -55,7 +57,7 @@ internal sealed class FailoverBench(Testbed testbed, RunClock clock)
         MasterMachine leader = await _leadership.ColocateAsync(Leadership.Scheduler);
         MasterMachine other = testbed.Masters.Where(master => master != leader).ElementAt(Random.Shared.Next(2));
         var fault = new Fault(kind, [testbed.Masters.ToList().IndexOf(leader)], TimeSpan.Zero, TimeSpan.Zero);
-        // At any point between two heartbeats and two renewals of the lease.
+        // Fail at a random point between two heartbeats and two lease renewals.
         await Task.Delay(TimeSpan.FromSeconds(1 + Random.Shared.NextDouble()));
         _faults.Begin(fault);
         TimeSpan began = clock.Now;

@@ -31,7 +31,7 @@ internal static class MastersCommands
 
     private delegate Task<bool> Work(ParseResult line, Testbed testbed, RunClock clock, CancellationToken stopping);
 
-    /// <param name="shared">The options that runs against a store have too.</param>
+    /// <param name="shared">The options shared with runs against a store.</param>
     /// <param name="read">Reads them.</param>
     public static Command[] Create(Option[] shared, Func<ParseResult, ChaosOptions> read)
     {
@@ -50,7 +50,7 @@ internal static class MastersCommands
         ];
     }
 
-    /// <summary>Runs a command in an enclosure. Data stays only if something went wrong.</summary>
+    /// <summary>Runs a command in a sandbox. Data is kept only if something went wrong.</summary>
     public static async Task<int> RunInSandboxAsync(
         IEnumerable<string> words, string folder, Action<string> print, CancellationToken stopping)
     {
@@ -110,7 +110,7 @@ internal static class MastersCommands
             nodes = 0;
         }
 
-        // Nodes have mounts of their own, and with them another working directory.
+        // Nodes have their own mounts, and so a different working directory.
         IEnumerable<string> program = line.GetRequiredValue(Executable).Split(' ')
             .Select(static word => File.Exists(word) ? Path.GetFullPath(word) : word);
         try

@@ -8,7 +8,9 @@ using Keelson.Chaos.Servers;
 
 namespace Keelson.Chaos.Masters;
 
-/// <summary>Clients, workloads and faults against a control plane, and then the verdict and the report.</summary>
+/// <summary>
+/// Runs clients, workloads and faults against a control plane, then checks the history and writes the report.
+/// </summary>
 internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock clock)
 {
     private readonly ObjectWorkload _objects = new(options, testbed.Masters, clock);
@@ -19,8 +21,8 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
     private readonly List<string> _unsettled = [];
 
     /// <summary>
-    /// Faults of masters last up to ten seconds, so that some outlast the leases. Beside them run those of nodes, of
-    /// which one in five lasts up to 100 seconds: after 50 a node counts as lost.
+    /// Master faults last up to ten seconds, so that some outlast the leases. Node faults run concurrently, and one in
+    /// five lasts up to 100 seconds: after 50 a node counts as lost.
     /// </summary>
     public static (IReadOnlyList<Fault> OfMasters, IReadOnlyList<Fault> OfNodes) Plan(ChaosOptions options, int nodes)
     {
@@ -39,7 +41,7 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
             ]);
     }
 
-    /// <summary>Whether all promises were kept.</summary>
+    /// <summary>Returns whether all guarantees held.</summary>
     public async Task<bool> RunAsync(CancellationToken stopping)
     {
         RunHistory history = await RecordAsync(stopping);
@@ -98,7 +100,9 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         };
     }
 
-    /// <summary>A server that ends or never comes back is a finding. The rest is still judged.</summary>
+    /// <summary>
+    /// A server that exits or never recovers is an anomaly. The rest of the history is still checked.
+    /// </summary>
     private async Task RecordFailureAsync(Func<Task> step)
     {
         try

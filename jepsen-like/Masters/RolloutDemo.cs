@@ -8,7 +8,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Chaos.Masters;
 
-/// <summary>A rollout that goes on while the leading master is killed and comes back, told in a few lines.</summary>
+/// <summary>A demo with brief output: a rollout continues while the leading master is killed and restarted.</summary>
 internal sealed class RolloutDemo(Testbed testbed, RunClock clock)
 {
     private const int Replicas = 6;
@@ -53,7 +53,7 @@ internal sealed class RolloutDemo(Testbed testbed, RunClock clock)
         "all pods are ready", async cancellation =>
             !(await WorkloadUser.ReadAsync(master.Api, cancellation)).FindUnsettled().Any());
 
-    /// <summary>Simulated nodes would die with the first master: then another one has to lead.</summary>
+    /// <summary>Simulated nodes would die with the first master, so with them another master has to lead.</summary>
     private async Task<MasterMachine> ChooseLeaderAsync()
     {
         MasterMachine first = testbed.Masters[0];

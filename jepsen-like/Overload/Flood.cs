@@ -6,7 +6,7 @@ namespace Keelson.Chaos.Overload;
 /// <summary>More clients than can be served: writers, readers of everything, and some that never read.</summary>
 internal sealed class Flood : IDisposable
 {
-    /// <summary>Of one connection.</summary>
+    /// <summary>Per connection.</summary>
     private const int CallsInFlight = 48;
     private const int StalledCount = 6;
 
@@ -59,7 +59,7 @@ internal sealed class Flood : IDisposable
         }
         catch (IOException exception)
         {
-            // Readers without time to read look like those that never do, and lose their connections too.
+            // Readers that are too busy to read look like stalled ones, and are disconnected too.
             _endOfReading = $"; {exception.Message}";
         }
     }

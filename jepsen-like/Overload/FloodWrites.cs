@@ -40,7 +40,7 @@ internal sealed class FloodWrites(int slots) : IWorkload
 
     public bool Accept(int slot, ReadOnlySpan<byte> reply)
     {
-        // A write that got no answer may still take the place of later ones: only what came before it is certain.
+        // An unanswered write may still overwrite later ones, so only the writes before it are certain.
         if (_answered[slot] == _sent[slot] - 1)
         {
             _answered[slot] = _sent[slot];
@@ -50,7 +50,7 @@ internal sealed class FloodWrites(int slots) : IWorkload
         return EtcdReply.TryHeader(reply, out _);
     }
 
-    /// <summary>Keys whose last acknowledged write is missing. To be asked when no call is in flight.</summary>
+    /// <summary>Counts keys whose last acknowledged write is missing. Call it only when no call is in flight.</summary>
     /// <param name="read">The number in the value of each key.</param>
     public int CountLost(IReadOnlyDictionary<string, long> read) => Enumerable.Range(0, _acknowledged.Length).Count(
         slot => read.GetValueOrDefault(string.Create(CultureInfo.InvariantCulture, $"{KeyPrefix}{slot:D10}"))

@@ -6,8 +6,8 @@ using Keelson.Etcd.Client;
 namespace Keelson.Chaos.Overload;
 
 /// <summary>
-/// Everybody who wants little and must get it all the same: for each member a paced client, a user of locks and a
-/// supervisor.
+/// The clients with light load, which must still be served: a paced client, a lock user and an observer for each
+/// member.
 /// </summary>
 internal sealed class LightClients : IDisposable
 {
@@ -34,13 +34,13 @@ internal sealed class LightClients : IDisposable
     /// <summary>Of the paced clients' calls.</summary>
     public Histogram Latencies { get; } = new();
 
-    /// <summary>How often somebody had the lock.</summary>
+    /// <summary>How often the lock was acquired.</summary>
     public int Acquisitions => _lockUsers.Sum(static user => user.Acquisitions);
 
-    /// <summary>Of the member that needed most.</summary>
+    /// <summary>The peak of the member that used the most.</summary>
     public long AnonymousBytesMax => _observers.Max(static observer => observer.AnonymousBytesMax);
 
-    /// <summary>With each new one the leader has changed.</summary>
+    /// <summary>Number of terms seen; each new one is a leader change.</summary>
     public int Terms => _paced.SelectMany(static client => client.Terms).Distinct().Count();
 
     public IEnumerable<string> Faults =>

@@ -26,7 +26,7 @@ internal sealed class LockUser(EtcdChannel member, int number)
     private readonly EtcdClient _client = new(member);
     private readonly LeaseId _lease = new(1_000 + number);
 
-    /// <summary>How often it had the lock.</summary>
+    /// <summary>How often it acquired the lock.</summary>
     public int Acquisitions { get; private set; }
 
     /// <summary>What went wrong, such as a lease that ended although it was kept alive.</summary>

@@ -3,23 +3,23 @@ using Keelson.Chaos.Servers;
 
 namespace Keelson.Chaos.Overload;
 
-/// <summary>Looks at one member from outside, as a supervisor does.</summary>
+/// <summary>Monitors one member's health and memory from outside, as a supervisor does.</summary>
 internal sealed class MemberObserver(Member member) : IDisposable
 {
-    /// <summary>So many failures in a row are a fault: with fewer, kubeadm's etcd goes on as well.</summary>
+    /// <summary>This many failures in a row are a fault; kubeadm's etcd also survives fewer.</summary>
     private const int FailuresMax = 8;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    // What Kubernetes gives to the health checks of etcd.
+    // The timeout of Kubernetes' health checks for etcd.
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(15) };
 
     private int _failures;
 
-    /// <summary>Memory of its own, without files.</summary>
+    /// <summary>Peak anonymous memory, which excludes mapped files.</summary>
     public long AnonymousBytesMax { get; private set; }
 
-    /// <summary>That the member was not well for some time.</summary>
+    /// <summary>Describes the periods in which the member was unhealthy.</summary>
     public List<string> Faults { get; } = [];
 
     public async Task RunAsync(CancellationToken stopping)

@@ -9,15 +9,17 @@ using Member = Keelson.Chaos.Servers.Member;
 namespace Keelson.Chaos.Overload;
 
 /// <summary>
-/// A flood against a cluster of real processes. Then the verdict: whoever wanted little was served meanwhile, no leader
-/// and no lease was lost, and no write.
+/// Floods a cluster of real processes, then checks that light clients were still served and that no leader, lease or
+/// write was lost.
 /// </summary>
 internal sealed class OverloadRun(ChaosOptions options, Action<string> report)
 {
-    /// <summary>Members elect a new leader after as much time without a word of the old one (etcd's default).</summary>
+    /// <summary>
+    /// Members elect a new leader after this long without a message from the old one (etcd's default).
+    /// </summary>
     private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(1);
 
-    // The runtime keeps to the first; pages and buffers lie outside of it.
+    // The first limit is for the managed heap; pages and buffers lie outside it.
     private const long HeapBytesMax = 256L << 20;
     private const long MemoryBytesMax = 2 * HeapBytesMax;
 
@@ -61,7 +63,7 @@ internal sealed class OverloadRun(ChaosOptions options, Action<string> report)
         _ => null,
     };
 
-    /// <summary>Each member has every write that was acknowledged.</summary>
+    /// <summary>Checks that every member has every acknowledged write.</summary>
     private static async Task<string?> FindLossAsync(Cluster cluster, FloodWrites writes)
     {
         foreach (Member member in cluster.Members)

@@ -9,8 +9,8 @@ using Keelson.Rpc;
 namespace Keelson.Chaos.Overload;
 
 /// <summary>
-/// A client that asks little: it writes a number, reads it again, and pauses. What it sees is how the members serve
-/// others during a flood.
+/// A client with light load: it writes a number, reads it back, and pauses. It shows how well the members serve other
+/// clients during a flood.
 /// </summary>
 internal sealed class PacedClient(EtcdChannel member, int number)
 {
@@ -21,10 +21,10 @@ internal sealed class PacedClient(EtcdChannel member, int number)
     private readonly byte[] _key = [.. "paced/"u8, (byte)('0' + number)];
     private long _written;
 
-    /// <summary>The terms in which it was served: with each new one the leader has changed.</summary>
+    /// <summary>The terms in which it was served; each new one is a leader change.</summary>
     public HashSet<Term> Terms { get; } = [];
 
-    /// <summary>Calls that failed, and reads that did not bring what was written.</summary>
+    /// <summary>Failed calls, and reads that did not return what was written.</summary>
     public List<string> Faults { get; } = [];
 
     /// <summary>How long each call took.</summary>

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Keelson.Chaos.Overload;
 
 /// <summary>
-/// How long this machine kept a thread waiting that had next to nothing to do: members that wait as long elect a new
-/// leader, and rightly so.
+/// Measures how long this machine stalls a nearly idle thread. Members that are stalled that long are right to elect a
+/// new leader.
 /// </summary>
 internal sealed class StallMeter : IDisposable
 {

@@ -3,7 +3,9 @@ using Keelson.Bench.Load.Transport;
 
 namespace Keelson.Chaos.Overload;
 
-/// <summary>Clients that ask for everything and never read an answer. Thrown out, they come back.</summary>
+/// <summary>
+/// Clients that request everything and never read the response. They reconnect when they are disconnected.
+/// </summary>
 internal sealed class StalledReaders(IReadOnlyList<IPEndPoint> members, int count) : IStreamHandler, IDisposable
 {
     private const int CallsAtOnce = 20;
@@ -12,7 +14,7 @@ internal sealed class StalledReaders(IReadOnlyList<IPEndPoint> members, int coun
 
     private readonly GrpcConnection?[] _connections = new GrpcConnection?[count];
 
-    /// <summary>How often a member closed the connection of one.</summary>
+    /// <summary>How often a member closed one of their connections.</summary>
     public int Disconnects { get; private set; }
 
     public async Task RunAsync(CancellationToken stopping)

@@ -44,7 +44,7 @@ internal sealed class Cluster : IDisposable
                     throw;
                 }
 
-                // The data names the old ports.
+                // The data directories still contain the old ports.
                 foreach (Member member in cluster.Members)
                 {
                     Directory.Delete(member.Folder, recursive: true);
@@ -53,7 +53,7 @@ internal sealed class Cluster : IDisposable
         }
     }
 
-    /// <exception cref="TimeoutException">A member does not serve although there is no fault any more.</exception>
+    /// <exception cref="TimeoutException">A member does not serve although all faults have ended.</exception>
     public async Task WaitUntilReadyAsync()
     {
         using var timeout = new CancellationTokenSource(ReadyTimeout);

@@ -7,9 +7,9 @@ internal sealed class Member : IDisposable
 {
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(1) };
 
-    /// <param name="options">Which program, and where its data belongs.</param>
+    /// <param name="options">Which executable to run, and where its data goes.</param>
     /// <param name="plan">Its name and addresses.</param>
-    /// <param name="prefix">What stands before its command: see <see cref="MemberNetwork.CommandPrefixOf"/>.</param>
+    /// <param name="prefix">The prefix of its command: see <see cref="MemberNetwork.CommandPrefixOf"/>.</param>
     public Member(ChaosOptions options, MemberPlan plan, string[] prefix)
     {
         Folder = Directory.CreateDirectory(Path.Combine(options.Folder, plan.Name)).FullName;

@@ -1,4 +1,4 @@
 namespace Keelson.Chaos.Servers;
 
-/// <summary>A member ended by itself. The message has what it printed about that.</summary>
+/// <summary>A member exited on its own. The message has the reason that it printed.</summary>
 internal sealed class MemberEndedException(string message) : Exception(message);

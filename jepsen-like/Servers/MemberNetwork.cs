@@ -13,7 +13,9 @@ internal sealed class MemberNetwork : IDisposable
     private const int ClientPort = 2379;
     private const int PeerPort = 2380;
 
-    /// <summary>No card has it. Unlike a route that refuses, it tells the sender nothing.</summary>
+    /// <summary>
+    /// No interface has this address. Unlike a rejecting route, it drops packets without notifying the sender.
+    /// </summary>
     private const string BlackholeMac = "02:00:00:00:00:00";
 
     private static int _count;
@@ -21,7 +23,7 @@ internal sealed class MemberNetwork : IDisposable
     /// <summary>How many faults cut each direction.</summary>
     private readonly Dictionary<(int From, int To), int> _cuts = [];
 
-    /// <summary>Before the addresses of the bridge (1) and the members (11, 12, ...).</summary>
+    /// <summary>The common prefix of the addresses of the bridge (1) and the members (11, 12, ...).</summary>
     private readonly string _prefix;
     private readonly string _bridge;
 
@@ -38,7 +40,7 @@ internal sealed class MemberNetwork : IDisposable
 
     public static MemberNetwork Create(int members)
     {
-        // The kernel removes the namespaces of an earlier network later, so that each needs names of its own.
+        // The kernel removes an earlier network's namespaces with a delay, so each network needs unique names.
         var network = new MemberNetwork(((Environment.ProcessId * 10) + Interlocked.Increment(ref _count)) % 1_000_000);
         try
         {
@@ -52,7 +54,7 @@ internal sealed class MemberNetwork : IDisposable
         }
     }
 
-    /// <summary>What stands before a member's command, so that it runs in its namespace.</summary>
+    /// <summary>The prefix that makes a member's command run in its namespace.</summary>
     public string[] CommandPrefixOf(int member) => CanCut ? ["ip", "netns", "exec", NamespaceOf(member)] : [];
 
     /// <summary>The file of a member's namespace, for <c>nsenter</c>.</summary>
@@ -70,8 +72,7 @@ internal sealed class MemberNetwork : IDisposable
     public void Unplug(int member) => Tool.Run("ip", "link", "set", NamespaceOf(member), "down");
 
     /// <summary>
-    /// Gives a member the network of a machine that has just started: no bridges, rules or connections. What is cut
-    /// stays so.
+    /// Resets a member's network as after a reboot: no bridges, rules or connections. Cut links stay cut.
     /// </summary>
     public void Renew(int member)
     {
@@ -104,7 +105,7 @@ internal sealed class MemberNetwork : IDisposable
 
     private static string NameOf(int member) => $"m{member + 1}";
 
-    /// <summary>Also the name of the link that leads there.</summary>
+    /// <summary>Also the name of the link to that namespace.</summary>
     private string NamespaceOf(int member) => $"{_bridge}-{member + 1}";
 
     private void Build(int count)
@@ -152,7 +153,7 @@ internal sealed class MemberNetwork : IDisposable
         Tool.Run("ip", "link", "add", ns, "type", "veth", "peer", "name", "eth0", "netns", ns);
         Tool.Run("ip", "link", "set", ns, "master", _bridge, "up");
         Tool.Run("ip", "-n", ns, "address", "add", $"{Members[member].Client.Address}/24", "dev", "eth0");
-        // As a card keeps its address, so that others find it again at once.
+        // Keep the MAC address, as a real network card does, so that peers reach it again at once.
         Tool.Run("ip", "-n", ns, "link", "set", "eth0", "address", $"02:00:00:00:01:{member:x2}", "up");
         Tool.Run("ip", "-n", ns, "link", "set", "lo", "up");
     }

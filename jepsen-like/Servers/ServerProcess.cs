@@ -3,9 +3,9 @@ using System.Diagnostics;
 namespace Keelson.Chaos.Servers;
 
 /// <summary>A server's process, which is killed, paused and started again.</summary>
-/// <param name="name">The server's, for messages.</param>
+/// <param name="name">The server's name, for messages.</param>
 /// <param name="log">The file for what it prints.</param>
-/// <param name="command">Gives the program and its words for each start.</param>
+/// <param name="command">Returns the executable and its arguments for each start.</param>
 internal sealed class ServerProcess(string name, string log, Func<string[]> command) : IDisposable
 {
     private readonly Lock _gate = new();
@@ -20,7 +20,7 @@ internal sealed class ServerProcess(string name, string log, Func<string[]> comm
     /// <summary>Whether it has printed the line "ready" since its last start.</summary>
     public bool HasLoggedReady => _hasLoggedReady;
 
-    /// <summary>Starts it on the data that it has.</summary>
+    /// <summary>Starts it on its existing data.</summary>
     /// <exception cref="MemberEndedException">There is no such program.</exception>
     public void Start()
     {
@@ -36,8 +36,8 @@ internal sealed class ServerProcess(string name, string log, Func<string[]> comm
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>As the kernel or a power cut ends it: it gets no chance to write anything.</summary>
-    /// <exception cref="MemberEndedException">It had ended by itself, which a new start would hide.</exception>
+    /// <summary>Kills it as the kernel or a power cut would: it gets no chance to write anything.</summary>
+    /// <exception cref="MemberEndedException">It had exited on its own, which a restart would hide.</exception>
     public void Kill()
     {
         RequireRunning();
@@ -104,7 +104,8 @@ internal sealed class ServerProcess(string name, string log, Func<string[]> comm
     private void ReadError(string? line)
     {
         Log(line);
-        // The last line of a log names the reason; of other text, the first: a stack trace or the usage follows.
+        // In a JSON log the last line gives the reason. In other text the first does, and a stack trace or the usage
+        // follows.
         if (line is { Length: > 0 } && (_reason.Length == 0 || _reason.StartsWith('{')))
         {
             _reason = line;

@@ -1,9 +1,9 @@
 namespace Keelson.Chaos.Masters.Checking;
 
-/// <summary>A violation.</summary>
-/// <param name="Guarantee">What was broken.</param>
-/// <param name="At">When that showed.</param>
-/// <param name="Summary">How.</param>
+/// <summary>A violation of a guarantee.</summary>
+/// <param name="Guarantee">The violated guarantee.</param>
+/// <param name="At">When the violation became visible.</param>
+/// <param name="Summary">What went wrong.</param>
 /// <param name="Evidence">The calls, events or containers that contradict each other, a line each.</param>
 internal sealed record Anomaly(Guarantee Guarantee, TimeSpan At, string Summary, IReadOnlyList<string> Evidence)
 {

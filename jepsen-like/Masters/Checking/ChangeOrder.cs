@@ -4,8 +4,8 @@ using Keelson.Client;
 namespace Keelson.Chaos.Masters.Checking;
 
 /// <summary>
-/// All changes that anybody was told of, by an answer or an event, in the order of their versions. No source is
-/// trusted more than another: each is held against this sum of all.
+/// All changes reported by any answer or event, in version order. No source is trusted more than another: each is
+/// checked against this union.
 /// </summary>
 internal sealed class ChangeOrder
 {
@@ -71,7 +71,7 @@ internal sealed class ChangeOrder
     /// <summary>The version of the change that a call made; null if it made none.</summary>
     public long? EffectOf(ObjectCall call) => _effects.TryGetValue(call, out long version) ? version : null;
 
-    /// <summary>A change, and who told of it.</summary>
+    /// <summary>Describes a change and the source that reported it.</summary>
     public string Describe(ObjectChange change) => $"{change}, known from {_observed[change.Version].Source}";
 
     private static int CountUpTo(ObjectChange[] changes, long version)
@@ -109,7 +109,8 @@ internal sealed class ChangeOrder
 
     private void Explain(ObjectChange change, SeenObject? before)
     {
-        // Of several deletions of one version, the acknowledged one did it; or else the first, which fits most orders.
+        // If several calls deleted the same version, credit the acknowledged one, or else the earliest, which fits the
+        // most orders.
         ObjectCall? cause = change.Type == WatchEventType.Deleted
             ? _deletions[(change.Object.Name, before?.Version ?? 0)]
                 .MinBy(static call => (call.Outcome != ObjectOutcome.Done, call.Began))

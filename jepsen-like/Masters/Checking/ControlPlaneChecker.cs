@@ -3,13 +3,13 @@ using Keelson.Client;
 
 namespace Keelson.Chaos.Masters.Checking;
 
-/// <summary>Decides whether a control plane has kept each <see cref="Guarantee"/>.</summary>
+/// <summary>Checks a control plane's history against each <see cref="Guarantee"/>.</summary>
 internal static class ControlPlaneChecker
 {
-    /// <summary>One error often spoils all that follows it.</summary>
+    /// <summary>One anomaly often causes many more.</summary>
     public const int PerGuaranteeMax = 10;
 
-    /// <summary>The first violations of each promise, in the order of their times.</summary>
+    /// <summary>The first anomalies of each guarantee, in time order.</summary>
     public static IReadOnlyList<Anomaly> Check(RunHistory history)
     {
         var order = new ChangeOrder(history);
@@ -28,7 +28,7 @@ internal static class ControlPlaneChecker
         ];
     }
 
-    /// <summary>A watch is resumed from the last version that it told, so nothing can hide between two.</summary>
+    /// <summary>A watch resumes from the last version it delivered, so no gap can hide between two sessions.</summary>
     private static Anomaly? CheckWatch(WatchSession watch, ChangeOrder order)
     {
         long reached = watch.From;

@@ -5,7 +5,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Chaos.Masters.Checking;
 
-/// <summary>What the API and the runtimes say at one time.</summary>
+/// <summary>A snapshot of what the API and the container runtimes report.</summary>
 internal sealed record ControlPlaneState
 {
     public IReadOnlyList<Node> Nodes { get; init; } = [];
@@ -19,7 +19,9 @@ internal sealed record ControlPlaneState
     /// <summary>The containers that run; null where nodes are simulated.</summary>
     public IReadOnlyList<ContainerSpan>? Running { get; init; }
 
-    /// <summary>Where it is not yet as it was asked for. Pods are counted, since a status may lie.</summary>
+    /// <summary>
+    /// Lists where the actual state differs from the desired one. Counts pods, since a status may be wrong.
+    /// </summary>
     public IEnumerable<string> FindUnsettled() =>
     [
         .. Nodes.Where(static node => !IsReady(node)).Select(static node => $"node {node.Metadata.Name} is not ready"),

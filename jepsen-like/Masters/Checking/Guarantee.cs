@@ -1,20 +1,20 @@
 namespace Keelson.Chaos.Masters.Checking;
 
-/// <summary>What a control plane promises.</summary>
+/// <summary>What a control plane guarantees.</summary>
 internal enum Guarantee
 {
-    /// <summary>All answers are those of one server that does one thing after the other.</summary>
+    /// <summary>All answers are consistent with one server that executes calls one at a time.</summary>
     Linearizable,
 
     /// <summary>An object whose creation was acknowledged is there in the end.</summary>
     NothingLost,
 
-    /// <summary>A watch brings every change after its version, once and in order.</summary>
+    /// <summary>A watch delivers every change after its version, once and in order.</summary>
     WatchesExact,
 
     /// <summary>No two containers of an ordinal of a StatefulSet run at once.</summary>
     OnePerOrdinal,
 
-    /// <summary>No process ends by itself, and after the last fault everything becomes as it was asked for.</summary>
+    /// <summary>No process exits on its own, and after the last fault the cluster reaches its desired state.</summary>
     Converges,
 }

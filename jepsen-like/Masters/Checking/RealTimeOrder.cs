@@ -3,15 +3,15 @@ using Keelson.Chaos.Masters.History;
 namespace Keelson.Chaos.Masters.Checking;
 
 /// <summary>
-/// Gives each call a place among the changes: one at which its answer is right, and not before that of any call that
-/// had ended when it began. The versions fix the order of the changes, so the earliest such place is always the best,
-/// and nothing has to be searched.
+/// Gives each call a linearization point among the changes: one at which its answer is correct, and not before that of
+/// any call that ended before it began. Versions fix the order of the changes, so the earliest such point is always the
+/// best, and no search is needed.
 /// </summary>
 internal sealed class RealTimeOrder(ChangeOrder order)
 {
     private readonly PriorityQueue<(ObjectCall Call, long Place), TimeSpan> _open = new();
 
-    /// <summary>The latest place of the calls that have ended, and the call that has it.</summary>
+    /// <summary>The latest linearization point of any finished call, and that call.</summary>
     private (ObjectCall? Call, long Place) _floor;
 
     public IEnumerable<Anomaly> Check(IEnumerable<ObjectCall> calls)
@@ -69,7 +69,7 @@ internal sealed class RealTimeOrder(ChangeOrder order)
             : Accept(call, order.LastUpTo(call.Version));
     }
 
-    /// <summary>A write that was refused has read the object, too.</summary>
+    /// <summary>A refused write also counts as a read of the object.</summary>
     private Anomaly? LinearizeRead(ObjectCall call)
     {
         IEnumerable<long> points = order.After(_floor.Place, call.Name).Select(static change => change.Version)

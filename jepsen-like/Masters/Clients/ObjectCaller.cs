@@ -10,8 +10,10 @@ namespace Keelson.Chaos.Masters.Clients;
 
 /// <summary>Makes calls about the ConfigMaps of a namespace, and records them.</summary>
 /// <param name="ns">The namespace.</param>
-/// <param name="clock">The run's.</param>
-/// <param name="hasStaleLists">A planted error: lists ask for any version, and are judged as the latest.</param>
+/// <param name="clock">The run's clock.</param>
+/// <param name="hasStaleLists">
+/// A planted error: lists accept any version, but are checked as if they asked for the latest.
+/// </param>
 internal sealed class ObjectCaller(string ns, RunClock clock, bool hasStaleLists = false)
 {
     /// <summary>The controllers put a ConfigMap of their own into each namespace.</summary>
@@ -59,7 +61,7 @@ internal sealed class ObjectCaller(string ns, RunClock clock, bool hasStaleLists
         return call;
     }
 
-    /// <summary>Makes new calls until one is done, and returns that.</summary>
+    /// <summary>Makes new calls until one succeeds, and returns that one.</summary>
     public async Task<ObjectCall> RetryAsync(MasterMachine master, Func<ObjectCall> next)
     {
         ObjectCall last = null!;
@@ -90,7 +92,7 @@ internal sealed class ObjectCaller(string ns, RunClock clock, bool hasStaleLists
             case ObjectVerb.Get:
                 return call with { Objects = [Read(await api.GetAsync<ConfigMap>(ns, call.Name, timeout))] };
             default:
-                // Servers have one way for lists with a selector, and another for those without.
+                // Servers have different code paths for lists with and without a selector; test both.
                 var options = new ListOptions
                 {
                     LabelSelector = call.Began.Microseconds % 2 == 0 ? Label : "",

@@ -11,7 +11,7 @@ internal sealed class ObjectClient(int number, IReadOnlyList<MasterMachine> mast
 
     private readonly Random _random = new(seed);
 
-    /// <summary>The versions that it believes the objects to have.</summary>
+    /// <summary>The last version that it saw of each object.</summary>
     private readonly Dictionary<string, long> _versions = [];
     private string _name = "";
     private int _writes;
@@ -33,7 +33,7 @@ internal sealed class ObjectClient(int number, IReadOnlyList<MasterMachine> mast
         }
     }
 
-    /// <summary>It stays with an object for a while, or else nearly all its versions would be old.</summary>
+    /// <summary>Stays with one object for a while; otherwise nearly all its known versions would be stale.</summary>
     private ObjectCall Next()
     {
         _name = _name.Length == 0 || _random.Next(4) == 0 ? $"o{_random.Next(Names)}" : _name;

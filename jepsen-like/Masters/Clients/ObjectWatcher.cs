@@ -8,8 +8,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Chaos.Masters.Clients;
 
 /// <summary>
-/// Watches the objects, and resumes from the last version that it was told. With several masters it goes from one to
-/// another every few seconds, and sometimes back in time.
+/// Watches the objects, and resumes from the last version it received. With several masters it switches master every
+/// few seconds, and sometimes resumes from an older version.
 /// </summary>
 internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, ObjectCaller caller, RunClock clock, int seed)
 {
@@ -21,7 +21,7 @@ internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, Object
     private readonly List<WatchSession> _sessions = [];
     private long _reached;
 
-    /// <summary>To be read when it has ended.</summary>
+    /// <summary>Read it only after the watcher has stopped.</summary>
     public IReadOnlyList<WatchSession> Sessions => _sessions;
 
     public long Reached => Volatile.Read(ref _reached);
@@ -62,14 +62,14 @@ internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, Object
         }
         catch (ApiException exception) when (exception.IsExpired)
         {
-            // A server may forget, if it says so. Like an informer the watcher begins again with a list.
+            // A server may drop old versions if it reports that. Like an informer, the watcher then lists again.
             clock.Log($"{master.Name} no longer has version {_reached} for a watch");
             ObjectCall list = await caller.CallAsync(master, new ObjectCall(ObjectVerb.List, ""));
             Volatile.Write(ref _reached, Math.Max(_reached, list.Version));
         }
         catch (Exception exception) when (Polling.IsExpected(exception))
         {
-            // What came before counts.
+            // The events received so far still count.
         }
     }
 }

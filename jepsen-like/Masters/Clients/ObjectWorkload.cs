@@ -4,7 +4,7 @@ using Keelson.Chaos.Masters.Machines;
 
 namespace Keelson.Chaos.Masters.Clients;
 
-/// <summary>All who write, read and watch objects in a run.</summary>
+/// <summary>All clients that write, read and watch objects in a run.</summary>
 internal sealed class ObjectWorkload
 {
     private const int RoamingWatchers = 3;
@@ -25,7 +25,7 @@ internal sealed class ObjectWorkload
         _masters = masters;
         _caller = new ObjectCaller("default", clock, options.HasStaleReads);
         _inserter = new ObjectCaller("kube-public", clock);
-        // One stays with each master. The others would all be waiting for the one that is silent.
+        // Pin one client to each master, since all roaming clients may be waiting for an unresponsive one.
         IReadOnlyList<MasterMachine> MastersOf(int number) => number < masters.Count ? [masters[number]] : masters;
         _users =
         [
@@ -39,7 +39,7 @@ internal sealed class ObjectWorkload
         ];
     }
 
-    /// <summary>To be called when all have ended.</summary>
+    /// <summary>Call it only after all clients have stopped.</summary>
     public RunHistory Record() => new()
     {
         Calls = [.. _caller.Calls],
@@ -48,8 +48,8 @@ internal sealed class ObjectWorkload
         FinalReads = _finalReads,
     };
 
-    /// <param name="calling">Ends those who write and read.</param>
-    /// <param name="watching">Ends the watchers, later.</param>
+    /// <param name="calling">Stops the readers and writers.</param>
+    /// <param name="watching">Stops the watchers, which run longer.</param>
     public async Task<(Task Calls, Task Watches)> StartAsync(CancellationToken calling, CancellationToken watching)
     {
         long from = (await _caller.RetryAsync(_masters[0], static () => List)).Version;
@@ -58,8 +58,11 @@ internal sealed class ObjectWorkload
             Task.WhenAll(_watchers.Select(watcher => watcher.RunAsync(from, watching))));
     }
 
-    /// <summary>Each master takes a write and lists everything, and all watches bring the last write.</summary>
-    /// <exception cref="TimeoutException">Not so.</exception>
+    /// <summary>
+    /// Waits until each master has accepted a write and listed everything, and all watches have delivered the last
+    /// write.
+    /// </summary>
+    /// <exception cref="TimeoutException">That did not happen in time.</exception>
     public async Task WaitForFinalWriteAsync()
     {
         long last = 0;

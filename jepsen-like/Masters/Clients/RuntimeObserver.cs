@@ -5,7 +5,9 @@ using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.Chaos.Masters.Clients;
 
-/// <summary>Asks the runtimes what runs. It reaches them whatever happens to agents and network.</summary>
+/// <summary>
+/// Polls the container runtimes. Faults of agents and of the network do not affect its access to them.
+/// </summary>
 internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunClock clock)
 {
     /// <summary>Each container runs for two seconds at least.</summary>
@@ -14,10 +16,10 @@ internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunCl
     private readonly Dictionary<string, ContainerSpan> _spans = [];
     private volatile IReadOnlyList<ContainerSpan> _running = [];
 
-    /// <summary>To be read when it has ended.</summary>
+    /// <summary>Read it only after the observer has stopped.</summary>
     public IEnumerable<ContainerSpan> Spans => _spans.Values;
 
-    /// <summary>At the last look; null without runtimes.</summary>
+    /// <summary>As of the last poll; null without runtimes.</summary>
     public IReadOnlyList<ContainerSpan>? Running => runtimes.Count > 0 ? _running : null;
 
     public async Task RunAsync(CancellationToken stopping)
@@ -35,8 +37,8 @@ internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunCl
     }
 
     /// <summary>
-    /// A span begins when the runtime started the container. It ends with the last look that found it running, or, if
-    /// it is found before its removal, when it ended.
+    /// A span begins when the runtime started the container. It ends at the container's finish time if a poll sees that
+    /// before its removal, and otherwise at the last poll that found it running.
     /// </summary>
     private async Task<List<ContainerSpan>> PollAsync(NodeRuntime runtime, CancellationToken cancellation)
     {
@@ -50,7 +52,7 @@ internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunCl
                 && await runtime.Cri.PodSandboxStatusAsync(listed.SandboxId, cancellation) is { Pod: var pod })
             {
                 TimeSpan from = span?.From ?? TimeOf(start);
-                // A runtime that comes back after a loss of power says that its containers have ended just now.
+                // After a power loss, a restarted runtime wrongly reports that its containers have only just ended.
                 bool wasLost = start < runtime.LostAt && !(status.FinishedAt < runtime.LostAt);
                 TimeSpan to = !wasLost && status.FinishedAt is { } end ? TimeOf(end) : span?.To ?? from;
                 _spans[listed.Id] = span = new ContainerSpan(runtime.Name, pod.Name, pod.Uid, from, to);
@@ -65,6 +67,6 @@ internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunCl
         return running;
     }
 
-    /// <summary>By the difference to now, since the machine's clock may have been set during a long run.</summary>
+    /// <summary>Computed relative to now, since the wall clock may have been changed during a long run.</summary>
     private TimeSpan TimeOf(DateTimeOffset moment) => clock.Now - (DateTimeOffset.UtcNow - moment);
 }

@@ -24,8 +24,8 @@ internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOp
     private int _releases;
 
     /// <summary>
-    /// Its container takes two seconds to end, so that a successor that starts too early meets it. It leaves a node as
-    /// soon as that counts as lost.
+    /// The container takes two seconds to exit, so a replacement that starts too early overlaps with it. The pod is
+    /// evicted as soon as its node counts as lost.
     /// </summary>
     public static PodTemplateSpec TemplateOf(string app) => new()
     {
@@ -56,7 +56,7 @@ internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOp
     public static byte[] PatchTo(int release) =>
         Encoding.UTF8.GetBytes($$"""{"spec":{"template":{"metadata":{"labels":{"release":"{{release}}"} } } } }""");
 
-    /// <summary>Has the API's part of the state.</summary>
+    /// <summary>Reads the part of the state that comes from the API.</summary>
     public static async Task<ControlPlaneState> ReadAsync(ApiClient api, CancellationToken cancellation) => new()
     {
         Nodes = (await api.ListAsync<Node>("", null, cancellation)).Items,
@@ -65,12 +65,12 @@ internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOp
         Pods = (await api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items,
     };
 
-    /// <summary>Sets the object, however often that has to be tried.</summary>
+    /// <summary>Applies the object, and retries until that succeeds.</summary>
     public static Task ApplyAsync(ApiClient api, KubernetesObject value) => Polling.UntilAsync(
         $"{value.Metadata.Name} is created",
         async cancellation => await api.ApplyAsync(value, "chaos", force: true, cancellation) is not null);
 
-    /// <summary>Control groups belong to the machine: only pods that end in order leave none behind.</summary>
+    /// <summary>Cgroups belong to the host, and only pods that terminate cleanly leave none behind.</summary>
     public static Task RemoveAllAsync(ApiClient api) => Polling.UntilAsync("all pods have ended", async cancellation =>
     {
         await api.DeleteCollectionAsync(Deployment.Definition, NamespaceName, cancellation: cancellation);

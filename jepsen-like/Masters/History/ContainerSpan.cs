@@ -1,6 +1,6 @@
 namespace Keelson.Chaos.Masters.History;
 
-/// <summary>A time in which a container surely ran, as its runtime tells.</summary>
+/// <summary>An interval in which a container certainly ran, according to its runtime.</summary>
 internal sealed record ContainerSpan(string Node, string Pod, string PodUid, TimeSpan From, TimeSpan To)
 {
     public override string ToString() => string.Create(

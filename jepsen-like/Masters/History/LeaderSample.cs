@@ -1,6 +1,6 @@
 namespace Keelson.Chaos.Masters.History;
 
-/// <summary>Who had a role from this time on.</summary>
+/// <summary>The master that held a role from this time on.</summary>
 /// <param name="Role">The store, the controllers or the scheduler.</param>
 /// <param name="Master">Empty if nobody was found.</param>
 /// <param name="At">When it was first seen.</param>

@@ -1,9 +1,11 @@
 namespace Keelson.Chaos.Masters.History;
 
-/// <summary>What a client is told.</summary>
+/// <summary>The outcome of a call, as the client sees it.</summary>
 internal enum ObjectOutcome
 {
-    /// <summary>No answer, or an error that says nothing of the object. A write may be carried out any time.</summary>
+    /// <summary>
+    /// No answer, or an error that says nothing about the object. A write may still take effect at any time.
+    /// </summary>
     Unknown,
     Done,
     NotFound,

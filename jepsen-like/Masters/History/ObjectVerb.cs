@@ -1,6 +1,6 @@
 namespace Keelson.Chaos.Masters.History;
 
-/// <summary>What a client asks.</summary>
+/// <summary>The kind of a client's request.</summary>
 internal enum ObjectVerb
 {
     Create,

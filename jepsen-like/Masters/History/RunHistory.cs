@@ -12,10 +12,10 @@ internal sealed record RunHistory
     /// <summary>Creations of objects that nobody changes or deletes.</summary>
     public IReadOnlyList<ObjectCall> Inserts { get; init; } = [];
 
-    /// <summary>The lists of those objects in the end, one from each master.</summary>
+    /// <summary>The final lists of those objects, one from each master.</summary>
     public IReadOnlyList<ObjectCall> FinalReads { get; init; } = [];
 
-    /// <summary>Of the StatefulSet's pods.</summary>
+    /// <summary>The containers of the StatefulSet's pods.</summary>
     public IReadOnlyList<ContainerSpan> Containers { get; init; } = [];
 
     public IReadOnlyList<FaultSpan> Faults { get; init; } = [];

@@ -3,7 +3,7 @@ namespace Keelson.Chaos.Masters.History;
 /// <summary>An object in an answer.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Version">Its resourceVersion.</param>
-/// <param name="Value">Each write has its own.</param>
+/// <param name="Value">Unique to each write.</param>
 internal sealed record SeenObject(string Name, long Version, string Value)
 {
     public override string ToString() => $"{Name}={Value} at version {Version}";

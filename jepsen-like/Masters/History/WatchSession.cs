@@ -1,10 +1,10 @@
 namespace Keelson.Chaos.Masters.History;
 
-/// <summary>One request to watch, and all that came of it.</summary>
-/// <param name="Master">Who was asked.</param>
+/// <summary>One watch request and the events it delivered.</summary>
+/// <param name="Master">The master that served it.</param>
 /// <param name="From">The version after which it begins.</param>
-/// <param name="Began">When it was asked.</param>
-/// <param name="Events">With bookmarks.</param>
+/// <param name="Began">When the request was sent.</param>
+/// <param name="Events">Includes bookmarks.</param>
 internal sealed record WatchSession(string Master, long From, TimeSpan Began, IReadOnlyList<ObjectChange> Events)
 {
     public override string ToString() => string.Create(

@@ -5,7 +5,7 @@ using Keelson.Objects.CoordinationV1;
 
 namespace Keelson.Chaos.Masters.Machines;
 
-/// <summary>Finds out which masters lead, and brings the roles together.</summary>
+/// <summary>Finds out which masters lead, and can put the leading roles on one master.</summary>
 internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
 {
     public const string Store = "store";
@@ -15,7 +15,7 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The member that leads in the latest term; null if none says so.</summary>
+    /// <summary>The member that leads in the latest term; null if none claims to lead.</summary>
     public async Task<MasterMachine?> FindStoreLeaderAsync()
     {
         StatusResponse?[] all = await Task.WhenAll(masters.Select(
@@ -26,7 +26,7 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
             pair => pair.Second is { } one && one.RaftTerm == term && one.Leader == one.Header.MemberId).First;
     }
 
-    /// <summary>Who is named in a lease; null if nobody is, or no master answers.</summary>
+    /// <summary>The holder of a lease; null if there is none, or no master answers.</summary>
     public async Task<MasterMachine?> FindHolderAsync(string lease)
     {
         await foreach (Task<Lease?> answer in Task.WhenEach(masters.Select(master =>
@@ -51,7 +51,7 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
         return holder!;
     }
 
-    /// <summary>Lets the holder of a lease lead the store too, and returns it.</summary>
+    /// <summary>Makes the holder of a lease the store's leader too, and returns it.</summary>
     public async Task<MasterMachine> ColocateAsync(string lease)
     {
         MasterMachine holder = null!;
@@ -69,7 +69,7 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
         return holder;
     }
 
-    /// <summary>Looks until it is stopped, and returns the changes.</summary>
+    /// <summary>Polls until it is stopped, and returns the leader changes.</summary>
     public async Task<List<LeaderSample>> FollowAsync(RunClock clock, CancellationToken stopping)
     {
         List<LeaderSample> changes = [];

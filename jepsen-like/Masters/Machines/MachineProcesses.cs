@@ -3,12 +3,12 @@ using Keelson.Chaos.Servers;
 namespace Keelson.Chaos.Masters.Machines;
 
 /// <summary>
-/// The processes of a node: those that have its host name, and their descendants, which are the containers. Only
-/// those of the <see cref="Sandbox"/> are in sight.
+/// The processes of a node: those that have its host name, and their descendants, which are the containers. Only those
+/// of the <see cref="Sandbox"/> are visible.
 /// </summary>
 internal static class MachineProcesses
 {
-    /// <summary>Stops them all, also those that are born meanwhile, and returns their numbers.</summary>
+    /// <summary>Suspends them all, including those forked meanwhile, and returns their process ids.</summary>
     /// <param name="known">One of them.</param>
     public static string[] Freeze(int known)
     {
@@ -16,7 +16,7 @@ internal static class MachineProcesses
         HashSet<string> stopped = [];
         while (FindMore(machine, stopped) is [_, ..] more)
         {
-            // It fails if one has ended, and signals the others all the same.
+            // kill fails if one process has exited, but still signals the others.
             Tool.TryRun("kill", ["-STOP", .. more]);
             stopped.UnionWith(more);
         }

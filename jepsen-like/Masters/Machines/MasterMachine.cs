@@ -11,7 +11,7 @@ using Keelson.Rpc;
 
 namespace Keelson.Chaos.Masters.Machines;
 
-/// <summary>A master, and the ways to ask it.</summary>
+/// <summary>A master and the clients that call it.</summary>
 internal sealed class MasterMachine : IDisposable
 {
     private static readonly EtcdCallOptions NoRetry =
@@ -20,7 +20,7 @@ internal sealed class MasterMachine : IDisposable
     private readonly HttpMessageInvoker _http;
     private readonly EtcdChannel _store;
 
-    /// <param name="process">It has started.</param>
+    /// <param name="process">Its process, already started.</param>
     /// <param name="address">Where it listens.</param>
     public MasterMachine(ServerProcess process, IPAddress address)
     {
@@ -28,7 +28,7 @@ internal sealed class MasterMachine : IDisposable
         string folder = Path.Combine(Sandbox.Folder, Name);
         ServerAccess access = ConfigurationFiles.ReadKubeconfig(Path.Combine(folder, "admin.kubeconfig"), null);
         var identity = new TlsIdentity(access.Authorities.Text, access.Certificate.Text, access.Key.Text);
-        // The usual connection repeats requests. Here each is sent once, and to this master.
+        // The regular connection retries requests. This one sends each once, and only to this master.
         _http = new HttpMessageInvoker(new SocketsHttpHandler
         {
             SslOptions = identity.CreateOptions(),
@@ -45,8 +45,8 @@ internal sealed class MasterMachine : IDisposable
 
     public ApiClient Api { get; }
 
-    /// <summary>Whether it answers a read, for which it needs a majority, and its member has a vote.</summary>
-    /// <exception cref="MemberEndedException">It has ended by itself.</exception>
+    /// <summary>Whether it answers a read, which needs a quorum, and its store member is a voter.</summary>
+    /// <exception cref="MemberEndedException">It has exited on its own.</exception>
     public async Task<bool> ServesAsync(CancellationToken cancellation)
     {
         Process.RequireRunning();
@@ -54,10 +54,10 @@ internal sealed class MasterMachine : IDisposable
             && await FindStatusAsync() is { IsLearner: false };
     }
 
-    /// <summary>What its member of the store says of itself; null if nothing.</summary>
+    /// <summary>The status of its store member; null without an answer.</summary>
     public Task<StatusResponse?> FindStatusAsync() => CallAsync("Status", new StatusRequest(), StatusResponse.Parser);
 
-    /// <summary>If its member leads, it hands over.</summary>
+    /// <summary>Transfers leadership if its store member is the leader.</summary>
     public Task MoveLeaderAsync(ulong member) =>
         CallAsync("MoveLeader", new MoveLeaderRequest { TargetID = member }, MoveLeaderResponse.Parser);
 

@@ -18,7 +18,7 @@ internal sealed class NodeRuntime : IDisposable
     private readonly string _folder;
     private long _lostAt;
 
-    /// <param name="name">The node's.</param>
+    /// <param name="name">The node's name.</param>
     /// <param name="network">The file of its network namespace.</param>
     public NodeRuntime(string name, string network)
     {
@@ -38,7 +38,7 @@ internal sealed class NodeRuntime : IDisposable
         Cri = new CriRuntime(Socket, TimeProvider.System);
     }
 
-    /// <summary>Why this machine runs no containers; null if it does.</summary>
+    /// <summary>Why this machine cannot run containers; null if it can.</summary>
     public static string? UnsupportedReason =>
         RequiredPrograms.FirstOrDefault(static path => !File.Exists(path)) is { } missing
             ? $"{missing} is not installed"
@@ -53,7 +53,7 @@ internal sealed class NodeRuntime : IDisposable
     /// <summary>When it last lost its power.</summary>
     public DateTimeOffset LostAt => new(Interlocked.Read(ref _lostAt), TimeSpan.Zero);
 
-    /// <summary>What stands before a command, so that it runs on this node.</summary>
+    /// <summary>The prefix that makes a command run on this node.</summary>
     public string[] CommandPrefix => ["nsenter", $"--target={_daemon.Id}", "--net", "--mount", "--uts"];
 
     public async Task StartAsync()
@@ -78,7 +78,7 @@ internal sealed class NodeRuntime : IDisposable
         Import(Image, "/bin/sh");
     }
 
-    /// <summary>Its mounts are new, and with them all that is not on the disk.</summary>
+    /// <summary>Boots with fresh mounts, so everything that is not on the disk is reset.</summary>
     public Task BootAsync()
     {
         _daemon.Start();
@@ -89,8 +89,8 @@ internal sealed class NodeRuntime : IDisposable
         });
     }
 
-    /// <summary>All processes of the node stand still before the first ends, so that none sees another go.</summary>
-    /// <exception cref="MemberEndedException">The agent or the runtime had ended by itself.</exception>
+    /// <summary>Suspends all of the node's processes before it kills any, so that none sees another exit.</summary>
+    /// <exception cref="MemberEndedException">The agent or the runtime had exited on its own.</exception>
     public void LosePower(ServerProcess agent)
     {
         agent.RequireRunning();

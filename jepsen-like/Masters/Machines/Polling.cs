@@ -3,14 +3,14 @@ using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.Chaos.Masters.Machines;
 
-/// <summary>Asks servers that may be down or slow.</summary>
+/// <summary>Calls and polls servers that may be down or slow.</summary>
 internal static class Polling
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Whether it is what a client has to expect of a server.</summary>
+    /// <summary>Whether the exception is one that a client must expect from a faulty server.</summary>
     public static bool IsExpected(Exception exception) =>
         exception is ApiException or HttpRequestException or IOException or OperationCanceledException
             or RuntimeException;
@@ -29,7 +29,7 @@ internal static class Polling
         }
     }
 
-    /// <exception cref="TimeoutException">It does not come about.</exception>
+    /// <exception cref="TimeoutException">The condition did not become true in time.</exception>
     public static async Task UntilAsync(string goal, Func<CancellationToken, Task<bool>> condition)
     {
         using var timeout = new CancellationTokenSource(WaitTimeout);
@@ -44,7 +44,7 @@ internal static class Polling
         }
     }
 
-    /// <summary>Pauses, and says whether to go on.</summary>
+    /// <summary>Sleeps; returns false if the run was stopped.</summary>
     public static async Task<bool> SleepAsync(TimeSpan time, CancellationToken stopping)
     {
         await Task.Delay(time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

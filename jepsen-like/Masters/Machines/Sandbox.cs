@@ -4,12 +4,12 @@ using Keelson.Chaos.Servers;
 namespace Keelson.Chaos.Masters.Machines;
 
 /// <summary>
-/// Runs this program again with a network, mounts and processes of its own. So nothing that a run sends leaves it, the
-/// machine's container runtime is out of sight, and the kernel ends all servers and containers when the run ends.
+/// Runs this program again in its own network, mount and PID namespaces. So no traffic leaves the run, the host's
+/// container runtime is invisible, and the kernel kills all servers and containers when the run ends.
 /// </summary>
 internal static class Sandbox
 {
-    /// <summary>The run's folder as seen inside: the paths of sockets have to be short.</summary>
+    /// <summary>The run's folder inside the sandbox; short, because socket paths are limited in length.</summary>
     public const string Folder = "/run/chaos";
 
     private const string MarkerVariable = "KEELSON_CHAOS_IS_ENCLOSED";
@@ -18,7 +18,7 @@ internal static class Sandbox
 
     public static bool IsInside => Environment.GetEnvironmentVariable(MarkerVariable) is not null;
 
-    /// <summary>Why this machine makes none; null if it does.</summary>
+    /// <summary>Why this machine cannot create a sandbox; null if it can.</summary>
     public static string? UnsupportedReason => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess
         && Tool.TryRun("unshare", [.. Flags, "ip", "link", "add", "probe", "type", "bridge"])
             ? null
@@ -28,7 +28,7 @@ internal static class Sandbox
     public static async Task<int> RunAsync(
         IEnumerable<string> arguments, Action<string> print, CancellationToken stopping)
     {
-        // In a session of its own: Ctrl+C must not reach the servers, which would count as ended by themselves.
+        // A separate session: Ctrl+C must not reach the servers, or they would count as having exited on their own.
         ProcessStartInfo start =
             new("setsid", ["--wait", "unshare", .. Flags, "dotnet", typeof(Sandbox).Assembly.Location, .. arguments])
             {
@@ -47,7 +47,7 @@ internal static class Sandbox
         return inside.ExitCode;
     }
 
-    /// <summary>Prepares the inside. The task ends when the program outside was stopped, or is gone.</summary>
+    /// <summary>Sets up the sandbox from inside. The task ends when the outer program is stopped or dies.</summary>
     public static Task SetUpAsync(string folder)
     {
         Tool.Run("mount", "-t", "tmpfs", "none", "/run");

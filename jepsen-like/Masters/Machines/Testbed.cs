@@ -5,10 +5,12 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Chaos.Masters.Machines;
 
-/// <summary>Three masters and some nodes, each in a network namespace, joined by the lines that people type.</summary>
-/// <param name="program">keelson, with the words before its command.</param>
+/// <summary>
+/// Three masters and some nodes, each in a network namespace, joined with the commands that users type.
+/// </summary>
+/// <param name="program">The keelson executable and the arguments that come before its command.</param>
 /// <param name="nodes">How many run containers. With none, the first master simulates three.</param>
-/// <param name="clock">Tells of each machine that has joined.</param>
+/// <param name="clock">Logs each machine that has joined.</param>
 internal sealed class Testbed(IReadOnlyList<string> program, int nodes, RunClock clock) : IPowerSwitch, IDisposable
 {
     public const int MasterCount = 3;
@@ -58,7 +60,7 @@ internal sealed class Testbed(IReadOnlyList<string> program, int nodes, RunClock
         }
     }
 
-    /// <summary>The link goes first, so that no connection is closed in order.</summary>
+    /// <summary>Take the link down first, so that no connection is closed cleanly.</summary>
     public void TurnOff(int member)
     {
         Network.Unplug(member);
@@ -80,7 +82,7 @@ internal sealed class Testbed(IReadOnlyList<string> program, int nodes, RunClock
         Network.Dispose();
     }
 
-    /// <summary>The words after "keelson".</summary>
+    /// <summary>The arguments after "keelson".</summary>
     private string[] CreateJoinArguments(params string[] flags)
     {
         string[] command =
@@ -125,7 +127,7 @@ internal sealed class Testbed(IReadOnlyList<string> program, int nodes, RunClock
 
     private Task AddNodeAsync(NodeRuntime runtime, string[] line)
     {
-        // How full the machine's disk is must not end pods or remove images.
+        // A full host disk must not evict pods or remove images.
         ServerProcess agent = Launch(runtime.Name, () => runtime.CommandPrefix,
         [
             .. line, $"--container-runtime-endpoint={runtime.Socket}", "--resolv-conf=/dev/null",

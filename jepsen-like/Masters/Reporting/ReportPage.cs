@@ -7,9 +7,9 @@ namespace Keelson.Chaos.Masters.Reporting;
 
 /// <summary>The report of a run: one HTML file that needs nothing else, not even scripts.</summary>
 /// <param name="history">What happened.</param>
-/// <param name="anomalies">The verdict.</param>
+/// <param name="anomalies">What the checker found.</param>
 /// <param name="machines">The masters' names, then the nodes'.</param>
-/// <param name="seed">Repeats the run.</param>
+/// <param name="seed">Reproduces the run.</param>
 internal sealed class ReportPage(
     RunHistory history, IReadOnlyList<Anomaly> anomalies, IReadOnlyList<string> machines, int seed)
 {

@@ -32,7 +32,7 @@ internal sealed class TimeChart(TimeSpan from, TimeSpan to)
             .Select(static call => (call.Ended - call.Began).TotalMilliseconds).Order(),
     ];
 
-    /// <summary>A row of bars. Each has a class of the style sheet, and a text that shows if there is room.</summary>
+    /// <summary>A row of bars. Each has a CSS class, and a text that is shown if it fits.</summary>
     public void AddLane(string label, IEnumerable<(TimeSpan From, TimeSpan To, string Style, string Text)> bars)
     {
         const double LetterWidth = 7;
@@ -66,7 +66,7 @@ internal sealed class TimeChart(TimeSpan from, TimeSpan to)
         _top += LaneHeight;
     }
 
-    /// <summary>Over time: median and slowest of the answered calls, and the share of the others.</summary>
+    /// <summary>Plots the median and maximum latency of answered calls, and the share of unanswered ones.</summary>
     public void AddCalls(string label, IEnumerable<ObjectCall> calls)
     {
         const double Step = (Right - Left) / Buckets;
@@ -81,7 +81,7 @@ internal sealed class TimeChart(TimeSpan from, TimeSpan to)
 
         int BucketOf(TimeSpan moment) => Math.Min(Buckets - 1, (int)((XOf(moment) - Left) / Step));
 
-        // A call counts wherever it was under way: while all clients wait, none begins.
+        // A call counts in every bucket that it spans, because no call starts while all clients are waiting.
         foreach (IGrouping<int, ObjectCall> bucket in
             from call in calls
             from index in Enumerable.Range(BucketOf(call.Began), BucketOf(call.Ended) - BucketOf(call.Began) + 1)
@@ -105,7 +105,7 @@ internal sealed class TimeChart(TimeSpan from, TimeSpan to)
         _top += PlotHeight + 4;
     }
 
-    /// <summary>Ends it with the axis of time.</summary>
+    /// <summary>Adds the time axis and returns the SVG.</summary>
     public string Render(string title)
     {
         int step = TickSeconds.FirstOrDefault(seconds => (to - from).TotalSeconds / seconds <= 14, 7200);
