@@ -13,7 +13,7 @@ namespace Keelson.Bench.Consensus;
 /// </remarks>
 internal sealed class DotNextMember : IAsyncDisposable
 {
-    /// <summary>Members tell each other under this name where they serve clients.</summary>
+    /// <summary>The metadata key under which members publish their client URL.</summary>
     private const string ClientUrl = "client-url";
 
     private const int ChunkBytes = 1 << 20;
@@ -77,7 +77,7 @@ internal sealed class DotNextMember : IAsyncDisposable
             TransmissionBlockSize = BlockBytes,
             Metadata = { [ClientUrl] = $"http://{options.Client}" },
         };
-        // Null above has made a storage in memory: all members start with the same configuration.
+        // Passing null above created in-memory storage; all members start with the same configuration.
         var members = ((InMemoryClusterConfigurationStorage<EndPoint>)configuration.ConfigurationStorage!)
             .CreateInitialConfigurationBuilder();
         members.UnionWith(options.Members);

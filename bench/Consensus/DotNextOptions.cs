@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Keelson.Bench.Consensus;
 
-/// <summary>What a member is told.</summary>
+/// <summary>A member's options.</summary>
 internal sealed record DotNextOptions
 {
     public required string Directory { get; init; }

@@ -5,7 +5,7 @@ using Keelson.Etcd;
 
 namespace Keelson.Bench.Consensus;
 
-/// <summary>What is replicated: the last value of each key. It takes no snapshots, which would cost.</summary>
+/// <summary>The replicated state: the last value of each key. It takes no snapshots, to avoid their cost.</summary>
 internal sealed class LastValues : IStateMachine
 {
     private readonly Dictionary<ByteString, ByteString> _values = [];

@@ -45,7 +45,7 @@ internal sealed class ReplicatedPuts(DotNextMember member) : IUnaryHandler
         return RpcStatus.OK;
     }
 
-    /// <summary>A transaction of puts without conditions: the load generator makes its keys with those.</summary>
+    /// <summary>A transaction of unconditional puts, which the load generator uses to create its keys.</summary>
     public async ValueTask<RpcResult<TxnResponse>> PutAllAsync(RpcCall call, TxnRequest request)
     {
         await Task.WhenAll(request.Success.Select(

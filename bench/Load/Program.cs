@@ -5,7 +5,7 @@ using Keelson.Bench.Load.Reports;
 
 Screen.Adapt();
 
-// Since .NET 10 a signal ends the process at once; leaving in order stops the servers and removes their data.
+// Since .NET 10 a signal ends the process at once; an orderly shutdown stops the servers and removes their data.
 const int endedBySignal = 128;
 using PosixSignalRegistration terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, ShutDown);
 using PosixSignalRegistration interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, ShutDown);

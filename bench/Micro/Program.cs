@@ -64,8 +64,8 @@ internal static class Program
         words.Length == 0 || words.Any(word => name.Contains(word, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
-    /// A short job in this process: what is compared are changes by tens of percent, and a generated project costs more
-    /// time than the measurements.
+    /// A short in-process job: the differences of interest are tens of percent, and building a generated project takes
+    /// longer than the measurements.
     /// </summary>
     private static ManualConfig Config() => ManualConfig.CreateEmpty()
         .AddJob(Job.Default

@@ -46,7 +46,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>Starts the scheduler when they are there, as upstream does.</summary>
+    /// <summary>Adds the nodes and only then starts the scheduler, as upstream does.</summary>
     public async Task AddNodesAsync(int count)
     {
         await Parallel.ForAsync(0, count, Writers(), async (number, stop) => await _client.CreateAsync(

@@ -11,7 +11,7 @@ if (requested.FirstOrDefault(static name => !SchedulingCase.All.Any(one => one.N
     return 2;
 }
 
-// The first pods wait for the compiler, which a native program does not have.
+// Warm up: the first pods wait for the JIT, which a native build does not have.
 await using (BenchCluster small = await BenchCluster.StartAsync())
 {
     await small.AddNodesAsync(100);

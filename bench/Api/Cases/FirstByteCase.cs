@@ -5,7 +5,7 @@ using Keelson.Bench.Load.Driving;
 
 namespace Keelson.Bench.Api.Cases;
 
-/// <summary>How soon a list begins that is too long to be kept in memory.</summary>
+/// <summary>Time to the first byte of a list that is too long to be kept in memory.</summary>
 internal sealed class FirstByteCase : IApiCase
 {
     private const int Lists = 20;
@@ -26,7 +26,7 @@ internal sealed class FirstByteCase : IApiCase
         return [figure.With(latencies)];
     }
 
-    /// <summary>Leaves after the first byte.</summary>
+    /// <summary>Abandons the response after its first byte.</summary>
     private static async Task BeginAsync(ApiConnection connection, long index)
     {
         using HttpResponseMessage response = await connection.OpenAsync(new ApiRequest("GET", Pods.All));

@@ -19,7 +19,7 @@ internal sealed class HeadersCase : IApiCase
     {
         PodServer server = await stage.ServeAsync(CaseTable.ManyPods);
         ProcessSample before = await server.SettleAsync();
-        // It finds the one that it wants at once, so that nearly all of the work is the table's.
+        // The first pod matches, so nearly all of the work is building the table of headers.
         string first = Pods.ApplicationOf(0);
         await server.Connections[0].SendAsync(
             new ApiRequest("GET", $"{Pods.All}?limit=1&labelSelector=app%3D{first}"));

@@ -3,7 +3,7 @@ using Keelson.Bench.Api.Servers;
 
 namespace Keelson.Bench.Api.Cases;
 
-/// <summary>Something that an API server does all day, and what it may cost.</summary>
+/// <summary>A common API server operation, and the goal for its cost.</summary>
 internal interface IApiCase
 {
     /// <summary>Name on the command line.</summary>

@@ -30,7 +30,7 @@ internal sealed class LeaseCase : IApiCase
         await load.RunAsync(0, Leases, CreateAsync);
         LoadCost spent = await server.MeasureWarmAsync(() => load.RunAsync(0, renewals, RenewAsync));
 
-        // Computed from the cost of each: a busy machine that sends fewer must not make the server look faster.
+        // Computed from the cost per renewal: a busy machine that sends fewer must not make the server look faster.
         double percent = spent.MicrosecondsEach * RenewalsPerSecond / 1e6 * 100;
         Figure figure = new(Name, "1,000 lease renewals a second", percent, "% of a core") { Goal = GoalPercent };
         return [figure.With(spent.Latencies)];

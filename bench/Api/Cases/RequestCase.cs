@@ -6,8 +6,8 @@ namespace Keelson.Bench.Api.Cases;
 
 /// <summary>One kind of request to a server with <see cref="CaseTable.UsualPods"/> pods.</summary>
 /// <param name="name">For the command line.</param>
-/// <param name="figure">What it says.</param>
-/// <param name="goal">Microseconds of CPU for each.</param>
+/// <param name="figure">The name of the measured figure.</param>
+/// <param name="goal">Microseconds of CPU per request.</param>
 internal sealed class RequestCase(string name, string figure, double goal) : IApiCase
 {
     private const int RequestsMin = 20;
@@ -16,7 +16,7 @@ internal sealed class RequestCase(string name, string figure, double goal) : IAp
 
     public string Name => name;
 
-    /// <summary>For the number of a pod, and a number that comes only once.</summary>
+    /// <summary>Builds the request from a pod's number and a unique number.</summary>
     public required Func<long, long, ApiRequest> Request { get; init; }
 
     /// <summary>Lower for large responses, so that queueing is not measured.</summary>

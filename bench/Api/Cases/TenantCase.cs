@@ -13,7 +13,7 @@ internal sealed class TenantCase : IApiCase
     private const int Reads = 500;
     private const double GoalFactor = 2;
 
-    /// <summary>Until a load has reached its full strength, or has ended.</summary>
+    /// <summary>Time for a load to ramp up, or to die down.</summary>
     private static readonly TimeSpan RampTime = TimeSpan.FromSeconds(1);
 
     public string Name => "tenants";
@@ -41,12 +41,14 @@ internal sealed class TenantCase : IApiCase
             await Task.Delay(RampTime);
         }
 
-        // Its pods and leases are not those that other cases expect.
+        // This case changed the pods and leases, so other cases cannot reuse the server.
         stage.Dispose();
         return figures;
     }
 
-    /// <summary>In a process of its own, which the threads and the garbage of the load do not hold up.</summary>
+    /// <summary>
+    /// Reads in a separate process, so that the load's threads and garbage collections do not delay it.
+    /// </summary>
     /// <exception cref="HttpRequestException">A request was not served.</exception>
     private static async Task<Histogram> ReadAsNeighbourAsync(PodServer server)
     {

@@ -8,8 +8,8 @@ namespace Keelson.Bench.Api.Cases;
 /// <param name="name">For the command line.</param>
 /// <param name="connections">Over which the watches are spread.</param>
 /// <param name="rate">
-/// Changes a second. A hundred are 300 MB a second: clients that cannot take them get them in bunches, which cost less.
-/// Ten are a rate that a small machine keeps up with.
+/// Changes per second. 100 produce 300 MB/s; clients that cannot keep up receive events in batches, which cost less. A
+/// small machine keeps up with 10.
 /// </param>
 internal sealed class WatchCase(string name, int connections, double rate) : IApiCase
 {
@@ -57,7 +57,7 @@ internal sealed class WatchCase(string name, int connections, double rate) : IAp
         return [figure.With(spent.Latencies)];
     }
 
-    /// <summary>Opens all watches, each behind what is there now.</summary>
+    /// <summary>Opens all watches at the current resource version.</summary>
     private static async Task<Task[]> WatchAsync(
         PodServer server, ApiConnection[] connections, EventCounter counter, CancellationToken cancellation)
     {

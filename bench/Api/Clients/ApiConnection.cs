@@ -58,7 +58,7 @@ internal sealed class ApiConnection : IDisposable
         }
     }
 
-    /// <summary>Reads the whole answer, and says how long it was.</summary>
+    /// <summary>Reads the whole response and returns its length.</summary>
     public async Task<long> SendAsync(ApiRequest request)
     {
         using HttpResponseMessage response = await OpenAsync(request);

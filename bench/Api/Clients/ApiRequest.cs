@@ -1,6 +1,6 @@
 namespace Keelson.Bench.Api.Clients;
 
-/// <summary>One request, as often as it is sent.</summary>
+/// <summary>A request that can be sent any number of times.</summary>
 /// <param name="Method">"GET".</param>
 /// <param name="Path">With its query.</param>
 internal sealed record ApiRequest(string Method, string Path)

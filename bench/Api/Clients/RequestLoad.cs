@@ -3,14 +3,14 @@ using Keelson.Bench.Load.Driving;
 
 namespace Keelson.Bench.Api.Clients;
 
-/// <summary>Sends many requests, so many at a time, each on the next connection.</summary>
+/// <summary>Sends many requests with limited concurrency, round-robin over the connections.</summary>
 internal sealed class RequestLoad(IReadOnlyList<ApiConnection> connections)
 {
     private static readonly double NanosecondsPerTick = 1e9 / Stopwatch.Frequency;
 
     private long _taken;
 
-    /// <summary>How many are under way at a time.</summary>
+    /// <summary>How many requests are in flight at a time.</summary>
     public required int InFlight { get; init; }
 
     /// <summary>Requests per second; 0 sends each one as soon as an earlier one was answered.</summary>

@@ -4,7 +4,7 @@ namespace Keelson.Bench.Api.Reports;
 
 /// <summary>A measured value and its goal.</summary>
 /// <param name="Case">Name of the case.</param>
-/// <param name="Name">What it says.</param>
+/// <param name="Name">What was measured.</param>
 /// <param name="Value">Lower is better.</param>
 /// <param name="Unit">"us", "MB".</param>
 internal sealed record Figure(string Case, string Name, double Value, string Unit)
@@ -14,7 +14,7 @@ internal sealed record Figure(string Case, string Name, double Value, string Uni
     /// <summary>Null for values that only explain others.</summary>
     public double? Goal { get; init; }
 
-    /// <summary>Of several rounds; null when there was one.</summary>
+    /// <summary>The lowest value of several rounds; null if there was only one.</summary>
     public double? Lowest { get; init; }
 
     public double? P50Milliseconds { get; private init; }
@@ -24,7 +24,7 @@ internal sealed record Figure(string Case, string Name, double Value, string Uni
     /// <summary>Null without a goal.</summary>
     public bool? IsMet => Goal is { } goal ? Value <= goal : null;
 
-    /// <summary>With how long clients waited.</summary>
+    /// <summary>Adds the clients' latencies.</summary>
     public Figure With(Histogram latencies) => this with
     {
         P50Milliseconds = latencies.Percentile(50) / NanosecondsPerMillisecond,

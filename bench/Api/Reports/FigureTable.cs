@@ -2,7 +2,7 @@ using Keelson.Bench.Load.Reports;
 
 namespace Keelson.Bench.Api.Reports;
 
-/// <summary>All figures of a run, for people.</summary>
+/// <summary>Formats all figures of a run as a readable table.</summary>
 internal static class FigureTable
 {
     private static readonly string[] Columns = ["case", "figure", "goal", "measured", "", "lowest", "p50 ms", "p99 ms"];

@@ -4,7 +4,7 @@ using Keelson.Bench.Load.Servers;
 namespace Keelson.Bench.Api.Servers;
 
 /// <summary>An API server with a user that authenticates by token.</summary>
-/// <param name="store">The etcd below it; null for <c>keelson up</c>, which has a store of its own.</param>
+/// <param name="store">The etcd that backs it; null for <c>keelson up</c>, which has its own store.</param>
 internal sealed class ApiServerPlan(IPEndPoint? store) : IServerPlan
 {
     public const string Token = "a-token-for-measuring";

@@ -40,7 +40,7 @@ internal sealed class PodServer : IDisposable
 
     /// <summary>Starts on an empty directory, and fills it.</summary>
     /// <param name="program">Keelson.</param>
-    /// <param name="etcd">The program below it; null for the store in the same process.</param>
+    /// <param name="etcd">The etcd executable; null for the in-process store.</param>
     /// <param name="root">Where data directories are made.</param>
     /// <param name="pods">How many.</param>
     public static async Task<PodServer> StartAsync(string program, string? etcd, string root, int pods)

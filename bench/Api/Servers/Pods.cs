@@ -8,7 +8,7 @@ internal static class Pods
 {
     public const int Namespaces = 20;
 
-    /// <summary>So many have the same label: 200 of 10,000.</summary>
+    /// <summary>Number of distinct labels: of 10,000 pods, 200 share each.</summary>
     public const int Applications = 50;
 
     public const string All = "/api/v1/pods";

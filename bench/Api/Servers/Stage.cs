@@ -13,12 +13,10 @@ internal sealed class Stage(string program, string root) : IDisposable
 
     public string Root => root;
 
-    /// <summary>The program below the API server; null for the store in the same process.</summary>
+    /// <summary>The etcd executable that backs the API server; null for the in-process store.</summary>
     public string? Etcd { get; init; }
 
-    /// <summary>
-    /// CPU time that a figure is based on at least, since the kernel counts in hundredths of a second.
-    /// </summary>
+    /// <summary>Minimum CPU time behind each figure, since the kernel counts in hundredths of a second.</summary>
     public required double CpuSeconds { get; init; }
 
     /// <summary>The pods lose their managedFields once they are created, and later writes add none.</summary>

@@ -7,8 +7,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Keelson.Bench.Embedded.Cases;
 
 /// <summary>
-/// What a program without a store spends on the same rows and batches, just started: the memory and the system calls
-/// alone. No store under .NET can need less.
+/// The baseline: what a freshly started program without a store spends on the same rows and batches, in memory and
+/// system calls alone. No .NET store can need less.
 /// </summary>
 internal sealed class BareCase : ICase
 {

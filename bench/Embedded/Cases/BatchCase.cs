@@ -4,10 +4,10 @@ using Keelson.Bench.Embedded.Stores;
 
 namespace Keelson.Bench.Embedded.Cases;
 
-/// <summary>Durable batches of a hundred keys, and how much of the disk the store takes then.</summary>
+/// <summary>Durable batches of a hundred keys, and the store's disk usage afterwards.</summary>
 internal sealed class BatchCase : ICase
 {
-    /// <summary>So long the runtime compiles again what runs often.</summary>
+    /// <summary>Time for the JIT to recompile hot code.</summary>
     private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(3);
 
     public Task MeasureAsync(StoreKind kind, string folder, IDictionary<Figure, double> values)
@@ -23,7 +23,7 @@ internal sealed class BatchCase : ICase
         long start = Stopwatch.GetTimestamp();
         for (int store = 1; Stopwatch.GetElapsedTime(start) < WarmUpTime; store++)
         {
-            // The last one counts.
+            // Only the last measurement is kept.
             using IEmbeddedStore another = kind.Open($"{folder}-{store}");
             values[Figure.BatchWarm] = Put(another, batches);
         }

@@ -6,7 +6,7 @@ using Keelson.Bench.Embedded.Stores;
 namespace Keelson.Bench.Embedded.Cases;
 
 /// <summary>
-/// Runs a case with one store in a process of its own, so that the runtime's compiling counts as in a short program.
+/// Runs a case with one store in its own process, so that JIT time counts as it does in a short-lived program.
 /// </summary>
 internal static class CaseProcess
 {

@@ -22,7 +22,7 @@ internal static class CaseTable
             ["open"] = (new OpenCase(), Large),
         };
 
-    /// <summary>The cases with one of the words in their name, and those that write what they read.</summary>
+    /// <summary>The cases whose name contains one of the words, and the cases that write their data.</summary>
     public static IEnumerable<string> Choose(IReadOnlyList<string> words)
     {
         HashSet<string> chosen = [.. All.Keys.Where(

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Keelson.Bench.Embedded.Cases;
 
 /// <summary>What this process spent on something.</summary>
-/// <param name="Cpu">Of all threads, those of the runtime's compiler included.</param>
+/// <param name="Cpu">Of all threads, including the JIT's.</param>
 /// <param name="Wall">Until it was done.</param>
 /// <param name="AllocatedBytes">On the garbage-collected heap.</param>
 internal readonly record struct Cost(TimeSpan Cpu, TimeSpan Wall, long AllocatedBytes)
@@ -35,7 +35,7 @@ internal readonly record struct Cost(TimeSpan Cpu, TimeSpan Wall, long Allocated
         return Since(before);
     }
 
-    /// <summary>The mean of many runs, after so many that everything is compiled.</summary>
+    /// <summary>The mean of many runs, after enough warm-up runs to compile everything.</summary>
     public static Cost OfWarm(Action action)
     {
         Repeat(action, WarmUpTime);

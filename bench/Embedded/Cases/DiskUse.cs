@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Keelson.Bench.Embedded.Cases;
 
-/// <summary>How much of the disk a folder takes: blocks, since files may have holes or space for later.</summary>
+/// <summary>A folder's disk usage, counted in blocks, since files may be sparse or preallocated.</summary>
 internal static class DiskUse
 {
     private const double Megabyte = 1e6;

@@ -3,9 +3,7 @@ using Keelson.Bench.Embedded.Stores;
 
 namespace Keelson.Bench.Embedded.Cases;
 
-/// <summary>
-/// Reads each of the keys once, in an order without neighbours; then again when everything is compiled.
-/// </summary>
+/// <summary>Reads each key once in scattered order, then again when everything is compiled.</summary>
 internal sealed class GetCase : ICase
 {
     public Task MeasureAsync(StoreKind kind, string folder, IDictionary<Figure, double> values)

@@ -5,10 +5,12 @@ using Keelson.Bench.Embedded.Stores;
 
 namespace Keelson.Bench.Embedded.Cases;
 
-/// <summary>Durable puts, each task waiting for its own before it makes the next. One alone may block.</summary>
+/// <summary>
+/// Durable puts; each task waits for one before it starts the next. A single task may use blocking calls.
+/// </summary>
 /// <param name="tasks">How many put at once.</param>
 /// <param name="figure">Receives the puts a second.</param>
-/// <param name="warm">Receives them again once the runtime has compiled what runs often; null without.</param>
+/// <param name="warm">Receives the rate after the JIT has recompiled hot code; null to skip that.</param>
 internal sealed class PutCase(int tasks, Figure figure, Figure? warm = null) : ICase
 {
     private const int KeysPerTask = 16;

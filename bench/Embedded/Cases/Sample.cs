@@ -14,7 +14,7 @@ internal static class Sample
 
     public static IEnumerable<Item> Items(int count) => Enumerable.Range(0, count).Select(Next);
 
-    /// <summary>All keys, each once, in an order without neighbours.</summary>
+    /// <summary>All keys, each once, in scattered order.</summary>
     public static byte[][] ShuffledKeys(int count)
     {
         byte[][] keys = [.. Enumerable.Range(0, count).Select(Key)];

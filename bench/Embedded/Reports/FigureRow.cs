@@ -1,8 +1,8 @@
 namespace Keelson.Bench.Embedded.Reports;
 
-/// <summary>How a figure is shown, and what Keelson is to reach.</summary>
+/// <summary>How a figure is shown, and Keelson's goal for it.</summary>
 /// <param name="Figure">The figure.</param>
-/// <param name="Name">What it says, with its unit.</param>
+/// <param name="Name">What was measured, with its unit.</param>
 internal sealed record FigureRow(Figure Figure, string Name)
 {
     private const double PayloadMegabytes = 30_000 * (14 + 200) / 1e6;

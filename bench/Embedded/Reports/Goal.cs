@@ -3,8 +3,8 @@ using Keelson.Bench.Load.Reports;
 
 namespace Keelson.Bench.Embedded.Reports;
 
-/// <summary>What Keelson is to reach, in itself or beside the other stores of the same run.</summary>
-/// <param name="Text">For people.</param>
+/// <summary>Keelson's goal, either absolute or relative to the other stores of the same run.</summary>
+/// <param name="Text">The goal as shown in reports.</param>
 /// <param name="IsMet">Given the value of each store by its name.</param>
 internal sealed record Goal(string Text, Func<IReadOnlyDictionary<string, double>, bool> IsMet)
 {
@@ -16,7 +16,7 @@ internal sealed record Goal(string Text, Func<IReadOnlyDictionary<string, double
     public static Goal OfStore(string name) =>
         new($"≤ {name}'s", values => !values.TryGetValue(name, out double other) || values[Own] <= other);
 
-    /// <summary>So many times as much as the best of those that sync their writes.</summary>
+    /// <summary>A multiple of the best result among the stores that sync their writes.</summary>
     public static Goal OfBest(double times) => new(
         times > 1 ? $"≥ {times:N0} × the best that syncs" : "≥ the best that syncs",
         values => values[Own] >= times * StoreKind.All.Where(kind => kind.Syncs && kind.Name != Own)

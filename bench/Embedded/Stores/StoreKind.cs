@@ -1,6 +1,6 @@
 namespace Keelson.Bench.Embedded.Stores;
 
-/// <summary>A store that takes part.</summary>
+/// <summary>A store in the comparison.</summary>
 /// <param name="Name">As in the table.</param>
 /// <param name="Open">Opens the store in a folder, and creates it if it does not exist.</param>
 internal sealed record StoreKind(string Name, Func<string, IEmbeddedStore> Open)

@@ -63,7 +63,7 @@ internal static class CatchUpScenario
             cluster.Target(Route.Leader), new PutWorkload(keys, KeyOrder.Random), paced);
         ServerProcess away = cluster.FindFollowers()[0];
         away.Kill();
-        // From here on without the one that is away: it is a new process when it comes back.
+        // Leave the killed follower out from here on: it comes back as a new process.
         Target others = cluster.Target(Route.Leader);
         Session.Complete(others, new PutWorkload(keys, KeyOrder.Random), FillShape, facts.Missed);
         ServerProcess leader = cluster.FindLeader();

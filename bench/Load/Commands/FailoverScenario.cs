@@ -37,7 +37,7 @@ internal static class FailoverScenario
     {
         ServerProcess leader = cluster.FindLeader();
         using WriteProbe probe = new(cluster.FindFollowers().Select(member => member.Client));
-        // Connected and warm, and the cluster is whole: not what is measured.
+        // Not measured: this connects, warms up, and confirms that the cluster accepts writes.
         probe.UntilAccepted(Stopwatch.GetTimestamp());
         long killed = Stopwatch.GetTimestamp();
         leader.BeginKill();

@@ -5,7 +5,7 @@ using Keelson.Bench.Load.Workloads;
 
 namespace Keelson.Bench.Load.Commands;
 
-/// <summary>What a linearizable read costs the whole cluster, asked of the leader and asked of a follower.</summary>
+/// <summary>What a linearizable read costs the whole cluster, at the leader and at a follower.</summary>
 internal static class FollowerReadScenario
 {
     public static int Run(Values values)
@@ -40,7 +40,7 @@ internal static class FollowerReadScenario
         return facts;
     }
 
-    /// <summary>The measurement, and what of it was the leader's: microseconds of CPU an operation.</summary>
+    /// <summary>The measurement, and the leader's part of it in microseconds of CPU per operation.</summary>
     private static (Measurement All, double Leader) Measure(
         Values values, WorkloadPlan plan, ClusterProcess cluster, Route route)
     {

@@ -7,8 +7,7 @@ using Keelson.Bench.Load.Workloads;
 namespace Keelson.Bench.Load.Commands;
 
 /// <summary>
-/// How long one request that reads or deletes very many keys, those of an interval or of a lease, keeps others from
-/// writing.
+/// How long other writes are blocked by one request that reads or deletes very many keys, of a range or of a lease.
 /// </summary>
 internal static class LargeRequests
 {
@@ -22,7 +21,7 @@ internal static class LargeRequests
         Count = static reply => EtcdReply.Number(reply, 2),
     };
 
-    // With a million keys of the lease, etcd gives the request up.
+    // With a million keys on the lease, etcd gives up on the request.
     private static readonly LargeRequest LeaseEnd = new("lease-end", "a lease ends with half of", 600_000)
     {
         Lease = Lease,
@@ -108,7 +107,7 @@ internal static class LargeRequests
 
     private sealed record Facts(string Server, double SlowestMillis);
 
-    /// <param name="Name">The command's.</param>
+    /// <param name="Name">The command's name.</param>
     /// <param name="Does">What happens to the keys.</param>
     /// <param name="Keys">How many, unless the command says otherwise.</param>
     private sealed record LargeRequest(string Name, string Does, int Keys)
@@ -118,7 +117,7 @@ internal static class LargeRequests
 
         public required Func<KeySpace, SingleCall> Make { get; init; }
 
-        /// <summary>How many keys the reply speaks of; null if it does not say.</summary>
+        /// <summary>Reads the number of keys from the reply; null if the reply has none.</summary>
         public Func<ReadOnlySpan<byte>, long>? Count { get; init; }
     }
 }

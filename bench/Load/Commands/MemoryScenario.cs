@@ -10,7 +10,7 @@ internal static class MemoryScenario
 {
     private const int DefaultKeys = 1_000_000;
 
-    // Collectors and checkpoints have come to rest by then.
+    // Garbage collections and checkpoints have finished by then.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(60);
 
     public static int Run(Values values)

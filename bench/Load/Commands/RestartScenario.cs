@@ -68,7 +68,7 @@ internal static class RestartScenario
         }
     }
 
-    /// <summary>Kills the server beside puts. Returns the last revision that it has acknowledged.</summary>
+    /// <summary>Kills the server while puts are running. Returns the last revision that it acknowledged.</summary>
     private static long Crash(Values values, WorkloadPlan plan, ServerProcess server)
     {
         DriverOptions options = new()

@@ -29,7 +29,7 @@ internal static class RunCommand
     private static int Run(Values values, string workload, IPEndPoint endpoint, int process)
     {
         WorkloadPlan plan = values.Plan(workload);
-        // Without a process to sample the client's own stands in: its CPU time is printed as such.
+        // Without a server process to sample, the client samples itself, and reports the CPU time as its own.
         TargetMember member = new(endpoint, process > 0 ? process : Environment.ProcessId);
         Target target = new(endpoint.ToString(), member);
         Session.Prepare(target, plan);

@@ -5,7 +5,7 @@ using Keelson.Bench.Load.Workloads;
 
 namespace Keelson.Bench.Load.Commands;
 
-/// <summary>What the command line said.</summary>
+/// <summary>The values given on the command line.</summary>
 internal sealed record Values
 {
     public required ServerKind A { get; init; }

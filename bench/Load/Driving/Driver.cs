@@ -6,12 +6,12 @@ using Keelson.Bench.Load.Workloads;
 namespace Keelson.Bench.Load.Driving;
 
 /// <summary>
-/// Keeps a shape's calls in flight from one thread of its own. Connections, slots and histogram belong to that thread;
-/// others read the counters and flip the switches.
+/// Keeps a shape's calls in flight from a dedicated thread. Connections, slots and histogram belong to that thread;
+/// other threads only read the counters and set the flags.
 /// </summary>
 internal sealed class Driver : IStreamHandler, IDisposable
 {
-    // Tags of a workload's standing streams lie above all slots' tags.
+    // Tags of a workload's watch streams start here, above those of all slots.
     private const int WatchTag = 1 << 20;
 
     private static readonly TimeSpan IdleWait = TimeSpan.FromMilliseconds(100);
@@ -46,9 +46,7 @@ internal sealed class Driver : IStreamHandler, IDisposable
     /// <summary>Operations done since the start.</summary>
     public long Completed => Volatile.Read(ref _completed);
 
-    /// <summary>
-    /// Calls that the server did not carry out, and what it said to the first; read it after <see cref="Stop"/> only.
-    /// </summary>
+    /// <summary>The number of failed calls and the first one's error; read it after <see cref="Stop"/> only.</summary>
     public (int Count, string? First) FailedCalls { get; private set; }
 
     /// <summary>Latencies in nanoseconds; read it after <see cref="Stop"/> only.</summary>
@@ -58,12 +56,12 @@ internal sealed class Driver : IStreamHandler, IDisposable
 
     public void Start() => _thread.Start();
 
-    /// <summary>From now on latencies count.</summary>
+    /// <summary>Starts recording latencies.</summary>
     public void Record() => _recording = true;
 
     public void StopRecording() => _recording = false;
 
-    /// <summary>Lets calls in flight end. Throws what ended the run before its time.</summary>
+    /// <summary>Waits for calls in flight. Rethrows the error that ended the run early, if any.</summary>
     public void Stop()
     {
         _stopping = true;
@@ -220,7 +218,7 @@ internal sealed class Driver : IStreamHandler, IDisposable
         }
         catch (Exception failure)
         {
-            // A thread has no caller: Stop and Join hand it on.
+            // A thread has no caller to throw to, so Stop and Join rethrow this.
             _failure = failure;
         }
     }
@@ -289,7 +287,7 @@ internal sealed class Driver : IStreamHandler, IDisposable
         }
     }
 
-    /// <summary>Starts what may start; how long to wait at most for the next.</summary>
+    /// <summary>Starts the calls that may start; returns the longest time to wait before trying again.</summary>
     private TimeSpan Issue()
     {
         for (int count = _idle.Count; count > 0 && _workload.MayIssue; count--)
@@ -309,7 +307,7 @@ internal sealed class Driver : IStreamHandler, IDisposable
             int tag = _idle.Dequeue();
             if (!TryStart(tag, due))
             {
-                // The peer's window is full: it opens when the peer has read, which wakes us.
+                // The peer's flow-control window is full. Its next window update wakes this thread.
                 _idle.Enqueue(tag);
                 break;
             }

@@ -14,10 +14,10 @@ internal sealed record DriverOptions
     /// <summary>Calls per second over all connections; 0 saturates.</summary>
     public double Rate { get; init; }
 
-    /// <summary>Ends after so many calls; 0 runs until stopped.</summary>
+    /// <summary>Ends after this many calls; 0 runs until stopped.</summary>
     public long Calls { get; init; }
 
-    /// <summary>So many calls may fail; one more ends the run.</summary>
+    /// <summary>This many calls may fail; one more ends the run.</summary>
     public int FailedCallsMax { get; init; }
 
     /// <summary>How long calls in flight may take after the last one has begun.</summary>

@@ -13,9 +13,9 @@ internal static class Session
     private const double CpuSecondsMin = 1;
     private const double ExtensionSecondsMax = 60;
 
-    // Calls that straddle an end of the window are counted in one of two ways: with few calls that is an error.
+    // Calls that straddle the window's start or end are counted imprecisely, which matters when there are few.
     private const long OperationsMin = 100;
-    // A call that timed out once is a fact to report; a server that refuses is not measured.
+    // An occasional timeout is reported, but a server that keeps refusing calls is not measured.
     private const int FailedCallsMax = 20;
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
     private static readonly Shape LoadShape = new(2, 8);
@@ -32,7 +32,7 @@ internal static class Session
         driver.Start();
         WarmUp(driver, options);
 
-        // A scrape costs the server a little: outside of the window in which its time is counted.
+        // A scrape costs the server some CPU, so it happens outside the measured window.
         CounterSample countedBefore = CounterSample.Take(server);
         ProcessSample[] before = Sample(server);
         ProcessSample clientBefore = ProcessSample.Take(Environment.ProcessId);
@@ -74,8 +74,8 @@ internal static class Session
     }
 
     /// <summary>
-    /// With few calls in flight a .NET server would need minutes to have its final code: many calls do it before. What
-    /// is left of warming up is for the shape itself.
+    /// With few calls in flight the JIT would need minutes to optimize a .NET server, so it first gets many concurrent
+    /// calls. Returns options with a short remaining warm-up for the actual shape.
     /// </summary>
     public static SessionOptions WarmUp(Target server, WorkloadPlan plan, SessionOptions options)
     {

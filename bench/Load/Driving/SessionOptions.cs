@@ -20,6 +20,6 @@ internal sealed record SessionOptions
     /// <summary>Warming up ends after so many seconds, or after <see cref="WarmUpOperations"/>.</summary>
     public double WarmUpSeconds { get; init; } = 5;
 
-    /// <summary>A .NET server has its final code after about so many calls.</summary>
+    /// <summary>The JIT has fully optimized a .NET server after about this many calls.</summary>
     public long WarmUpOperations { get; init; } = 200_000;
 }

@@ -2,10 +2,10 @@ using System.Net;
 
 namespace Keelson.Bench.Load.Driving;
 
-/// <summary>What is driven: where it listens, and whose costs are sampled.</summary>
+/// <summary>The servers under load: where they listen, and whose costs are sampled.</summary>
 /// <param name="Name">As in reports.</param>
 /// <param name="EndPoints">Connections take them in turns.</param>
-/// <param name="Members">All that the load costs something, also those that nobody connects to.</param>
+/// <param name="Members">All members that the load affects, including those that no client connects to.</param>
 internal sealed record Target(
     string Name, IReadOnlyList<IPEndPoint> EndPoints, IReadOnlyList<TargetMember> Members)
 {

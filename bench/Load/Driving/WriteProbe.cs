@@ -6,8 +6,8 @@ using Keelson.Bench.Load.Workloads;
 namespace Keelson.Bench.Load.Driving;
 
 /// <summary>
-/// Puts a key every other millisecond, through members in turn, whatever became of the puts before: tells for how long
-/// a cluster accepts none. Works on the caller's thread.
+/// Puts a key every two milliseconds, round-robin over the members and without waiting for earlier puts, to measure how
+/// long a cluster accepts no writes. Runs on the caller's thread.
 /// </summary>
 internal sealed class WriteProbe : IStreamHandler, IDisposable
 {
@@ -111,7 +111,7 @@ internal sealed class WriteProbe : IStreamHandler, IDisposable
 
     private static Pacer StartPacer() => new(PutsPerSecond, Stopwatch.GetTimestamp(), Stopwatch.Frequency);
 
-    /// <summary>The next put if it is due. Old ones that nobody answers must not keep new ones back.</summary>
+    /// <summary>Sends the next put if it is due. Old unanswered puts must not block new ones.</summary>
     private void Put(bool mayCancel)
     {
         if (!_pacer.TryTake(Stopwatch.GetTimestamp(), out _))

@@ -4,7 +4,7 @@ using Keelson.Bench.Load.Workloads;
 
 namespace Keelson.Bench.Load.Reports;
 
-/// <summary>A whole comparison: what was run, each round, and what it says.</summary>
+/// <summary>A whole comparison: what was run, each round, and the conclusion.</summary>
 internal sealed record CompareResult
 {
     public required string Workload { get; init; }

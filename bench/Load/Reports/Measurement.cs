@@ -25,7 +25,7 @@ internal sealed record Measurement
     /// <summary>Bytes that the kernel charged the process with: whole pages of the cache.</summary>
     public required double WrittenBytesPerOperation { get; init; }
 
-    /// <summary>Bytes that the device under the data wrote, for everybody; null when it cannot be told.</summary>
+    /// <summary>Bytes that the data's device wrote, for all processes; null if unknown.</summary>
     public double? DeviceBytesPerOperation { get; init; }
 
     /// <summary>Syncs of the log by the server's own metric; null when it has none.</summary>
@@ -43,13 +43,13 @@ internal sealed record Measurement
     /// <summary>Context switches: the wake-ups, and the times that a thread was preempted.</summary>
     public double? SwitchesPerOperation { get; init; }
 
-    /// <summary>Leaders that followed each other in the window; null when the server does not count them.</summary>
+    /// <summary>Leader changes in the window; null if the server does not count them.</summary>
     public double? LeaderChanges { get; init; }
 
-    /// <summary>Calls that the server did not carry out: none of the operations.</summary>
+    /// <summary>Calls that failed; they do not count as operations.</summary>
     public int FailedCalls { get; init; }
 
-    /// <summary>What it said to the first of them.</summary>
+    /// <summary>The error of the first failed call.</summary>
     public string? FirstFailure { get; init; }
 
     /// <summary>How much of the machine's CPU went to neither the servers nor this program: above a few percent the

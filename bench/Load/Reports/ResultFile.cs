@@ -4,7 +4,9 @@ using System.Text.Json.Nodes;
 
 namespace Keelson.Bench.Load.Reports;
 
-/// <summary>Results as lines of JSON, one a run, so that a change for speed can show both lines.</summary>
+/// <summary>
+/// Results as JSON lines, one per run, so that a performance change can show its lines before and after.
+/// </summary>
 internal static class ResultFile
 {
     private static readonly JsonSerializerOptions Options = new()

@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace Keelson.Bench.Load.Reports;
 
-/// <summary>What people see: progress lines, tables, a verdict. Scripts read the lines of JSON.</summary>
+/// <summary>The console output: progress lines, tables and a verdict. Scripts read the JSON lines instead.</summary>
 internal static class Screen
 {
     private const int RedirectedColumns = 140;

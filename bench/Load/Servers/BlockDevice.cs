@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Keelson.Bench.Load.Servers;
 
 /// <summary>
-/// The device under a folder. What it writes is everybody's, so its figures mean something on an idle machine only; but
-/// the kernel charges a process with whole pages of the cache (/proc/PID/io), and the device with what it wrote.
+/// The block device under a folder. It counts the writes of all processes, so its figures need an idle machine. But it
+/// counts the bytes actually written, while a process is charged whole cache pages (/proc/PID/io).
 /// </summary>
 internal static class BlockDevice
 {
@@ -20,7 +20,7 @@ internal static class BlockDevice
         return File.Exists(path) ? path : null;
     }
 
-    /// <summary>Bytes that the device was given to write since it is there.</summary>
+    /// <summary>Total bytes written to the device since it appeared.</summary>
     public static long ReadWrittenBytes(string counters) => ParseWrittenBytes(File.ReadAllText(counters));
 
     public static long ParseWrittenBytes(string stat)
@@ -29,7 +29,9 @@ internal static class BlockDevice
         return long.Parse(fields[SectorsWrittenField], CultureInfo.InvariantCulture) * SectorBytes;
     }
 
-    /// <summary>"major:minor" of the mount that a folder is below: the last one among the longest (proc(5)).</summary>
+    /// <summary>
+    /// "major:minor" of the mount that contains a folder: the last of the longest matching mount points (proc(5)).
+    /// </summary>
     public static string FindNumber(IEnumerable<string> mountinfo, string folder)
     {
         string number = "";

@@ -55,7 +55,7 @@ internal sealed class ClusterProcess : IDisposable
         return [.. Members.Where(member => member != leader && member.IsRunning)];
     }
 
-    /// <summary>Clients go by the route; the costs are those of all members that run.</summary>
+    /// <summary>Clients connect according to the route; the costs are those of all running members.</summary>
     public Target Target(Route route)
     {
         ServerProcess[] running = [.. Members.Where(member => member.IsRunning)];

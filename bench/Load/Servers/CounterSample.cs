@@ -5,8 +5,8 @@ namespace Keelson.Bench.Load.Servers;
 
 /// <summary>What servers, and the device under their data, have counted so far; over all members.</summary>
 /// <param name="LogSyncs">Syncs of the log by the server's own metric; null when it has none.</param>
-/// <param name="Commits">The same of its database.</param>
-/// <param name="DeviceBytes">Bytes that the device wrote, for everybody; null when it cannot be told.</param>
+/// <param name="Commits">Database commits, likewise.</param>
+/// <param name="DeviceBytes">Bytes that the device wrote, for all processes; null if unknown.</param>
 /// <param name="LeaderChanges">New leaders seen, by the member that saw most.</param>
 internal readonly record struct CounterSample(
     double? LogSyncs, double? Commits, long? DeviceBytes, double? LeaderChanges)

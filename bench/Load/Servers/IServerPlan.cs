@@ -2,13 +2,13 @@ using System.Net;
 
 namespace Keelson.Bench.Load.Servers;
 
-/// <summary>How one server is called, and how it is known to serve.</summary>
+/// <summary>How to start a server, and how to tell that it is ready.</summary>
 internal interface IServerPlan
 {
     /// <summary>Where it serves.</summary>
     IPEndPoint Client { get; }
 
-    /// <summary>What it prints once it serves; null when it is asked on /readyz, without TLS.</summary>
+    /// <summary>The line it prints when it is ready; null to poll /readyz without TLS instead.</summary>
     string? ReadyLine { get; }
 
     /// <summary>Its flags.</summary>

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Keelson.Bench.Load.Servers;
 
-/// <summary>A member to be: its name, its addresses, and with whom it begins.</summary>
+/// <summary>A planned member: its name, its addresses and its initial cluster.</summary>
 /// <param name="Name">Unique in its cluster.</param>
 /// <param name="Client">Where it serves.</param>
 /// <param name="Peer">Where the other members reach it.</param>
@@ -18,7 +18,7 @@ internal sealed record MemberPlan(string Name, IPEndPoint Client, IPEndPoint Pee
     private const int PortsFrom = 20_000;
     private const int PortsBelow = 32_768;
 
-    /// <summary>So many members of a new cluster, on free ports of the loopback interface.</summary>
+    /// <summary>Plans the members of a new cluster, on free loopback ports.</summary>
     public static IReadOnlyList<MemberPlan> Make(int members, string peerScheme = "http")
     {
         IPEndPoint[] ports = FreePorts(2 * members);
@@ -36,7 +36,7 @@ internal sealed record MemberPlan(string Name, IPEndPoint Client, IPEndPoint Pee
 
     public string PeerScheme { get; private init; } = "http";
 
-    /// <summary>It is asked on /readyz.</summary>
+    /// <summary>Readiness is polled on /readyz.</summary>
     public string? ReadyLine => null;
 
     /// <summary>etcd's flags, which both servers take.</summary>

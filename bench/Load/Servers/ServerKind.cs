@@ -3,10 +3,10 @@ namespace Keelson.Bench.Load.Servers;
 /// <summary>Which program to run and how to call it; both take etcd's flags.</summary>
 /// <param name="Name">As in reports.</param>
 /// <param name="Program">Its path.</param>
-/// <param name="Arguments">What stands before the flags that all get.</param>
+/// <param name="Arguments">The arguments that come before the common flags.</param>
 internal sealed record ServerKind(string Name, string Program, IReadOnlyList<string> Arguments)
 {
-    /// <summary>Of the URLs between members: flags for their certificates ask for https.</summary>
+    /// <summary>The scheme of peer URLs: https if the flags name peer certificates.</summary>
     public string PeerScheme =>
         Arguments.Any(flag => flag is "--peer-auto-tls" or "--peer-cert-file") ? "https" : "http";
 

@@ -12,8 +12,8 @@ internal sealed class ServerProcess : IDisposable
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(2);
 
-    // A run that is interrupted must not leave servers or data behind. Also the lock of every clean-up: the program may
-    // be ending on one thread while another one still clears up.
+    // An interrupted run must not leave servers or data behind. Also the lock for all cleanup: the program may be
+    // exiting on one thread while another is still cleaning up.
     private static readonly HashSet<ServerProcess> Running = [];
 
     private readonly ServerKind _kind;
@@ -78,7 +78,9 @@ internal sealed class ServerProcess : IDisposable
         return Stopwatch.GetElapsedTime(began);
     }
 
-    /// <summary>Starts the program: the first members of a cluster are ready only together.</summary>
+    /// <summary>
+    /// Starts the program without waiting, since a cluster's initial members only become ready together.
+    /// </summary>
     public void Launch()
     {
         ProcessStartInfo start = new(_kind.Program)
@@ -152,7 +154,7 @@ internal sealed class ServerProcess : IDisposable
         Current().WaitForExit();
     }
 
-    /// <summary>SIGKILL without waiting for the end, for whoever counts from it.</summary>
+    /// <summary>SIGKILL without waiting for the exit, for callers that measure from the kill.</summary>
     public void BeginKill() => Current().Kill();
 
     public ProcessSample Sample() => ProcessSample.Take(Id);
@@ -239,7 +241,7 @@ internal sealed class ServerProcess : IDisposable
         }
     }
 
-    /// <summary>What it printed last: mostly why it ended.</summary>
+    /// <summary>Its last output, which usually says why it exited.</summary>
     public string LastLines()
     {
         lock (_lastLines)

@@ -39,7 +39,7 @@ internal sealed class SyncTrace : IDisposable
                 return null;
             }
 
-            // What is opened between the attachment and this look is seen twice, which is as good as once.
+            // A descriptor opened between attaching and this listing is seen twice, which does no harm.
             return new SyncTrace(trace, new SyncCounter(DurableDescriptors(process)), file);
         }
         catch (System.ComponentModel.Win32Exception)
@@ -85,7 +85,7 @@ internal sealed class SyncTrace : IDisposable
         }
     }
 
-    /// <summary>A descriptor may be closed between the listing and the look.</summary>
+    /// <summary>A descriptor may be closed between listing and reading it.</summary>
     private static string ReadOrEmpty(string path)
     {
         try

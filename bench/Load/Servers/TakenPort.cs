@@ -5,8 +5,8 @@ internal static class TakenPort
 {
     private const int StartsMax = 3;
 
-    /// <param name="failure">Of a start; its message has the server's last lines.</param>
-    /// <param name="starts">How many there were.</param>
+    /// <param name="failure">The failure of a start; its message has the server's last lines.</param>
+    /// <param name="starts">The number of attempts so far.</param>
     public static bool ShouldRetry(Exception failure, int starts) =>
         starts < StartsMax && failure.Message.Contains("address already in use", StringComparison.OrdinalIgnoreCase);
 

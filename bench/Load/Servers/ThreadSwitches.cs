@@ -26,7 +26,7 @@ internal sealed class ThreadSwitches(Dictionary<string, (long Voluntary, long Fo
         return new ThreadSwitches(threads);
     }
 
-    /// <summary>What threads did that have ended meanwhile is missing.</summary>
+    /// <summary>Threads that have exited meanwhile are not counted.</summary>
     public (long WakeUps, long Switches) Since(ThreadSwitches before)
     {
         long voluntary = threads.Sum(one => one.Value.Voluntary - before.Of(one.Key).Voluntary);

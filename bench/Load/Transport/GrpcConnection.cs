@@ -14,7 +14,7 @@ internal sealed class GrpcConnection : IDisposable
     private const int MessageBytesMax = 512 << 20;
     private const int DefaultWindowBytes = 65_535;
 
-    // We promise to read everything: the window is topped up when half of it is used.
+    // The client always reads everything, so the window is huge; it is topped up when half of it is used.
     private const int ReceiveWindowBytes = int.MaxValue;
     private const int SettingInitialWindow = 4;
     private const int SettingFrameSize = 5;
@@ -22,7 +22,7 @@ internal sealed class GrpcConnection : IDisposable
     private const int HeaderTableBytes = 4096;
     private const int FrameBytesMax = 1 << 20;
 
-    // What every peer accepts without saying so (RFC 9113, section 6.5.2).
+    // The default maximum frame size, which every peer accepts (RFC 9113, section 6.5.2).
     private const int SendFrameBytesMax = 16_384;
 
     // grpc-go stops collecting frames for a write once it has this many bytes (controlbuf.go, minBatchSize).
@@ -98,7 +98,7 @@ internal sealed class GrpcConnection : IDisposable
     public void Send(int stream, ReadOnlySpan<byte> message) =>
         Data(stream, _streams[stream], message, FrameFlags.None);
 
-    /// <summary>Gives a call up unless it has ended: what still comes of it is not looked at.</summary>
+    /// <summary>Cancels a call unless it has ended; its later frames are ignored.</summary>
     public void Cancel(int stream)
     {
         // CANCEL (RFC 9113, section 7).
@@ -112,7 +112,7 @@ internal sealed class GrpcConnection : IDisposable
         }
     }
 
-    /// <summary>Sends what has gathered; true when the socket took all of it.</summary>
+    /// <summary>Sends the buffered bytes; true if the socket took all of them.</summary>
     public bool Flush()
     {
         _unflushedBytes = 0;
@@ -188,7 +188,7 @@ internal sealed class GrpcConnection : IDisposable
         message.CopyTo(destination[GrpcPrefixBytes..]);
     }
 
-    // A message larger than the peer's windows leaves in as many frames as they open for.
+    // Sends a message that exceeds the peer's windows piece by piece, as they open.
     private void SendRemainder()
     {
         while (!_remainder.IsEmpty && _streams.TryGetValue(_remainder.Stream, out StreamState? state))
@@ -340,7 +340,7 @@ internal sealed class GrpcConnection : IDisposable
         }
     }
 
-    // Messages that lie in one frame are handed out where they are; only split ones are gathered.
+    // Messages within one frame are passed on without copying; only split ones are buffered.
     private void Messages(StreamState state, ReadOnlySpan<byte> payload)
     {
         if (state.PartialLength > 0)

@@ -13,7 +13,7 @@ internal sealed class HeaderBlocks
     /// <summary>Takes a HEADERS frame or one that continues it.</summary>
     /// <param name="header">The frame.</param>
     /// <param name="payload">Its content.</param>
-    /// <param name="wantsEnd">False: the decoder is kept up to date, and nothing more.</param>
+    /// <param name="wantsEnd">If false, only the decoder's table is updated.</param>
     /// <param name="end">How the stream ended, if it did and that was wanted.</param>
     /// <returns>The stream that has ended; 0 when none has.</returns>
     public int Take(FrameHeader header, ReadOnlySpan<byte> payload, bool wantsEnd, out StreamEnd end)

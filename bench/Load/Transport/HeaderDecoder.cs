@@ -3,8 +3,8 @@ using System.Text;
 namespace Keelson.Bench.Load.Transport;
 
 /// <summary>
-/// Decodes one connection's response headers by HPACK (RFC 7541). Every block has to pass, because it may change the
-/// table that later ones refer to; texts are made only for the table and for who asks.
+/// Decodes one connection's response headers by HPACK (RFC 7541). Every block must be decoded, because it may change
+/// the table that later ones refer to. Strings are allocated only for the table and for callers that want the fields.
 /// </summary>
 internal sealed class HeaderDecoder
 {

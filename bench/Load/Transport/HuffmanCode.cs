@@ -3,8 +3,8 @@ using System.Text;
 namespace Keelson.Bench.Load.Transport;
 
 /// <summary>
-/// The code of HPACK's texts (RFC 7541, appendix B). It is canonical: codes of one length follow each other in the
-/// order of their symbols, so that the lengths say everything.
+/// The Huffman code of HPACK strings (RFC 7541, appendix B). It is canonical: codes of one length are consecutive in
+/// symbol order, so the lengths determine the whole code.
 /// </summary>
 internal static class HuffmanCode
 {

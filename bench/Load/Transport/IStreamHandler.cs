@@ -6,6 +6,6 @@ internal interface IStreamHandler
     /// <summary>One gRPC message; the span is valid during the call only.</summary>
     void OnMessage(GrpcConnection connection, int tag, ReadOnlySpan<byte> message);
 
-    /// <summary>The stream is over. A unary call that had its message counts as one that ended in order.</summary>
+    /// <summary>The stream has ended. A unary call that received its message counts as successful.</summary>
     void OnEnd(GrpcConnection connection, int tag, StreamEnd end);
 }

@@ -1,6 +1,6 @@
 namespace Keelson.Bench.Load.Transport;
 
-/// <summary>What has not left yet of a message for which the peer's windows were too small.</summary>
+/// <summary>The unsent part of a message that did not fit into the peer's flow-control windows.</summary>
 internal sealed class MessageRemainder
 {
     private byte[] _bytes = [];
@@ -9,14 +9,14 @@ internal sealed class MessageRemainder
 
     public int Stream { get; private set; }
 
-    /// <summary>Those of the message's last frame.</summary>
+    /// <summary>The flags of the message's last frame.</summary>
     public FrameFlags Flags { get; private set; }
 
     public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(_start, _end - _start);
 
     public bool IsEmpty => _start == _end;
 
-    /// <summary>Room for the whole message with its prefix.</summary>
+    /// <summary>Returns a buffer for the whole message with its prefix.</summary>
     public Span<byte> Begin(int stream, FrameFlags flags, int length)
     {
         _bytes = length > _bytes.Length ? new byte[length] : _bytes;

@@ -14,7 +14,7 @@ internal sealed class OutputBuffer
 
     public bool IsEmpty => _start == _end;
 
-    /// <summary>Room for <paramref name="length"/> bytes, which count as written.</summary>
+    /// <summary>Reserves <paramref name="length"/> bytes, which count as written.</summary>
     public Span<byte> Append(int length)
     {
         if (_end + length > _bytes.Length)

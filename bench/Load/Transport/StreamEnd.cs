@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace Keelson.Bench.Load.Transport;
 
-/// <summary>How a stream ended, in words where it was not in order.</summary>
+/// <summary>How a stream ended, with a description if it failed.</summary>
 /// <param name="IsOK">The server says that the call succeeded.</param>
-/// <param name="Text">For people.</param>
+/// <param name="Text">The description.</param>
 internal readonly record struct StreamEnd(bool IsOK, string Text)
 {
     // The codes' names (gRPC, statuscodes.md).
@@ -20,7 +20,7 @@ internal readonly record struct StreamEnd(bool IsOK, string Text)
     /// <param name="error">As in RFC 9113, section 7.</param>
     public static StreamEnd OfReset(int error) => new(false, $"the server reset the stream, HTTP/2 error {error}");
 
-    /// <param name="fields">Of the block that ended the stream: trailers, or headers that are both.</param>
+    /// <param name="fields">The header block that ended the stream: trailers, or a trailers-only response.</param>
     public static StreamEnd OfTrailers(IReadOnlyList<(string Name, string Value)> fields)
     {
         string? status = Find(fields, "grpc-status");

@@ -7,10 +7,10 @@ internal sealed class StreamState
 {
     public int Tag { get; set; }
 
-    /// <summary>A unary call that got its message has succeeded: what its trailers say is not looked at.</summary>
+    /// <summary>False once a unary call has its message: it has succeeded, and its trailers are ignored.</summary>
     public bool WantsStatus { get; set; }
 
-    /// <summary>One message is all that comes.</summary>
+    /// <summary>Only one message is expected.</summary>
     public bool IsUnary { get; set; }
 
     public long SendWindow { get; set; }

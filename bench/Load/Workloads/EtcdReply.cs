@@ -142,7 +142,7 @@ internal readonly record struct EtcdReply
             return 0;
         }
 
-        // The verdict is about the header, which is optional in here; only the key counts.
+        // The result only says whether there was a header, which is optional here; only the key matters.
         TryRange(reader.ReadBytes(), out EtcdReply range);
         return range.ModRevision;
     }

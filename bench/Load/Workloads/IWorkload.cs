@@ -20,13 +20,15 @@ internal interface IWorkload
     /// </summary>
     bool CancelsStreams => false;
 
-    /// <summary>Watch streams that stand beside the calls; then their events are the operations.</summary>
+    /// <summary>
+    /// The number of watch streams open alongside the calls; if there are any, their events are the operations.
+    /// </summary>
     int WatchStreams => 0;
 
-    /// <summary>All standing streams are confirmed.</summary>
+    /// <summary>All watch streams are confirmed.</summary>
     bool IsReady => true;
 
-    /// <summary>False while the standing streams are too far behind.</summary>
+    /// <summary>False while the watch streams are too far behind.</summary>
     bool MayIssue => true;
 
     /// <summary>Writes the slot's next request; returns its method.</summary>
@@ -35,10 +37,12 @@ internal interface IWorkload
     /// <summary>False when the reply is not what a correct server answers.</summary>
     bool Accept(int slot, ReadOnlySpan<byte> reply);
 
-    /// <summary>Writes the request that opens a standing stream; its length.</summary>
+    /// <summary>Writes the request that opens a watch stream, and returns its length.</summary>
     int OpenWatch(int index, Span<byte> message) => 0;
 
-    /// <summary>The events in a message of a standing stream, and when the newest was put (Stopwatch ticks).</summary>
+    /// <summary>
+    /// Returns the number of events in a watch response, and when the newest was put (Stopwatch ticks).
+    /// </summary>
     int AcceptWatch(ReadOnlySpan<byte> message, out long started)
     {
         started = 0;

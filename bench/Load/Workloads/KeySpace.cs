@@ -32,7 +32,7 @@ internal sealed class KeySpace
 
     public static ReadOnlySpan<byte> Prefix => "/registry/pods/default/"u8;
 
-    /// <summary>The first key behind all keys of the prefix.</summary>
+    /// <summary>The first key after all keys with the prefix.</summary>
     public byte[] PrefixEnd { get; }
 
     /// <summary>The key with this number; valid until the next call.</summary>

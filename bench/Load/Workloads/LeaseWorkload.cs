@@ -5,14 +5,14 @@ namespace Keelson.Bench.Load.Workloads;
 /// <summary>Each slot keeps one lease alive, over a stream of its own or a new one each time.</summary>
 internal sealed class LeaseWorkload : IWorkload
 {
-    /// <summary>Ids of our own choice, so that granting and keeping alive need not talk to each other.</summary>
+    /// <summary>The client chooses the ids, so that the grant and keep-alive workloads need no shared state.</summary>
     private const long FirstLease = 0x4b65656c;
     private const int TimeToLiveSeconds = 3_600;
 
     private readonly bool _grant;
     private int _next;
 
-    /// <summary>Grants the leases of so many slots, or keeps them alive.</summary>
+    /// <summary>Grants each slot's lease, or keeps it alive.</summary>
     public LeaseWorkload(bool grant)
     {
         _grant = grant;

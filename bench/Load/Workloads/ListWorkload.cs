@@ -13,7 +13,7 @@ internal sealed class ListWorkload : IWorkload
     private readonly Cursor[] _cursors;
     private readonly byte[] _afterLast;
 
-    /// <summary>0 keys a page counts only.</summary>
+    /// <summary>A page size of 0 only counts the keys.</summary>
     public ListWorkload(KeySpace keys, int pageKeys, int slots)
     {
         _keys = keys;
@@ -28,7 +28,7 @@ internal sealed class ListWorkload : IWorkload
         }
     }
 
-    /// <summary>The store's revision as the last reply said.</summary>
+    /// <summary>The store's revision according to the last reply.</summary>
     public long LastRevision { get; private set; }
 
     public string Name => _pageKeys == 0 ? "count" : "list";

@@ -16,7 +16,7 @@ internal sealed class PutWorkload : IWorkload
         _order = order;
     }
 
-    /// <summary>The newest revision that a reply has said.</summary>
+    /// <summary>The highest revision in any reply.</summary>
     public long LastRevision { get; private set; }
 
     public string Name => "put";

@@ -22,7 +22,7 @@ internal sealed record WorkloadPlan
 
     public int WatchStreams { get; init; } = 100;
 
-    /// <summary>Lists and counts are asked over so many keys unless told otherwise.</summary>
+    /// <summary>The default number of keys, which is higher for lists and counts.</summary>
     public static int DefaultKeys(string name) => name is "list" or "count" ? 1_000_000 : 10_000;
 
     public KeySpace MakeKeys() => new(KeyBytes, ValueBytes, Keys);

@@ -3,7 +3,7 @@ using Keelson.Store;
 
 namespace Keelson.Bench.Micro.Benchmarks;
 
-/// <summary>Calls of a program that has the store inside, over a disk that costs nothing.</summary>
+/// <summary>Calls to an embedded store, over a disk that costs nothing.</summary>
 public class EmbeddedBenchmarks
 {
     private const int PutsAtOnce = 256;

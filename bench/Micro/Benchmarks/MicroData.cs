@@ -12,7 +12,7 @@ internal static class MicroData
     public static byte[] Key(int index) =>
         Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"/registry/pods/default/{index:d7}"));
 
-    /// <summary>0 to count in an order that is the same in every run.</summary>
+    /// <summary>The numbers below the count, shuffled the same way in every run.</summary>
     public static int[] Shuffled(int count)
     {
         int[] order = [.. Enumerable.Range(0, count)];

@@ -65,7 +65,9 @@ public class NameBenchmarks
     [Benchmark]
     public int OfService() => Query(ServiceQuery, ResponseCode.NoError);
 
-    /// <summary>What a pod's search path makes of each name outside the cluster, before it tries the name.</summary>
+    /// <summary>
+    /// A name outside the cluster with a search domain appended, which a pod tries before the name itself.
+    /// </summary>
     [Benchmark]
     public int Missing() => Query(MissingQuery, ResponseCode.NXDomain);
 
@@ -82,7 +84,9 @@ public class NameBenchmarks
         return server.Endpoints[0];
     }
 
-    /// <summary>After one asynchronous call the runtime would serve the socket by its own threads.</summary>
+    /// <summary>
+    /// Blocking calls only: after one asynchronous call, the runtime would serve the socket from its own threads.
+    /// </summary>
     private void Connect(IPEndPoint server)
     {
         _client = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);

@@ -5,14 +5,14 @@ using Keelson.Store.Tree;
 
 namespace Keelson.Bench.Micro.Benchmarks;
 
-/// <summary>What a put does to the tree when its key has a past: 10,000 keys, a hundred versions each.</summary>
+/// <summary>The cost of a put to a key with many versions: 10,000 keys, a hundred versions each.</summary>
 public class VersionBenchmarks
 {
     private const int Keys = 10_000;
     private const int VersionsOfEach = 100;
     private const int Operations = 1000;
 
-    /// <summary>Puts under one root: what 64 callers make of a batch.</summary>
+    /// <summary>Puts per tree root: the batch size that 64 concurrent callers produce.</summary>
     private const int Batch = 25;
 
     private readonly byte[][] _keys = [.. Enumerable.Range(0, Keys).Select(MicroData.Key)];

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Keelson.Bench.Micro.Durable;
 
-/// <summary>What a number of batches cost, each.</summary>
+/// <summary>The mean cost per batch in one round.</summary>
 internal readonly record struct DurableRound(double WallNanoseconds, double CpuNanoseconds, double WrittenBytes)
 {
     public static async Task<DurableRound> MeasureAsync(int batches, Func<Task> commit)

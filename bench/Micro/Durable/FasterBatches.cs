@@ -11,7 +11,7 @@ internal sealed class FasterBatches : IDisposable
     private readonly byte[] _request = new byte[KeelsonLog.RequestBytes];
 
     /// <param name="folder">Where its files go.</param>
-    /// <param name="isFast">The commit's facts go into the log instead of a file of their own (FastCommitMode).</param>
+    /// <param name="isFast">Commit metadata goes into the log instead of a separate file (FastCommitMode).</param>
     public FasterBatches(string folder, bool isFast)
     {
         _device = Devices.CreateLogDevice(Path.Combine(Path.GetFullPath(folder), "faster.log"));

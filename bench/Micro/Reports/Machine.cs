@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Keelson.Bench.Micro.Reports;
 
-/// <summary>Where and of what a figure was measured.</summary>
+/// <summary>The machine and commit on which a figure was measured.</summary>
 internal static class Machine
 {
     /// <summary>Load averages of 1, 5 and 15 minutes: above the number of cores, wall times mean little.</summary>

@@ -4,7 +4,9 @@ using System.Text.Json.Nodes;
 
 namespace Keelson.Bench.Micro.Reports;
 
-/// <summary>Results as lines of JSON, one a benchmark, so that a change for speed can show both lines.</summary>
+/// <summary>
+/// Results as JSON lines, one per benchmark, so that a performance change can show its lines before and after.
+/// </summary>
 internal static class MicroResultFile
 {
     private const string Folder = "bench/results";
