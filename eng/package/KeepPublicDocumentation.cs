@@ -7,14 +7,14 @@ using System.Xml.Linq;
 using Microsoft.Build.Framework;
 
 /// <summary>
-/// Removes from the documentation beside a library what its users cannot call: the compiler writes down every comment.
+/// Removes non-public members from a library's XML documentation, since the compiler writes out every comment.
 /// </summary>
 public sealed class KeepPublicDocumentation : Microsoft.Build.Utilities.Task
 {
     private const BindingFlags Own = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    /// <summary>The library, as a path.</summary>
+    /// <summary>The library's path.</summary>
     [Required]
     public string Library { get; set; }
 
@@ -32,7 +32,9 @@ public sealed class KeepPublicDocumentation : Microsoft.Build.Utilities.Task
         return !Log.HasLoggedErrors;
     }
 
-    /// <summary>Reads the library without running it. MSBuild has the class for that, .NET Standard has not.</summary>
+    /// <summary>
+    /// Reads the library's metadata without running it. MSBuild has the class for that; .NET Standard does not.
+    /// </summary>
     private HashSet<string> ReadPublicNames()
     {
         Assembly reader = Assembly.Load("System.Reflection.MetadataLoadContext");

@@ -1,5 +1,5 @@
-// A counter that three web programs hold together: end one of them, and the others go on counting.
-// Without arguments it counts alone. For three start this, and the same with the names b and c:
+// A counter replicated across three web applications: stop one of them, and the others keep counting.
+// Without arguments it runs alone. For three, start this command, and the same with the names b and c:
 //   dotnet run -- --name a --members a=http://127.0.0.1:7001,b=http://127.0.0.1:7002,c=http://127.0.0.1:7003
 using Keelson.Cluster;
 using Keelson.Store;

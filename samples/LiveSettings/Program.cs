@@ -1,4 +1,4 @@
-// Settings that change while the program runs: those below config/ in its store.
+// Settings that reload while the program runs: the keys below config/ in its store.
 using Keelson.Extensions;
 using Keelson.Store;
 using Microsoft.Extensions.Configuration;

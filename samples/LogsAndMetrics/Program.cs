@@ -1,4 +1,4 @@
-// What a store says of itself: its logs, and what a listener for its meter counts.
+// Observing a store: its logs, and the metrics that a listener collects from its meter.
 using System.Diagnostics.Metrics;
 using Keelson.Store;
 

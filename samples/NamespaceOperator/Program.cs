@@ -10,7 +10,7 @@ await using var caches = new SharedInformers(client, TimeProvider.System, NullLo
 var namespaces = caches.For<Namespace>();
 var maps = caches.For<ConfigMap>();
 
-// Whatever happens to a namespace or to a map in it: somebody has to look at the namespace.
+// Any change to a namespace, or to a config map in it, queues the namespace for reconciliation.
 using var queue = new Workqueue<string>(TimeProvider.System);
 namespaces.AddHandler(new ChangeHandler<Namespace>(changed => queue.Add(changed.Metadata.Name)));
 maps.AddHandler(new ChangeHandler<ConfigMap>(changed => queue.Add(changed.Metadata.Namespace)));

@@ -1,4 +1,4 @@
-// The kind that the operator brings.
+// The operator's custom kind.
 using System.Text.Json.Serialization;
 using Keelson.Objects;
 

@@ -1,4 +1,4 @@
-// A web program whose sessions and cookies outlive it: everything that it remembers is in a store of its own.
+// A web application whose sessions and cookies survive restarts: all its state is in an embedded store.
 using Keelson.Extensions;
 
 var builder = WebApplication.CreateBuilder(args);

@@ -1,4 +1,4 @@
-// A web program that keeps what it is told: PUT and GET /ships/{name}, in a store of its own.
+// A web application that serves PUT and GET /ships/{name} from an embedded store.
 using Keelson.Store;
 
 var builder = WebApplication.CreateBuilder(args);

@@ -13,8 +13,8 @@ internal sealed class KindComparison
     private readonly Dictionary<TypeKey, UpstreamType> _upstream;
 
     /// <summary>
-    /// Versions of which all kinds are there. The document of one group also has a few types of others, never their
-    /// lists.
+    /// Versions for which the documents have all kinds. A group's document also has a few types of other groups, but
+    /// never their list types.
     /// </summary>
     private readonly HashSet<string> _completeVersions;
 
@@ -48,7 +48,7 @@ internal sealed class KindComparison
         var key = TypeKey.Of(type);
         if (!_upstream.TryGetValue(key, out UpstreamType? upstream))
         {
-            // Other types go with the fields that have them.
+            // Only kinds are reported; other removed types show up through the fields that used them.
             return type.Resource is not null && _completeVersions.Contains(key.ApiVersion)
                 ? [$"- kind {type.Name}"]
                 : [];
