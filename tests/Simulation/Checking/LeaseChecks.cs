@@ -6,7 +6,7 @@ namespace Keelson.Simulation.Checking;
 /// </summary>
 /// <param name="DriftPerMillion">Maximum deviation of any clock from virtual time.</param>
 /// <param name="LateMicroseconds">
-/// How late an expiry may be while there is a leader: the longest standstill of cluster time, and the time to commit a
+/// How late an expiry may be while there is a leader: the longest pause in cluster time, and the time to commit a
 /// batch.
 /// </param>
 internal sealed record LeaseChecks(long DriftPerMillion, long LateMicroseconds)

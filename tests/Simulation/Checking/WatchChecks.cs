@@ -97,7 +97,7 @@ internal static class WatchChecks
         long bookmark = 0;
         foreach (WatchItem item in log.Items)
         {
-            // Of a compaction etcd's header says nothing.
+            // In etcd's response for a compacted watch, the header has no revision.
             if (item.HeaderRevision < header && item is not WatchItem.Compacted { HeaderRevision: 0 })
             {
                 return $"{item}: the header's revision falls below {header}";

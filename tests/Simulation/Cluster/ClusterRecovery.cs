@@ -81,7 +81,7 @@ internal sealed class ClusterRecovery(ClusterStage stage)
         .Select(each => $"{each.First.Name} refuses to start: {each.First.Damage!.Message}").FirstOrDefault();
 
     /// <summary>
-    /// Excludes ruined members and, as far as a quorum remains, some others: they are stopped or isolated.
+    /// Excludes destroyed members and, as far as a quorum remains, some others: they are stopped or isolated.
     /// </summary>
     private void ChooseCore()
     {

@@ -8,8 +8,8 @@ using Keelson.Objects.StorageV1;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// A pod with a driver's volume moves from node to node, and the scenario plays the driver's attacher. The volume is
-/// never attached to two nodes, and ends where the pod is.
+/// A pod with a CSI volume moves from node to node, and the scenario acts as the driver's attacher. The volume must
+/// never be attached to two nodes, and must end up on the pod's node.
 /// </summary>
 internal sealed class AttachmentScenario(ClusterUser user, Verdict verdict) : IScenario
 {

@@ -4,16 +4,16 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Simulation.ControlPlane;
 
-/// <summary>Pods that no scheduler and no node looks after, so that only their user changes them.</summary>
+/// <summary>Pods that no scheduler or node manages, so that only the scenario's user changes them.</summary>
 internal sealed class BarePods(ClusterUser user, string space)
 {
     private readonly SortedDictionary<string, Pod> _pods = new(StringComparer.Ordinal);
     private int _made;
 
-    /// <summary>As the store has them.</summary>
+    /// <summary>The pods as they are in the store.</summary>
     public IReadOnlyList<Pod> All => [.. _pods.Values];
 
-    /// <summary>False if the change is of something else.</summary>
+    /// <summary>False if the change is to another object.</summary>
     public bool Observe(ObjectChange change)
     {
         if (change.Resource != "pods" || change.Namespace != space)
@@ -35,7 +35,7 @@ internal sealed class BarePods(ClusterUser user, string space)
         return user.Client.CreateAsync(pod);
     }
 
-    /// <summary>A pod that runs is ready.</summary>
+    /// <summary>Sets a pod's phase; a running pod is also marked ready.</summary>
     public Task ReportAsync(Pod pod, string phase)
     {
         Pod next = pod.Clone();
@@ -44,11 +44,11 @@ internal sealed class BarePods(ClusterUser user, string space)
         return user.Client.UpdateStatusAsync(next);
     }
 
-    /// <summary>Waits for a controller: what users do while none works tests none.</summary>
+    /// <summary>Waits for a controller to act, since requests made while none is working test no controller.</summary>
     public async Task UntilAsync<T>(string name, Func<T, bool> isSo)
         where T : KubernetesObject, IDescribedKind
     {
-        // If it never is, the end of the run says what is wrong.
+        // If the condition never holds, the checks at the end of the run report what is wrong.
         for (int tries = 0; tries < 200 && !isSo(await user.Client.GetAsync<T>(space, name)); tries++)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(500), user.Time);
@@ -64,7 +64,7 @@ internal sealed class BarePods(ClusterUser user, string space)
         }
         catch (ApiException refusal) when (refusal.Code == code)
         {
-            // That is what limits are for.
+            // An expected refusal: the limit did its job.
         }
     }
 }

@@ -15,7 +15,9 @@ internal sealed class BudgetScenario(ClusterUser user, Verdict verdict) : IScena
     private const int Needed = 2;
     private const int Rounds = 8;
 
-    /// <summary>They last until the controller has answered the first ones, with whatever it knew by then.</summary>
+    /// <summary>
+    /// Enough waves of evictions for the controller to react to the first ones, from a possibly stale cache.
+    /// </summary>
     private const int Waves = 10;
 
     private readonly BarePods _pods = new(user, NamespaceName);

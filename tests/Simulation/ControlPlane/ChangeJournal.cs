@@ -5,7 +5,7 @@ using Keelson.Simulation.World;
 
 namespace Keelson.Simulation.ControlPlane;
 
-/// <summary>The latest changes of pods and their owners, for a person who wants to know what went wrong.</summary>
+/// <summary>The latest changes to pods and their owners, for diagnosing a failed run.</summary>
 internal sealed class ChangeJournal(TimeProvider time)
 {
     private const int LinesMax = 200;
@@ -15,10 +15,10 @@ internal sealed class ChangeJournal(TimeProvider time)
 
     public long Changes { get; private set; }
 
-    /// <summary>Without those that say that somebody is alive: they never end.</summary>
+    /// <summary>Writes other than heartbeats (leases and nodes), which never stop.</summary>
     public long WritesWithCause { get; private set; }
 
-    /// <summary>Of the times and keys of all changes.</summary>
+    /// <summary>A hash of the times and keys of all changes.</summary>
     public ulong Trace => _trace.Value;
 
     public void Add(ObjectChange change)

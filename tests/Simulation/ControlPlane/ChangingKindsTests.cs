@@ -15,8 +15,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// Goal: kinds may come and go while controllers run. The one here is any that controllers know by its metadata only,
-/// as custom resources.
+/// Goal: kinds may come and go while controllers run. The kind used here stands for any that controllers know only by
+/// its metadata, such as custom resources.
 /// </summary>
 public sealed class ChangingKindsTests
 {
@@ -136,7 +136,7 @@ public sealed class ChangingKindsTests
             new(server, user, new NetworkFaults(new SeededRandom(1)), time);
     }
 
-    /// <summary>Notes what is read through a connection.</summary>
+    /// <summary>Records which resources are read through a connection.</summary>
     private sealed class ReadRecorder(IApiConnection connection, List<string> resources) : IApiConnection
     {
         public Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation) =>

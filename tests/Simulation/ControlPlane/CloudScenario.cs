@@ -5,8 +5,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// A cloud that now and then fails after it has done what it was asked. Services with load balancers come and go: none
-/// goes before its balancer, and in the end the cloud has exactly the balancers and routes that the cluster needs.
+/// A cloud whose calls sometimes fail after taking effect. Services with load balancers come and go: none may disappear
+/// before its balancer, and in the end the cloud must have exactly the balancers and routes that the cluster needs.
 /// </summary>
 internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenario
 {
@@ -82,7 +82,9 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
 
         public ICloudBalancers Balancers => this;
 
-        /// <summary>The piers have no agent, and a zone of their own so that their silence slows no eviction.</summary>
+        /// <summary>
+        /// The "pier" nodes have no agent. They get their own zone, so that their missing heartbeats slow no eviction.
+        /// </summary>
         public async Task<CloudMachine?> FindMachineAsync(Node node, CancellationToken cancellation)
         {
             await CallAsync(static () => { }, cancellation);
@@ -110,8 +112,8 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
             CallAsync(() => cloud._balancers.Remove(service.Metadata.Name), cancellation);
 
         /// <summary>
-        /// No cloud knows who leads. So the call of a program that has stood still is taken to leave it only after it
-        /// has noticed the end of its term.
+        /// A cloud cannot fence an old leader. So the model assumes that a paused program notices the end of its term
+        /// before its call goes out.
         /// </summary>
         private async Task CallAsync(Action effect, CancellationToken cancellation)
         {

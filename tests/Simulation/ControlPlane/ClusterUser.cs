@@ -7,14 +7,14 @@ namespace Keelson.Simulation.ControlPlane;
 /// <summary>A user whose requests always arrive.</summary>
 /// <param name="Client">As an administrator.</param>
 /// <param name="Time">The clock.</param>
-/// <param name="Random">For this user only, so that others do not change what this one does.</param>
+/// <param name="Random">This user's own generator, so that other users' draws do not affect it.</param>
 internal sealed record ClusterUser(ApiClient Client, TimeProvider Time, SeededRandom Random)
 {
     /// <summary>Does nothing for a random time.</summary>
     public Task PauseAsync(int secondsMax) => Task.Delay(TimeSpan.FromSeconds(Random.Below(secondsMax)), Time);
 
     /// <param name="labels">Of the pod, as "app=web".</param>
-    /// <param name="behaviour">By names and values of annotations, without their prefix.</param>
+    /// <param name="behaviour">Names and values of annotations, without their prefix.</param>
     public static PodTemplateSpec Template(string labels, params (string Name, string Value)[] behaviour)
     {
         string[] label = labels.Split('=');

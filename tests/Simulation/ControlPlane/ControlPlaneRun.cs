@@ -17,7 +17,7 @@ namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
 /// A cluster in one thread and virtual time: the real API server, two candidates each for controllers and scheduler,
-/// and simulated nodes. Meanwhile users work, and programs die, stand still and lose messages.
+/// and simulated nodes. Meanwhile users work, and programs die, pause and lose messages.
 /// </summary>
 internal sealed class ControlPlaneRun(ulong seed)
 {
@@ -25,7 +25,7 @@ internal sealed class ControlPlaneRun(ulong seed)
     private const int Pauses = 4;
     private static readonly TimeSpan SettleTime = TimeSpan.FromMinutes(5);
 
-    /// <summary>New keys take longer than a run, so a thread's runs share them.</summary>
+    /// <summary>Generating keys takes longer than a run, so a thread's runs share them.</summary>
     private static readonly ThreadLocal<CertificateFiles> Certificates = new(static () =>
     {
         string directory = Directory.CreateTempSubdirectory("keelson-plane-").FullName;
@@ -42,7 +42,7 @@ internal sealed class ControlPlaneRun(ulong seed)
     private ChangeJournal _journal = null!;
     private TimeProvider _time = null!;
 
-    /// <summary>Null in a run without one.</summary>
+    /// <summary>Null in a run without a cloud.</summary>
     private CloudScenario? _cloud;
     private int _starts;
     private int _users;
@@ -57,7 +57,7 @@ internal sealed class ControlPlaneRun(ulong seed)
     /// <summary>Instead of most workloads: certificates and tokens, a driver's volumes, and a cloud.</summary>
     public bool IsAboutMachines { get; init; }
 
-    /// <summary>Runs to the end, and leaves all as it is then: a power failure ends the world.</summary>
+    /// <summary>Runs to the end without shutting anything down, as if the power failed.</summary>
     public SeedReport Run()
     {
         VirtualThread.Run(RunAsync);
@@ -118,7 +118,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         Array.ForEach(scenarios, scenario => scenario.Observe(change));
     }
 
-    /// <returns>What users still miss, or what does not come to rest.</returns>
+    /// <returns>Describes what users are still waiting for, or what keeps changing.</returns>
     private async Task<string?> SettleAsync(IScenario[] scenarios)
     {
         await Task.Delay(SettleTime, _time);
@@ -144,7 +144,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         CompactionInterval = TimeSpan.Zero,
         HistoryBytesMax = 0,
         Random = new SeededRandom(seed + 2),
-        // By default that depends on the machine, and a seed must do the same on each.
+        // The default depends on the machine, but a seed must behave the same everywhere.
         ThreadsPerFlow = 1,
         TaintsNewNodes = true,
     };
@@ -177,7 +177,7 @@ internal sealed class ControlPlaneRun(ulong seed)
 
     private SimulatedProcess ConnectNode(string name) => new(_server, name, _faultsOfNodes, _time);
 
-    /// <summary>Programs stand still until others lead.</summary>
+    /// <summary>Pauses programs long enough for others to take over as leaders.</summary>
     private async Task PauseProgramsAsync()
     {
         for (int pause = 0; pause < Pauses; pause++)

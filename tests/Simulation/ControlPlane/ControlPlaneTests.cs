@@ -1,6 +1,6 @@
 namespace Keelson.Simulation.ControlPlane;
 
-/// <summary>Goal: users get what they were promised, whatever happens to the programs that do it.</summary>
+/// <summary>Goal: the cluster's guarantees hold, whatever happens to the programs that implement them.</summary>
 public sealed class ControlPlaneTests
 {
     private const int SeedsMax = 50;

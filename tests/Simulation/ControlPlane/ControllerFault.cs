@@ -8,15 +8,15 @@ public enum ControllerFault
     /// <summary>They do not wait until their caches show what they have written.</summary>
     OwnWritesIgnored,
 
-    /// <summary>Their writes do not say in which term they were decided.</summary>
+    /// <summary>Their writes carry no fencing term.</summary>
     FenceLeftOut,
 
     /// <summary>They recognise owners by their names alone.</summary>
     OwnerNotCompared,
 
-    /// <summary>They write a status over whatever is there by now, also when others lead.</summary>
+    /// <summary>They overwrite a status unconditionally, even after another instance has become leader.</summary>
     StaleStatus,
 
-    /// <summary>They do not see which pods a disruption budget says were evicted.</summary>
+    /// <summary>They ignore the pods that a disruption budget lists as evicted.</summary>
     EvictionsOverlooked,
 }

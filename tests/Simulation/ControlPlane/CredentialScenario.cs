@@ -9,8 +9,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// Nodes ask for certificates, and secrets for tokens. Each gets one and keeps it, nothing is signed that was not
-/// approved, and a bootstrap token goes when it has expired, not before.
+/// Nodes request certificates, and secrets request tokens. Each gets one and keeps it, nothing is signed without
+/// approval, and a bootstrap token is deleted when it has expired, not before.
 /// </summary>
 internal sealed class CredentialScenario(ClusterUser user, Verdict verdict) : IScenario
 {

@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// Passes the requests of one user to the API server, on the one thread of the simulation. Responses are read when they
-/// are whole; those of watches never are, and are taken line by line.
+/// Passes one user's requests to the API server, on the simulation's only thread. Responses are read once they are
+/// complete; watch responses never are, so they are read line by line.
 /// </summary>
 internal sealed class DirectHandler(ApiApplication application, KnownUser user) : HttpMessageHandler
 {
@@ -54,7 +54,7 @@ internal sealed class DirectHandler(ApiApplication application, KnownUser user) 
         return context;
     }
 
-    /// <summary>All ways to write to a memory stream lead to this one, if it is overridden.</summary>
+    /// <summary>In a derived memory stream, all write methods end up in the overload that is overridden here.</summary>
     private sealed class LineStream(WatchLines lines) : MemoryStream
     {
         public override void Write(byte[] buffer, int offset, int count)

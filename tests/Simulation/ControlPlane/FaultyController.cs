@@ -7,7 +7,7 @@ using Keelson.Objects.PolicyV1;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// Lets controllers behave as if they had a <see cref="ControllerFault"/>, by what passes between them and the server.
+/// Makes controllers behave as if they had a <see cref="ControllerFault"/>, by altering their traffic with the server.
 /// </summary>
 internal sealed class FaultyController(IApiConnection connection, ControllerFault fault) : IApiConnection
 {
@@ -28,7 +28,7 @@ internal sealed class FaultyController(IApiConnection connection, ControllerFaul
         if (fault == ControllerFault.OwnWritesIgnored
             && request.Verb != ApiVerb.Get && answer is KubernetesObject written)
         {
-            // Every cache has reached this one.
+            // Every cache is already past this version, so the controller does not wait.
             written.Metadata.ResourceVersion = "1";
         }
 

@@ -1,6 +1,6 @@
 namespace Keelson.Simulation.ControlPlane;
 
-/// <summary>Something that users want of the cluster, and what the cluster promises about it.</summary>
+/// <summary>A workload that users run on the cluster, and the guarantees that must hold for it.</summary>
 internal interface IScenario
 {
     /// <summary>What the users do, while programs and the network fail.</summary>
@@ -9,6 +9,6 @@ internal interface IScenario
     /// <summary>Sees each change as the store commits it.</summary>
     void Observe(ObjectChange change);
 
-    /// <summary>What is not as the users want it when nothing fails any more; null if all is.</summary>
+    /// <summary>Describes what has not reached its desired state after the faults; null if everything has.</summary>
     Task<string?> FindUnfinishedAsync();
 }

@@ -3,7 +3,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Simulation.ControlPlane;
 
-/// <summary>The life of a job's pods, as the store has seen it.</summary>
+/// <summary>The history of a job's pods, as the store saw it.</summary>
 internal sealed class JobRecord(Job job)
 {
     private const string IndexAnnotation = "batch.kubernetes.io/job-completion-index";
@@ -14,13 +14,13 @@ internal sealed class JobRecord(Job job)
     /// <summary>Uids of pods that somebody deleted before they ended: the job may count them either way.</summary>
     private readonly HashSet<string> _deleted = [];
 
-    /// <summary>As it was last.</summary>
+    /// <summary>The job's latest state.</summary>
     public Job Job { get; private set; } = job;
 
     public bool IsFinished => HasEnded(Job.Status);
 
-    /// <summary>What a job has said of its pods and its end is never taken back.</summary>
-    /// <returns>What must not be; null if all is well.</returns>
+    /// <summary>Checks that a job's pod counts never decrease, and that a finished job stays finished.</summary>
+    /// <returns>The violation; null if there is none.</returns>
     public string? Observe(Job job)
     {
         JobStatus before = Job.Status;
@@ -56,7 +56,7 @@ internal sealed class JobRecord(Job job)
             ?? (isTwice ? $"{name} has the index of another" : null);
     }
 
-    /// <summary>The pod is gone; what it did counts.</summary>
+    /// <summary>The pod is gone, but its outcome still counts.</summary>
     public void Forget(Pod pod)
     {
         if (!HasEnded(pod))
@@ -66,7 +66,7 @@ internal sealed class JobRecord(Job job)
         }
     }
 
-    /// <summary>Each pod counts once: those whose end is clear must be in the totals, the others may be.</summary>
+    /// <summary>Each pod counts once: those with a known outcome must be in the totals, the others may be.</summary>
     public string? FindMiscount()
     {
         JobStatus status = Job.Status;
@@ -85,7 +85,7 @@ internal sealed class JobRecord(Job job)
     private static bool HasEnded(JobStatus status) => status.Conditions?.Exists(
         static one => one is { Type: "Complete" or "Failed", Status: "True" }) == true;
 
-    /// <summary>Of successes and failures.</summary>
+    /// <summary>The totals of successes and failures.</summary>
     private static int[] TotalsOf(JobStatus status) =>
     [
         status.Succeeded + (status.UncountedTerminatedPods?.Succeeded?.Count ?? 0),

@@ -85,7 +85,7 @@ internal sealed class JobScenario(ClusterUser user, Verdict verdict) : IScenario
         job.Spec.Template = ClusterUser.Template(
             "kind=job", ("run-for", $"{1 + random.Below(20)}s"), ("exit-code", fails ? "1" : "0"));
         job.Spec.Template.Spec.RestartPolicy = "Never";
-        // Otherwise no pod would leave a silent node during a run.
+        // Otherwise no pod would be evicted from an unreachable node within a run.
         job.Spec.Template.Spec.Tolerations =
         [
             new Toleration
@@ -112,7 +112,7 @@ internal sealed class JobScenario(ClusterUser user, Verdict verdict) : IScenario
             }
             catch (ApiException exception) when (exception.IsNotFound)
             {
-                // It went with its job in the meantime.
+                // It was deleted with its job in the meantime.
             }
         }
     }

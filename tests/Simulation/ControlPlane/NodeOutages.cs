@@ -3,24 +3,24 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// Nodes that nobody hears for a while. Their containers go on. Some are given up: an administrator deletes them, and
-/// they have to register again when they are back.
+/// Nodes that are unreachable for a while; their containers keep running. An administrator gives up on some and deletes
+/// them, so they have to register again when they are back.
 /// </summary>
-/// <param name="user">For chance and time.</param>
+/// <param name="user">Provides random numbers and the clock.</param>
 /// <param name="nodes">The connections of the nodes.</param>
 internal sealed class NodeOutages(ClusterUser user, IReadOnlyList<SimulatedProcess> nodes)
 {
     private const int Outages = 3;
     private const int SecondsMax = 150;
 
-    /// <summary>Programs that stood still may act on what they knew, and the nodes have to put it right.</summary>
+    /// <summary>Programs that were paused may act on stale state, and the nodes need time to correct that.</summary>
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan GivenUpAfter = TimeSpan.FromMinutes(1);
 
     private DateTimeOffset _end;
 
-    /// <summary>A pod may not be ready, and this is no controller's fault.</summary>
+    /// <summary>An outage is recent enough that an unready pod is not a controller's fault.</summary>
     public bool AreRecent => user.Time.GetUtcNow() < _end;
 
     public async Task RunAsync()

@@ -13,9 +13,9 @@ using WatchEvent = Keelson.Etcd.WatchEvent;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>A change as the store commits it.</summary>
-/// <param name="Key">In the store.</param>
-/// <param name="Before">Null if the object is new, or of a kind that no judge looks at.</param>
-/// <param name="After">Null if the object is gone, or of a kind that no judge looks at.</param>
+/// <param name="Key">The key in the store.</param>
+/// <param name="Before">Null if the object is new, or of a kind that no check needs.</param>
+/// <param name="After">Null if the object is gone, or of a kind that no check needs.</param>
 internal sealed record ObjectChange(string Key, KubernetesObject? Before, KubernetesObject? After)
 {
     private static readonly Dictionary<string, StoredForm> Forms = new(StringComparer.Ordinal)
@@ -48,7 +48,9 @@ internal sealed record ObjectChange(string Key, KubernetesObject? Before, Kubern
         return new ObjectChange(key, Decode(form, change.Previous), after) { IsDelete = change.IsDelete };
     }
 
-    /// <summary>Changes of such owners are decoded, so that one that is not known does not exist.</summary>
+    /// <summary>
+    /// Whether changes to this kind of owner are decoded, so that an owner that was never seen does not exist.
+    /// </summary>
     public static bool Shows(OwnerReference owner) => owner.Kind is "Deployment" or "Job" or "ReplicaSet";
 
     private static KubernetesObject? Decode(StoredForm? form, StoredValue? value) =>

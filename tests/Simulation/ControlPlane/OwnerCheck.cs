@@ -2,7 +2,7 @@ using Keelson.Objects;
 
 namespace Keelson.Simulation.ControlPlane;
 
-/// <summary>No user's work, but a promise for all of them: objects do not outlive their owners.</summary>
+/// <summary>Has no workload; checks a guarantee for all scenarios: objects do not outlive their owners.</summary>
 internal sealed class OwnerCheck : IScenario
 {
     private readonly SortedDictionary<string, KubernetesObject> _objects = new(StringComparer.Ordinal);

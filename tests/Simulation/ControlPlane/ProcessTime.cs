@@ -1,8 +1,8 @@
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// The clock of a program that can stand still. What falls due meanwhile happens a moment after it goes on, so that a
-/// write that was on its way is faster than the timer that would have stopped it.
+/// The clock of a program that can be paused. Timers that fall due meanwhile fire shortly after it resumes, so that a
+/// pending write gets ahead of the timer that would have cancelled it.
 /// </summary>
 internal sealed class ProcessTime(TimeProvider time) : TimeProvider
 {
@@ -12,7 +12,7 @@ internal sealed class ProcessTime(TimeProvider time) : TimeProvider
 
     public override long TimestampFrequency => time.TimestampFrequency;
 
-    /// <summary>Until the program goes on; not positive if it runs.</summary>
+    /// <summary>Time until the program resumes; zero or negative if it is running.</summary>
     public TimeSpan Left => _resumesAt - time.GetUtcNow();
 
     public void Pause(TimeSpan duration) => _resumesAt = time.GetUtcNow() + duration;

@@ -4,8 +4,8 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// Under two quotas, a user asks again and again for more pods than they allow, while others end or are deleted. There
-/// are never too many, and in the end both quotas say what there is.
+/// Under two quotas, a user keeps requesting more pods than they allow, while other pods end or are deleted. There must
+/// never be too many, and in the end both quotas must report the actual usage.
 /// </summary>
 internal sealed class QuotaScenario(ClusterUser user, Verdict verdict) : IScenario
 {
@@ -20,7 +20,7 @@ internal sealed class QuotaScenario(ClusterUser user, Verdict verdict) : IScenar
     public async Task RunAsync()
     {
         await user.Client.CreateAsync(new Namespace { Metadata = ClusterUser.Meta("", NamespaceName) });
-        // The tighter one comes second: it is not written with the pod.
+        // The tighter quota comes second, because only the first is updated in the pod's transaction.
         await LimitAsync("a", "pods", $"{PodsMax + 1}");
         await LimitAsync("b", "cpu", $"{PodsMax}00m");
         for (int round = 0; round < Rounds; round++)
@@ -48,7 +48,9 @@ internal sealed class QuotaScenario(ClusterUser user, Verdict verdict) : IScenar
             : $"quotas say {pods} pods and {cpu}m, and there are {Active.Length} pods";
     }
 
-    /// <summary>A quota holds when it has been counted.</summary>
+    /// <summary>
+    /// Creates a quota and waits for its usage to be computed, since it is only enforced from then on.
+    /// </summary>
     private async Task LimitAsync(string name, string resource, string amount)
     {
         var quota = new ResourceQuota { Metadata = ClusterUser.Meta(NamespaceName, name) };

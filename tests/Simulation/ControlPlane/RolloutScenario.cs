@@ -6,7 +6,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
-/// A deployment gets one image after another, and a service leads to its pods. It never has more pods than its replicas
+/// A deployment gets one image after another, and a service selects its pods. It never has more pods than its replicas
 /// and the surge, and once it is up, never fewer ready ones than it allows, unless nodes fail. A pod stays on its node.
 /// </summary>
 internal sealed class RolloutScenario(ClusterUser user, Verdict verdict, NodeOutages outages) : IScenario
@@ -22,7 +22,7 @@ internal sealed class RolloutScenario(ClusterUser user, Verdict verdict, NodeOut
     private readonly Dictionary<string, Pod> _pods = new(StringComparer.Ordinal);
     private bool _isUp;
 
-    /// <summary>What users have before the faults begin.</summary>
+    /// <summary>Creates the objects that exist before the faults begin.</summary>
     public async Task BeginAsync()
     {
         var deployment = new Deployment { Metadata = ClusterUser.Meta(NamespaceName, "web") };

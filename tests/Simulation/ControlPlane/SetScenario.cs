@@ -11,7 +11,7 @@ namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
 /// A DaemonSet that is rolled out, a CronJob that forbids overlaps, and an autoscaler whose bounds change. No node has
-/// two daemons, no time gets two jobs, and the autoscaler keeps its bounds.
+/// two daemons, no scheduled time gets two jobs, and the autoscaler keeps its bounds.
 /// </summary>
 internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
 {
@@ -19,7 +19,7 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
     private const int Changes = 5;
     private const int ReplicasMax = 4;
 
-    /// <summary>The nodes of the daemons that are not ending, by the pod's uid.</summary>
+    /// <summary>The nodes of the daemon pods that are not terminating, by pod uid.</summary>
     private readonly Dictionary<string, string> _daemons = new(StringComparer.Ordinal);
     private readonly HashSet<string> _times = new(StringComparer.Ordinal);
     private readonly HashSet<string> _unfinished = new(StringComparer.Ordinal);
@@ -92,7 +92,7 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
         return cron;
     }
 
-    /// <summary>Its pods use all that they request, however many they are.</summary>
+    /// <summary>Its pods always use all that they request, however many there are.</summary>
     private async Task<HorizontalPodAutoscaler> CreateAutoscalerAsync()
     {
         PodTemplateSpec template = ClusterUser.Template("app=busy", ("cpu", "100m"));
@@ -109,7 +109,7 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
             {
                 ScaleTargetRef = { ApiVersion = "apps/v1", Kind = "ReplicaSet", Name = "busy" },
                 MaxReplicas = _bound,
-                // The usual window would end, and change a condition, when everything should be at rest.
+                // The default window would expire, and change a condition, when the cluster should be quiet.
                 Behavior = new() { ScaleDown = new() { StabilizationWindowSeconds = 60 } },
             },
         });

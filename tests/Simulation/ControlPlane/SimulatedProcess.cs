@@ -10,7 +10,7 @@ namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>
 /// The connection of a program to the API server, over a bad network: answers come late or never, watches break. The
-/// program can stand still for a while, or die between any two requests.
+/// program can be paused for a while, or die between any two requests.
 /// </summary>
 internal sealed class SimulatedProcess : IApiConnection
 {
@@ -34,7 +34,7 @@ internal sealed class SimulatedProcess : IApiConnection
     /// <summary>Completes when the process dies. Its tasks then wait for ever.</summary>
     public Task Death => _death.Task;
 
-    /// <summary>For all that the process does.</summary>
+    /// <summary>The clock for everything that the process does.</summary>
     public TimeProvider Time => _own;
 
     /// <summary>Its timers and requests wait, as if the process got no processor.</summary>
@@ -48,7 +48,7 @@ internal sealed class SimulatedProcess : IApiConnection
         }
 
         await TravelAsync(cancellation);
-        // What has reached the server happens, whoever still waits for the answer.
+        // A request that has reached the server takes effect, even if nobody waits for the answer any more.
         ApiDocument answer = await _connection.SendAsync(request, CancellationToken.None);
         if (request.Verb != ApiVerb.Get && _faults.KillsAfterWrite())
         {
@@ -127,6 +127,6 @@ internal sealed class SimulatedProcess : IApiConnection
         }
     }
 
-    /// <summary>What a dead process waits for never comes.</summary>
+    /// <summary>Never completes if the process is dead.</summary>
     private Task HangIfDeadAsync() => Death.IsCompleted ? new TaskCompletionSource().Task : Task.CompletedTask;
 }

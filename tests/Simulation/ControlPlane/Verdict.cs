@@ -1,9 +1,9 @@
 namespace Keelson.Simulation.ControlPlane;
 
-/// <summary>Keeps the first broken promise, which explains most of the others.</summary>
+/// <summary>Keeps the first violation, which explains most of the later ones.</summary>
 internal sealed class Verdict(ChangeJournal journal)
 {
-    /// <summary>Null if all promises were kept.</summary>
+    /// <summary>Null if all guarantees held.</summary>
     public string? Violation { get; private set; }
 
     public void Require(bool holds, string otherwise)

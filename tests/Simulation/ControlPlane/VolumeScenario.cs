@@ -20,7 +20,9 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
 
     private readonly Dictionary<string, KubernetesObject> _objects = new(StringComparer.Ordinal);
 
-    /// <summary>What nodes have ever answered: they may be deleted afterwards.</summary>
+    /// <summary>
+    /// All directory removals that nodes have confirmed; kept here because the nodes may be deleted afterwards.
+    /// </summary>
     private readonly HashSet<string> _removed = [];
 
     public async Task RunAsync()
@@ -123,9 +125,11 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
         return volume;
     }
 
-    /// <param name="name">Of the set.</param>
-    /// <param name="replicas">At first.</param>
-    /// <param name="classes">Of its claims; null for the default, and then its pods have an ephemeral one, too.</param>
+    /// <param name="name">The set's name.</param>
+    /// <param name="replicas">The initial number of replicas.</param>
+    /// <param name="classes">
+    /// The claims' storage classes; null means the default class and adds an ephemeral volume.
+    /// </param>
     private static StatefulSet SetOf(string name, int replicas, string?[] classes)
     {
         static PersistentVolumeClaimSpec SpecOf(string? storageClass) => new()

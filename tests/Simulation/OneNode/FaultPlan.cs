@@ -237,7 +237,9 @@ internal sealed class FaultPlan
         }
     }
 
-    /// <summary>Others fill the disk, now or at one of the next writes. The store must not fail of it.</summary>
+    /// <summary>
+    /// Others fill the disk, now or at one of the next writes. The store must not fail because of it.
+    /// </summary>
     private void FillDisk()
     {
         long capacity = _node.Disk.List().Sum(LengthOf) + _random.Below(4 << 20);

@@ -156,7 +156,7 @@ internal class NodeClient
         }
         catch (Exception exception) when (_node.MayThrow(exception))
         {
-            // What a transaction compares may be damaged.
+            // The data that a transaction compares may be damaged.
             Await(ValueTask.FromException<RequestOutcome>(exception));
         }
 

@@ -177,7 +177,9 @@ internal class StoreNode
         }
     }
 
-    /// <summary>Whether the store rests when it is idle and leaves a small log, as inside a program.</summary>
+    /// <summary>
+    /// Whether the store behaves as when embedded: it does no work while idle, and leaves a small log.
+    /// </summary>
     protected virtual bool IsEmbedded() => _embedding.Below(2) == 0;
 
     protected virtual IOrdering CreateOrdering() => new SingleNodeOrdering();

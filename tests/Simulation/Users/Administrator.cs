@@ -9,7 +9,7 @@ using Keelson.StoreServer.Access;
 namespace Keelson.Simulation.Users;
 
 /// <summary>
-/// Makes one change after the other through whichever member answers, and repeats each until it is certain.
+/// Makes one change at a time through whichever member answers, and retries each until it is confirmed.
 /// </summary>
 internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
 {
@@ -41,7 +41,7 @@ internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
         }
     }
 
-    /// <summary>Makes the users such, step by step.</summary>
+    /// <summary>Makes the one change that leads to the wanted permissions.</summary>
     public async Task ChangeAsync(PermissionModel.Facts wanted)
     {
         PermissionModel.Facts now = stage.Rights.Now;
@@ -101,7 +101,7 @@ internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
             RangeEnd = ByteString.CopyFromUtf8("b"),
         });
 
-    /// <summary>Until it was made, by this attempt or by one before that got no answer.</summary>
+    /// <summary>Retries until the change is made, by this attempt or by an earlier one that got no answer.</summary>
     private async Task RepeatAsync(Func<AccessState, RpcResult<AccessChange>> compute)
     {
         while (await stage.CallAsync(_random, member => TryAsync(member, compute, ++_attempt)) is not { IsOK: true })
@@ -110,20 +110,22 @@ internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
         }
     }
 
-    /// <summary>As the server changes users: computed from one state, and applied to that one only.</summary>
+    /// <summary>
+    /// Changes users as the server does: the change is computed from one state, and applies only to that state.
+    /// </summary>
     private async Task<RpcStatus> TryAsync(
         MemberAccess member, Func<AccessState, RpcResult<AccessChange>> compute, int attempt)
     {
         StoreError late = await member.Replica.ReadAsync();
         if (late != StoreError.None || attempt != _attempt)
         {
-            // Whoever was given up must not come back with what was wanted then.
+            // An abandoned attempt must not apply its outdated change later.
             return EtcdErrors.RequestCanceled;
         }
 
         AccessState state = member.Read();
         RpcResult<AccessChange> change = compute(state);
-        // An error says that there is nothing to add or to take away any more.
+        // An error means that the change has already been made.
         return !change.IsOK || change.Value.IsEmpty
             ? RpcStatus.OK
             : await member.ProposeAsync(RequestKind.Conditional, change.Value.Encode(state));

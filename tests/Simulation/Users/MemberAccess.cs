@@ -12,8 +12,8 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.Simulation.Users;
 
 /// <summary>
-/// What stands before the calls of a member: the production guard. It judges each write, and the log has it with the
-/// conditions under which it was permitted.
+/// A member's access control, with the production guard. It authorizes each write, and the log entry carries the
+/// conditions under which the write was permitted.
 /// </summary>
 internal sealed class MemberAccess : IMemberEngine
 {

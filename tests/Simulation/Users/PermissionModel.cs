@@ -1,8 +1,8 @@
 namespace Keelson.Simulation.Users;
 
 /// <summary>
-/// What users may do, as the administrator was told. While a change is under way, both the old and the new answer are
-/// right.
+/// What users may do, according to the changes acknowledged to the administrator. While a change is in progress, both
+/// the old and the new answer are correct.
 /// </summary>
 internal sealed class PermissionModel(int users)
 {
@@ -17,9 +17,9 @@ internal sealed class PermissionModel(int users)
 
     /// <summary>Describes a wrong answer to a write; null if it is right.</summary>
     /// <param name="user">Who wrote.</param>
-    /// <param name="sent">When, by the same clock as the changes.</param>
+    /// <param name="sent">When the write was sent, by the same clock as the changes.</param>
     /// <param name="answered">When the answer came.</param>
-    /// <param name="isPermitted">What it was.</param>
+    /// <param name="isPermitted">Whether the write was permitted.</param>
     public string? Check(int user, long sent, long answered, bool isPermitted)
     {
         for (int index = 0; index < _times.Count; index++)
@@ -38,7 +38,7 @@ internal sealed class PermissionModel(int users)
             : $"a write of user {user}, sent at {sent}, was refused at {answered} although it was always permitted";
     }
 
-    /// <summary>Users, a role that may write, and who has it.</summary>
+    /// <summary>Whether authentication is enabled, whether the role may write, and which users have it.</summary>
     internal sealed record Facts(bool IsEnabled, bool RoleMayWrite, IReadOnlyList<bool> HasRole)
     {
         public Facts(int users)

@@ -5,7 +5,7 @@ using Keelson.Simulation.World;
 
 namespace Keelson.Simulation.Users;
 
-/// <summary>Writes as one user, and judges each answer by the rights of that time.</summary>
+/// <summary>Writes as one user, and checks each answer against the permissions at that time.</summary>
 internal sealed class UserClient(SimulatedWorld world, UsersStage stage, int number)
 {
     private const int DelayMicroseconds = 60_000;
@@ -26,7 +26,7 @@ internal sealed class UserClient(SimulatedWorld world, UsersStage stage, int num
         }
     }
 
-    /// <summary>Null if nobody could say whether the user may write.</summary>
+    /// <summary>Returns whether the write was permitted; null if that is unknown.</summary>
     public async Task<bool?> WriteAsync()
     {
         byte[] request = new PutRequest { Key = ByteString.CopyFromUtf8("a") }.ToByteArray();

@@ -5,9 +5,9 @@ public enum UsersFault
 {
     None = 0,
 
-    /// <summary>A member does not judge writes.</summary>
+    /// <summary>A member does not authorize writes.</summary>
     AsksNobody,
 
-    /// <summary>Writes are applied whatever became of the permission by which a member let them pass.</summary>
+    /// <summary>Writes are applied even if the permission that authorized them has been revoked since.</summary>
     ForgetsConditions,
 }

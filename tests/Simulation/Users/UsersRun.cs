@@ -6,7 +6,7 @@ namespace Keelson.Simulation.Users;
 
 /// <summary>
 /// Simulates a cluster whose users and roles change, under faults of machines and network, for one seed. No write may
-/// be acknowledged whose right was revoked before it was sent, and none refused that was permitted. In the end all
+/// be acknowledged whose permission was revoked before it was sent, and none refused that was permitted. In the end all
 /// members have the same users, also after a power failure of all.
 /// </summary>
 internal sealed class UsersRun
@@ -116,7 +116,9 @@ internal sealed class UsersRun
             .Select(static each => each.First),
     ];
 
-    /// <summary>They have applied as much, and at least so much: the log is applied again after a start.</summary>
+    /// <summary>
+    /// All have applied the same log, up to at least this index: a restarted member applies its log again.
+    /// </summary>
     private bool HaveConverged(long least) => IntactNodes.TrueForAll(static node => node.IsServing)
         && IntactNodes.Select(static node => (node.Engine!.State.AppliedIndex, node.Engine.State.ChainHash)).Distinct()
             .ToList() is [{ AppliedIndex: var applied }] && applied.Value >= least;
@@ -140,7 +142,7 @@ internal sealed class UsersRun
             ?? (UsersOf(IntactNodes[0]) == before ? null : "after a restart there are other users");
     }
 
-    /// <summary>All that the store has about them.</summary>
+    /// <summary>Everything that a member's store has about users.</summary>
     private static string UsersOf(ClusterNode node) => string.Join('\n', node.Engine!.Readers
         .Settings(AuthSettings.Prefix)
         .Select(static setting => $"{Convert.ToHexString(setting.Name)} {Convert.ToHexString(setting.Value)}"));

@@ -20,13 +20,13 @@ internal sealed class UsersStage(SimulatedWorld world, IReadOnlyList<ClusterNode
 
     public PermissionModel Rights { get; } = new(Names.Count);
 
-    /// <summary>Nobody begins anything new.</summary>
+    /// <summary>No new calls or changes begin.</summary>
     public bool IsOver { get; set; }
 
     /// <summary>The first wrong answer.</summary>
     public string? Violation { get; set; }
 
-    /// <summary>Asks some member; null without an answer, since it may have ended.</summary>
+    /// <summary>Calls a random member; null if there is no answer, since the member may have died.</summary>
     public async Task<RpcStatus?> CallAsync(SeededRandom random, Func<MemberAccess, Task<RpcStatus>> call)
     {
         MemberAccess member = Members[random.Below(Members.Count)];

@@ -1,6 +1,6 @@
 namespace Keelson.Simulation.Users;
 
-/// <summary>Goal: whoever has lost a right cannot write any more, whatever happens to the members.</summary>
+/// <summary>Goal: a user whose permission was revoked cannot write any more, whatever happens to the members.</summary>
 public sealed class UsersTests
 {
     private const int FaultSeedsMax = 20;

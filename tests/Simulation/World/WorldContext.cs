@@ -21,7 +21,7 @@ internal sealed class WorldContext(SimulatedWorld world) : SynchronizationContex
         }
     }
 
-    /// <summary>Completes after so much virtual time.</summary>
+    /// <summary>Completes after this much virtual time.</summary>
     public Task PauseAsync(long microseconds)
     {
         var over = new TaskCompletionSource();
