@@ -136,7 +136,9 @@ public sealed partial class DocumentTests
     private static IEnumerable<string> Faults(Func<ManualPage, IEnumerable<string>> find) =>
         [.. Pages.SelectMany(page => find(page).Select(fault => $"{page.Name}: {fault}"))];
 
-    /// <summary>The sources have a name whole, or as a shared prefix and the rest.</summary>
+    /// <summary>
+    /// A metric's name appears in the sources either whole, or split into a shared prefix and the rest.
+    /// </summary>
     private static bool IsMetric(string name) => name.EndsWith('…')
         ? SourceWords.Product.Any(word => word.StartsWith(name[..^1], StringComparison.Ordinal))
         : SourceWords.Product.Contains(name) || Enumerable.Range(1, name.Length - 1).Any(cut => name[cut - 1] == '_'

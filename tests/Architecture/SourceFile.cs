@@ -46,7 +46,9 @@ internal sealed class SourceFile
         && !Path.StartsWith("src/Store/Host/", StringComparison.Ordinal)
         && !IsEmbeddingApi;
 
-    /// <summary>What embedders call: it awaits Host's work under the library's own name.</summary>
+    /// <summary>
+    /// The API that embedding programs call: it awaits Host's work, but lives in the library's root namespace.
+    /// </summary>
     private bool IsEmbeddingApi => Folder.Length == 0
         && Project == "Keelson.Store"
         && Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "StoreCollection"

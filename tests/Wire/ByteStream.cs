@@ -6,8 +6,8 @@ using Keelson.Rpc;
 namespace Keelson.Wire;
 
 /// <summary>
-/// A streaming call as bytes, for tests: one reader and one writer at a time, which may be two tasks. Ends are values:
-/// after the last message <see cref="Status"/> says how the call ended.
+/// A streaming call as bytes, for tests: one reader and one writer at a time, which may be two tasks. The end of a call
+/// does not throw: after the last message <see cref="Status"/> says how the call ended.
 /// </summary>
 public sealed class ByteStream : IMessageReader, IMessageWriter, IAsyncDisposable
 {
@@ -24,7 +24,7 @@ public sealed class ByteStream : IMessageReader, IMessageWriter, IAsyncDisposabl
     /// <summary>How the call ended; null while it runs.</summary>
     public RpcStatus? Status { get; private set; }
 
-    /// <param name="channel">Where to.</param>
+    /// <param name="channel">The channel to call on.</param>
     /// <param name="path">Such as <c>/etcdserverpb.Watch/Watch</c>.</param>
     /// <param name="options">Timeout and metadata.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

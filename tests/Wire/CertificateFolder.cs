@@ -42,7 +42,7 @@ public sealed class CertificateFolder : IDisposable
     /// <summary>
     /// Writes <c>NAME.crt</c> and <c>NAME.key</c>, for the loopback address, and returns the certificate.
     /// </summary>
-    /// <param name="name">The files, and the common name.</param>
+    /// <param name="name">The base name of the files, and the common name.</param>
     /// <param name="purpose">As in <see cref="Authority.Sign"/>.</param>
     /// <param name="address">The address in the certificate, if it is another one.</param>
     /// <param name="life">How long it lasts; negative if it has expired.</param>
@@ -79,7 +79,7 @@ public sealed class CertificateFolder : IDisposable
     }
 
     /// <summary>
-    /// Writes <c>NAME.crt</c> and <c>NAME.key</c>: a client's certificate and the intermediate one behind it. Its root
+    /// Writes <c>NAME.crt</c> and <c>NAME.key</c>: a client's certificate and the intermediate that signed it. Its root
     /// is trusted from now on.
     /// </summary>
     public void AddBehindIntermediate(string name)
@@ -123,7 +123,7 @@ public sealed class CertificateFolder : IDisposable
     }
 
     /// <summary>TLS settings of a client that trusts the authority.</summary>
-    /// <param name="certificate">What it shows; null for nothing.</param>
+    /// <param name="certificate">The client certificate; null for none.</param>
     public SslClientAuthenticationOptions Client(X509Certificate2? certificate)
     {
         var trust = new X509ChainPolicy
@@ -135,7 +135,7 @@ public sealed class CertificateFolder : IDisposable
         return new SslClientAuthenticationOptions
         {
             CertificateChainPolicy = trust,
-            // Unlike a collection to choose from, this is shown even if its purpose is another one.
+            // Unlike a certificate from a collection, this one is presented even if it is meant for another purpose.
             ClientCertificateContext = certificate is null
                 ? null
                 : SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true),

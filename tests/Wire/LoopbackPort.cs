@@ -15,7 +15,9 @@ public static class LoopbackPort
     private const int First = 10_000;
     private const int Count = 10_000;
 
-    /// <summary>Unix sockets with abstract names: only one can have a name, and it ends with this process.</summary>
+    /// <summary>
+    /// Unix sockets with abstract names: each name has one owner, and is released when this process exits.
+    /// </summary>
     private static readonly ConcurrentBag<Socket> Reservations = [];
 
     /// <summary>Chooses again while the port is in use or reserved.</summary>
@@ -40,7 +42,8 @@ public static class LoopbackPort
         try
         {
             reservation.Bind(new UnixDomainSocketEndPoint($"\0keelson-test-port-{port}"));
-            // It does not listen: a process being started holds a copy for a moment, which would block the port.
+            // The probe does not listen: a child process being started briefly holds a copy, which would block the
+            // port.
             using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
             Reservations.Add(reservation);

@@ -4,12 +4,13 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Keelson.Architecture.Rules;
 
 /// <summary>
-/// Which folder may use which: only those on lower floors, and none on its own, so that no two folders need each other.
+/// Checks the layering of folders: each may use only those on lower floors (layers), none on its own, so that no two
+/// folders depend on each other.
 /// </summary>
 /// <remarks>
-/// A floor lists folders, and files that lie beside them. Example: in Keelson.Store, <c>Bytes.cs</c> lies beside the
-/// folders and stands below them all; <c>KeyValueStore.cs</c> lies there too, but no floor lists it, so that it stands
-/// on <see cref="Floors.Top"/>.
+/// A floor lists folders, and files in the namespace's root. For example, in Keelson.Store <c>Bytes.cs</c> is a root
+/// file on a floor below all folders; <c>KeyValueStore.cs</c> is one too, but no floor lists it, so it is on
+/// <see cref="Floors.Top"/>.
 /// </remarks>
 internal static class FloorLaw
 {
@@ -87,7 +88,7 @@ internal static class FloorLaw
 
     private static IEnumerable<RuleViolation> Check(SourceFile[] files, Floors floors)
     {
-        // Types beside the folders need no using directive inside them: they are found by name.
+        // Folders can use root types without a using directive, so such uses are found by name.
         HashSet<string> names = [.. files.Where(file => floors.FolderOf(file) is null)
             .SelectMany(static file => file.TopLevelTypes).Select(SourceFile.TypeName)];
         names.UnionWith(files.Select(floors.FolderOf).OfType<string>());

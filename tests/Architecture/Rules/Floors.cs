@@ -1,11 +1,11 @@
 namespace Keelson.Architecture.Rules;
 
 /// <summary>
-/// The floors of one namespace, from the lowest up; each lists folders, and files that lie beside them.
+/// The floors (layers) of one namespace, lowest first; each lists folders, and files in the namespace's root.
 /// </summary>
 internal sealed class Floors(string name, params string[][] levels)
 {
-    /// <summary>The files beside the folders that no floor lists: there everything is put together.</summary>
+    /// <summary>The floor of root files that no floor lists, where everything is wired together.</summary>
     public const string Top = "";
 
     public string Namespace => name;
@@ -17,7 +17,7 @@ internal sealed class Floors(string name, params string[][] levels)
         file.Path.StartsWith("src/", StringComparison.Ordinal)
         && $"{NamespaceOf(file)}.".StartsWith($"{name}.", StringComparison.Ordinal);
 
-    /// <summary>The folder that a file lies in; null for one beside the folders.</summary>
+    /// <summary>The folder that contains a file; null for a file in the namespace's root.</summary>
     public string? FolderOf(SourceFile file)
     {
         string[] below = NamespaceOf(file)[name.Length..].Split('.', StringSplitOptions.RemoveEmptyEntries);
@@ -27,7 +27,7 @@ internal sealed class Floors(string name, params string[][] levels)
     /// <summary>What a file is listed as. A partial type has one entry for all of its files.</summary>
     public string EntryOf(SourceFile file) => FolderOf(file) ?? FileOf(file.Name.Split('.')[0]);
 
-    /// <summary>What a folder or a type beside the folders is listed as.</summary>
+    /// <summary>The entry under which a folder or a root type is listed.</summary>
     public string EntryOf(string folderOrType) => IsListed(folderOrType) ? folderOrType : FileOf(folderOrType);
 
     public bool IsListed(string place) => FloorOf(place) >= 0;

@@ -36,7 +36,7 @@ internal static class ReferenceLaw
             "Keelson.Objects",
         ];
 
-    // Interfaces alone: the program that embeds the store chooses what stands behind them.
+    // Abstractions only: the program that embeds the store chooses the implementations.
     private static readonly string[] Abstractions =
     [
         "Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Logging.Abstractions",
