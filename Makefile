@@ -35,7 +35,7 @@ fuzz: ## mutated bytes into every parser; SECONDS=n TARGET=name, SEED=n for one 
 simulate: ## nodes and clusters in virtual time, on all cores; SECONDS=n KIND=cluster WORKERS=n, SEED=n for one; goes on
 	@eng/simulate.sh "$(or $(SECONDS),60)" "$(KIND)" "$(SEED)" "$(WORKERS)"
 
-chaos: ## kills, pauses and cuts off members of a real cluster, and judges what clients saw; SECONDS=n SEED=n SERVER=program
+chaos: ## kills, pauses and cuts off members of a real cluster, and checks what clients saw; SECONDS=n SEED=n SERVER=program
 	@eng/chaos.sh "$(or $(SECONDS),60)" "$(SEED)" "$(SERVER)"
 
 chaos-masters: ## the same for three masters and their nodes, with a report in HTML; as root; SECONDS=n SEED=n NODES=n

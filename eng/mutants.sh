@@ -29,14 +29,14 @@ run_tests() {
 }
 
 # What chance needs long to find comes last, and only for who is still unnoticed.
-judge() {
+run_suite() {
     result=$(run_tests 'FullyQualifiedName!~RandomClusterTests')
     ! grep -q '^Passed!' <<<"$result" || result=$(run_tests 'FullyQualifiedName~RandomClusterTests')
 }
 
 # Tests that fail anyway would notice everything.
 build_raft
-judge
+run_suite
 grep -q '^Passed!' <<<"$result" || fail "the tests do not pass before anything is broken: $(tail -20 <<<"$result")"
 
 survivors=0 killed=0
@@ -51,7 +51,7 @@ while IFS= read -r line; do
         "$folder/tree/src/Raft/$file" || fail "mutants.txt: '$name': the text is not in src/Raft/$file any more"
     build_raft --no-restore --no-dependencies >"$folder/build.log" ||
         fail "'$name' does not build: $(tail -20 "$folder/build.log")"
-    judge
+    run_suite
     if grep -q '^Passed!' <<<"$result"; then
         say "SURVIVES: $name"
         survivors=$((survivors + 1))

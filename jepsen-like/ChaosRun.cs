@@ -24,7 +24,7 @@ internal sealed class ChaosRun(ChaosOptions options, Action<string> report)
         await time.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ended.CancelAsync();
         await running;
-        _clock.Log($"{workload}: judging");
+        _clock.Log($"{workload}: checking");
         return workload.Check();
     }
 }

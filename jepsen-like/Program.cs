@@ -34,7 +34,7 @@ Option<FaultKind[]> faults = new("--fault")
 Option<bool> staleReads = new("--stale-reads") { Description = "plant an error: the verdict has to be one" };
 Option<bool> forced = new("--forced-deletions") { Description = "plant an error: pods of an ordinal overlap" };
 Option<bool> overload = new("--overload") { Description = "no faults, but far more clients than can be served" };
-RootCommand root = new("chaos: kills, pauses and cuts off the members of a cluster, and judges what clients saw")
+RootCommand root = new("chaos: kills, pauses and cuts off the members of a cluster, and checks what clients saw")
 {
     server, other, members, clients, seconds, seed, faults, staleReads,
     overload,
@@ -79,7 +79,7 @@ root.SetAction(async (line, stopping) =>
 
     if (fault is null)
     {
-        Console.WriteLine("all promises kept");
+        Console.WriteLine("all guarantees hold");
         Directory.Delete(folder, recursive: true);
     }
     else
@@ -87,7 +87,7 @@ root.SetAction(async (line, stopping) =>
         // A faulty watch is described with all its events, which can be very long.
         await File.WriteAllTextAsync(Path.Combine(folder, "verdict"), fault, CancellationToken.None);
         string beginning = fault.Length > 2000 ? $"{fault[..2000]}..." : fault;
-        Console.WriteLine($"BROKEN PROMISE; the verdict and the members' data are in {folder}\n{beginning}");
+        Console.WriteLine($"ANOMALY; its description and the members' data are in {folder}\n{beginning}");
     }
 
     return fault is null ? 0 : 1;

@@ -73,7 +73,7 @@ internal static class MastersCommands
         else if (File.Exists(report))
         {
             Array.ForEach(Directory.GetDirectories(folder), static data => Directory.Delete(data, recursive: true));
-            print($"all promises kept; the report: {report}");
+            print($"all guarantees hold; the report: {report}");
         }
         else
         {

@@ -48,7 +48,7 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         int unknown = history.Calls.Count(static one => one.Outcome == ObjectOutcome.Unknown);
         clock.Log($"{history.Calls.Count} calls, {unknown} of them without an answer, "
             + $"{history.Watches.Sum(static one => one.Events.Count)} events, "
-            + $"{history.Containers.Count} containers of the StatefulSet: judging");
+            + $"{history.Containers.Count} containers of the StatefulSet: checking");
         IReadOnlyList<Anomaly> anomalies = ControlPlaneChecker.Check(history);
         await File.WriteAllTextAsync(
             Path.Combine(Sandbox.Folder, ReportPage.FileName),
@@ -57,7 +57,7 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
             CancellationToken.None);
         foreach (Anomaly first in anomalies.DistinctBy(static one => one.Guarantee))
         {
-            clock.Log($"BROKEN PROMISE {first}");
+            clock.Log($"ANOMALY {first}");
         }
 
         if (testbed.Runtimes.Count > 0 && _unsettled.Count == 0)

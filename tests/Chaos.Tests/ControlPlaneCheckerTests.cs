@@ -29,7 +29,7 @@ internal sealed class ControlPlaneCheckerTests
 
     [Test]
     public void Reads_BesideAWrite_MaySeeEitherSide() => Assert.That(
-        Judge(With(
+        Check(With(
             At(3.1, 3.5, ObjectVerb.Get, Second),
             At(3.4, 3.9, ObjectVerb.Get, First),
             At(3.2, 5, ObjectVerb.List, First) with { Version = 19 },
@@ -43,60 +43,60 @@ internal sealed class ControlPlaneCheckerTests
     {
         ObjectCall late = Update with { Outcome = ObjectOutcome.Unknown, Objects = [] };
         ObjectCall[] calls = [Create, late, late with { Value = "never" }, At(5, 6, ObjectVerb.Get, First), Delete];
-        Assert.That(Judge(Life with { Calls = calls }), Is.Empty);
+        Assert.That(Check(Life with { Calls = calls }), Is.Empty);
     }
 
     [TestCase(4.5, 5, Description = "after the write")]
     [TestCase(3.6, 3.7, Description = "after another read has seen the write")]
     public void AStaleRead_IsNoticed(double began, double ended) => Assert.That(
-        Judge(With(At(3.1, 3.5, ObjectVerb.Get, Second), At(began, ended, ObjectVerb.Get, First))),
+        Check(With(At(3.1, 3.5, ObjectVerb.Get, Second), At(began, ended, ObjectVerb.Get, First))),
         Is.EqualTo(["Linearizable: an answer was right at no moment of its call"]));
 
     [TestCase(ObjectVerb.Get, ObjectOutcome.NotFound)]
     [TestCase(ObjectVerb.Update, ObjectOutcome.Conflict)]
     [TestCase(ObjectVerb.Delete, ObjectOutcome.NotFound)]
     public void ARefusalWithoutAReason_IsNoticed(ObjectVerb verb, ObjectOutcome outcome) => Assert.That(
-        Judge(With(Refused(5, 6, verb, outcome) with { Expected = 20 })),
+        Check(With(Refused(5, 6, verb, outcome) with { Expected = 20 })),
         Is.EqualTo(["Linearizable: an answer was right at no moment of its call"]));
 
     [Test]
     public void AReadOfAWriteThatHadNotBegun_IsNoticed() =>
-        Assert.That(Judge(With(At(2.2, 2.8, ObjectVerb.Get, Second))), Has.One.StartsWith("Linearizable"));
+        Assert.That(Check(With(At(2.2, 2.8, ObjectVerb.Get, Second))), Has.One.StartsWith("Linearizable"));
 
     [TestCase(15, "a list is older than what was finished before it began")]
     [TestCase(25, "a list is not the state at its version")]
     public void AWrongList_IsNoticed(long version, string summary) => Assert.That(
-        Judge(With(At(5, 6, ObjectVerb.List, First) with { Version = version })),
+        Check(With(At(5, 6, ObjectVerb.List, First) with { Version = version })),
         Is.EqualTo([$"Linearizable: {summary}"]));
 
     [TestCase(20, "two changes have the version 20")]
     [TestCase(21, "a write was carried out although its condition did not hold")]
     public void TwoUpdatesOfOneVersion_AreNoticed(long version, string summary) => Assert.That(
-        Judge(new() { Calls = [Create, Update, Update with { Value = "x", Objects = [new("o", version, "x")] }] }),
+        Check(new() { Calls = [Create, Update, Update with { Value = "x", Objects = [new("o", version, "x")] }] }),
         Has.One.EqualTo($"Linearizable: {summary}"));
 
     [Test]
     public void AWrite_OrderedBeforeAnEarlierOne_IsNoticed() => Assert.That(
-        Judge(With(At(3, 4, ObjectVerb.Create, new SeenObject("p", 9, "p")) with { Name = "p", Value = "p" })),
+        Check(With(At(3, 4, ObjectVerb.Create, new SeenObject("p", 9, "p")) with { Name = "p", Value = "p" })),
         Has.One.EqualTo("Linearizable: a write is ordered before what was finished before it began"));
 
     [Test]
     public void ARefusedWriteThatHappened_IsNoticed() => Assert.That(
-        Judge(Life with { Calls = [Create, Update with { Outcome = ObjectOutcome.Conflict, Objects = [] }, Delete] }),
+        Check(Life with { Calls = [Create, Update with { Outcome = ObjectOutcome.Conflict, Objects = [] }, Delete] }),
         Is.EqualTo(["Linearizable: a write that was refused was carried out"]));
 
     [Test]
     public void AWriteThatHappenedTwice_IsNoticed() => Assert.That(
-        Judge(With(At(9, 10, ObjectVerb.Get, First with { Version = 40 }))),
+        Check(With(At(9, 10, ObjectVerb.Get, First with { Version = 40 }))),
         Has.One.EqualTo("Linearizable: a write was carried out twice"));
 
     [Test]
     public void ADeletionThatNobodyAskedFor_IsNoticed() => Assert.That(
-        Judge(Life with { Calls = [Create, Update] }), Is.EqualTo(["Linearizable: nobody asked for a change"]));
+        Check(Life with { Calls = [Create, Update] }), Is.EqualTo(["Linearizable: nobody asked for a change"]));
 
     [Test]
     public void ADeletionThatDidNotHappen_IsNoticed() => Assert.That(
-        Judge(Life with { Watches = [] }), Is.EqualTo(["NothingLost: an acknowledged write is not among the changes"]));
+        Check(Life with { Watches = [] }), Is.EqualTo(["NothingLost: an acknowledged write is not among the changes"]));
 
     [Test]
     public void AnObjectThatOneMasterLacks_IsLost_IfItWasAcknowledged()
@@ -105,25 +105,25 @@ internal sealed class ControlPlaneCheckerTests
         Assert.Multiple(() =>
         {
             Assert.That(
-                Judge(new() { Inserts = [Create], FinalReads = lists }), Is.EqualTo(["NothingLost: m2 has lost o"]));
+                Check(new() { Inserts = [Create], FinalReads = lists }), Is.EqualTo(["NothingLost: m2 has lost o"]));
             Assert.That(
-                Judge(new() { Inserts = [Create with { Outcome = ObjectOutcome.Unknown }], FinalReads = lists }),
+                Check(new() { Inserts = [Create with { Outcome = ObjectOutcome.Unknown }], FinalReads = lists }),
                 Is.Empty);
         });
     }
 
     [Test]
     public void Watches_MayEndAnywhere_AndBeResumedFromABookmark() => Assert.That(
-        Judge(Life with { Watches = [Watch(5, Added, Bookmark(10), Bookmark(19)), Watch(19, Modified, Deleted)] }),
+        Check(Life with { Watches = [Watch(5, Added, Bookmark(10), Bookmark(19)), Watch(19, Modified, Deleted)] }),
         Is.Empty);
 
     [TestCaseSource(nameof(WrongWatches))]
     public void AWrongWatch_IsNoticed(WatchSession watch, string summary) =>
-        Assert.That(Judge(Life with { Watches = [.. Life.Watches, watch] }), Is.EqualTo([$"WatchesExact: {summary}"]));
+        Assert.That(Check(Life with { Watches = [.. Life.Watches, watch] }), Is.EqualTo([$"WatchesExact: {summary}"]));
 
     [Test]
     public void AnEventThatAllWatchesSkip_IsNoticedByItsAnswer() => Assert.That(
-        Judge(Life with { Watches = [Watch(5, Added, Deleted)] }),
+        Check(Life with { Watches = [Watch(5, Added, Deleted)] }),
         Is.EqualTo(["WatchesExact: a watch skipped an event"]));
 
     [TestCase(9, 1)]
@@ -133,7 +133,7 @@ internal sealed class ControlPlaneCheckerTests
         ContainerSpan old = new("n1", "db-0", "a", TimeSpan.Zero, TimeSpan.FromSeconds(10));
         ContainerSpan next = new("n2", "db-0", "b", TimeSpan.FromSeconds(began), TimeSpan.FromSeconds(20));
         Assert.That(
-            Judge(new() { Containers = [next, old, old with { Pod = "db-1" }] }),
+            Check(new() { Containers = [next, old, old with { Pod = "db-1" }] }),
             Is.EqualTo(Enumerable.Repeat("OnePerOrdinal: db-0 ran twice at once", violations)));
     }
 
@@ -144,7 +144,7 @@ internal sealed class ControlPlaneCheckerTests
         string page = new ReportPage(history, ControlPlaneChecker.Check(history), ["m1", "m2", "m3"], seed: 7).Render();
         Assert.That(
             page,
-            Does.Contain("1 promise broken").And.Contain("<li>&lt;script&gt; ended").And.Contain("id=\"v1\"")
+            Does.Contain("1 anomaly").And.Contain("<li>&lt;script&gt; ended").And.Contain("id=\"v1\"")
                 .And.Not.Match("<script|<link|src=|NaN"));
     }
 
@@ -159,7 +159,7 @@ internal sealed class ControlPlaneCheckerTests
         new(Watch(20, Bookmark(15)), "a watch repeated what it had passed"),
     ];
 
-    private static string[] Judge(RunHistory history) =>
+    private static string[] Check(RunHistory history) =>
         [.. ControlPlaneChecker.Check(history).Select(static one => $"{one.Guarantee}: {one.Summary}")];
 
     private static RunHistory With(params ObjectCall[] calls) => Life with { Calls = [.. Life.Calls, .. calls] };

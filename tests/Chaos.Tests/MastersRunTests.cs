@@ -35,7 +35,7 @@ internal sealed class MastersRunTests
         Assert.That(code, Is.Zero, string.Join('\n', lines));
         Assert.That(
             await File.ReadAllTextAsync(Path.Combine(folder, ReportPage.FileName)),
-            Does.Contain("All promises kept").And.Contain("class='Kill'").And.Contain("class='Isolate'"));
+            Does.Contain("All guarantees hold").And.Contain("class='Kill'").And.Contain("class='Isolate'"));
         Directory.Delete(folder, recursive: true);
     }
 

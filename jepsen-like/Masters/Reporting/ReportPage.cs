@@ -23,7 +23,7 @@ internal sealed class ReportPage(
     {
         int count = anomalies.DistinctBy(static one => one.Guarantee).Count();
         string verdict =
-            count == 0 ? "All promises kept" : count == 1 ? "1 promise broken" : $"{count} promises broken";
+            count == 0 ? "All guarantees hold" : count == 1 ? "1 anomaly" : $"{count} anomalies";
         using var style = new StreamReader(typeof(ReportPage).Assembly.GetManifestResourceStream("report.css")!);
         return FormattableString.Invariant($"""
             <!doctype html>
