@@ -7,22 +7,35 @@ internal sealed class GatedDisk(IDisk disk) : IDisk
 {
     private readonly object _gate = new();
     private bool _isClosed;
+    private bool _isAfterRoot;
 
     public long FreeBytes => disk.FreeBytes;
 
     public int SectorBytes => disk.SectorBytes;
 
+    /// <summary>Called at the first listing after a root was opened, which is the search for unnamed files.</summary>
+    public Action? Removing { get; set; }
+
     public void CloseGate() => Set(closed: true);
 
     public void OpenGate() => Set(closed: false);
 
-    public IReadOnlyList<string> List() => disk.List();
+    public IReadOnlyList<string> List()
+    {
+        if (Interlocked.Exchange(ref _isAfterRoot, false))
+        {
+            Removing?.Invoke();
+        }
+
+        return disk.List();
+    }
 
     public IDiskFile Open(string name, DiskOpenMode mode)
     {
         if (name.StartsWith("root-", StringComparison.Ordinal))
         {
             Pass();
+            _isAfterRoot = Removing is not null;
         }
 
         return disk.Open(name, mode);

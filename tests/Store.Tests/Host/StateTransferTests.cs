@@ -68,6 +68,42 @@ public sealed class StateTransferTests
         await RequireEqualAsync(again, source);
     }
 
+    // Goal: the running store takes files that no root names for garbage, but never those of the new state.
+    [Test]
+    public async Task Build_WhileOldFilesAreBeingRemoved_KeepsItsOwn()
+    {
+        await using StoreEngine source = Open(NewDisk(1), isBusy: false);
+        await ApplyAsync(source, 1, 60);
+        var disk = new GatedDisk(NewDisk(2));
+        StoreEngine before = Open(disk, isBusy: true);
+        TaskCompletionSource isRemoving = new(TaskCreationOptions.RunContinuationsAsynchronously), mayRemove = new();
+        disk.Removing = () =>
+        {
+            isRemoving.TrySetResult();
+            mayRemove.Task.Wait();
+        };
+        Task applying = ApplyAsync(before, 2, 60, compacts: false);
+        await isRemoving.Task;
+
+        Task<StateBuild> building = Task.Run(() =>
+        {
+            StateBuild begun = before.ReceiveState();
+            using StateSource state = source.SendState(begun.Position);
+            AddAll(begun, state);
+            return begun;
+        });
+        // Long enough to finish the build, if it did not wait for the removal.
+        await Task.WhenAny(building, Task.Delay(TimeSpan.FromSeconds(1)));
+        mayRemove.SetResult();
+        await applying;
+        using StateBuild build = await building;
+        await before.StopForReplacementAsync();
+        StateInstallation.Run(disk, build.Result!, Promised, SegmentBytes, 5);
+
+        await using StoreEngine target = Open(disk, isBusy: false);
+        await RequireEqualAsync(target, source);
+    }
+
     // Goal: the sender may change after any piece, compact, and accept more writes. Received data is kept if possible.
     [Test]
     public async Task Add_FromANewerStateAfterEachPiece_EndsAtTheLastOne([Values(1, 2, 3)] int seed)

@@ -275,11 +275,7 @@ internal sealed class MaintenanceLoop
         _reclaimer.Checkpointed();
         _recovery.RootWritten();
         _pass.Checkpointed();
-        if (!_parts.KeepsUnnamedFiles)
-        {
-            _checkpointer.RemoveUnnamedFiles(_reclaimer.GuardedFiles);
-        }
-
+        _parts.RemoveUnlessKept(() => _checkpointer.RemoveUnnamedFiles(_reclaimer.GuardedFiles));
         _segments.ReleaseThrough(_checkpointer.LogNeededAfter);
     }
 

@@ -23,6 +23,7 @@ internal sealed class StoreParts : IDisposable
     /// </summary>
     private const int SegmentsBeside = 1 << 16;
 
+    private readonly Lock _removal = new();
     private volatile bool _keepsUnnamedFiles;
 
     private StoreParts(
@@ -129,6 +130,30 @@ internal sealed class StoreParts : IDisposable
         IDisk disk, StoreOptions options, SegmentNumbers first, RootRecord? root) => root is null
         ? new(disk, options, [], HistoryState.Empty with { NextSegment = first.History }, first.Tree)
         : new(disk, options, [root], root.DecodeHistory().WithoutOpen(first.History), first.Tree);
+
+    /// <summary>Runs a removal of the files that no root refers to, unless <see cref="KeepsUnnamedFiles"/>.</summary>
+    public void RemoveUnlessKept(Action remove)
+    {
+        lock (_removal)
+        {
+            if (!KeepsUnnamedFiles)
+            {
+                remove();
+            }
+        }
+    }
+
+    /// <summary>
+    /// Sets <see cref="KeepsUnnamedFiles"/>, after waiting for a removal that has begun: it would also remove files
+    /// that are created meanwhile.
+    /// </summary>
+    public void StopRemovals()
+    {
+        lock (_removal)
+        {
+            KeepsUnnamedFiles = true;
+        }
+    }
 
     public void Dispose()
     {

@@ -44,7 +44,7 @@ internal sealed class StateBuild : IDisposable
             TailBytesMax = Math.Max(1, options.TailBytesMax / 2),
             Observer = null,
         };
-        live.KeepsUnnamedFiles = true;
+        live.StopRemovals();
         // A restored backup has no log entry that other members could compare.
         own = own is null || StatePosition.Of(own).IsStart ? null : own;
         Begin(own);
