@@ -4,6 +4,21 @@ namespace Keelson.Base.Tests;
 
 public sealed class EpochGateTests
 {
+    /// <summary>A reader enters before it can see that its store is closed.</summary>
+    [Test]
+    public void Dispose_WhileARefusedReaderIsInside_WaitsForIt()
+    {
+        var gate = new EpochGate();
+        Task disposing;
+        using (gate.Enter())
+        {
+            disposing = Task.Run(gate.Dispose);
+            Assert.That(disposing.Wait(TimeSpan.FromMilliseconds(200)), Is.False);
+        }
+
+        Assert.That(disposing.Wait(TimeSpan.FromSeconds(30)), Is.True);
+    }
+
     [Test]
     public void Collect_ReaderEnteredBeforeRetire_KeepsBlock()
     {

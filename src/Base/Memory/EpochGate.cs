@@ -24,6 +24,9 @@ public sealed class EpochGate : IDisposable
     /// </summary>
     private const int SlotStride = 16;
 
+    /// <summary>Far longer than a thread is preempted. A reader that stays longer has leaked its pin.</summary>
+    private const int LeaveMillisecondsMax = 30_000;
+
     private readonly long[] _slots = new long[ReadersMax * SlotStride];
     private readonly Lock _retiredLock = new();
     // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
@@ -129,12 +132,14 @@ public sealed class EpochGate : IDisposable
     /// <summary>True when no reader from before <paramref name="mark"/> is inside.</summary>
     public bool HasPassed(long mark) => OldestAnnounced() >= mark;
 
-    /// <summary>Frees everything; no reader may be inside.</summary>
+    /// <summary>
+    /// Frees everything. Waits for readers that entered only to find their store closed; no other may be inside.
+    /// </summary>
     public void Dispose()
     {
+        Invariant.Require(SpinWait.SpinUntil(() => !HasReaders, LeaveMillisecondsMax));
         lock (_retiredLock)
         {
-            Invariant.Require(OldestAnnounced() == long.MaxValue);
             while (_retired.TryDequeue(out Retired head))
             {
                 head.Block.Free();

@@ -104,6 +104,30 @@ public sealed class StateTransferTests
         await RequireEqualAsync(target, source);
     }
 
+    // Goal: a state that was refused for lack of space does not keep that space, although the member applies nothing.
+    [Test]
+    public async Task Build_ThatIsDiscarded_LosesItsFiles_WithoutFurtherWrites()
+    {
+        await using StoreEngine source = Open(NewDisk(1), isBusy: true);
+        await ApplyAsync(source, 1, 200, compacts: false);
+        SimulatedDisk disk = NewDisk(2);
+        await using StoreEngine idle = Open(disk, isBusy: true);
+        string[] built;
+        using (StateBuild build = idle.ReceiveState())
+        using (StateSource state = source.SendState(build.Position))
+        {
+            IReadOnlyList<string> own = disk.List();
+            while ((built = [.. disk.List().Except(own).Where(RootRecord.MayName)]).Length == 0)
+            {
+                Add(build, state.Next());
+            }
+
+            Assert.That(build.Result, Is.Null);
+        }
+
+        await TestWait.UntilAsync(() => !disk.List().Intersect(built).Any(), "the files of the build were removed");
+    }
+
     // Goal: the sender may change after any piece, compact, and accept more writes. Received data is kept if possible.
     [Test]
     public async Task Add_FromANewerStateAfterEachPiece_EndsAtTheLastOne([Values(1, 2, 3)] int seed)

@@ -125,7 +125,9 @@ internal sealed class MaintenanceLoop
             return;
         }
 
-        bool found = _reclaimer.ReclaimHistory(_watchesReadFrom(), _pass.IsRunning);
+        // A compaction may have come since the caller looked. Only trimming waits for the pins of state transfers.
+        var neededFrom = new Revision(Math.Min(_watchesReadFrom().Value, _apply.Trimming.TrimmedTo));
+        bool found = _reclaimer.ReclaimHistory(neededFrom, _pass.IsRunning);
         if (_pass.IsRunning && _parts.History.RequestClose())
         {
             WantBatch();
@@ -211,9 +213,10 @@ internal sealed class MaintenanceLoop
         }
     }
 
+    /// <summary>Files are removed only after a checkpoint, which a lagging member would not write otherwise.</summary>
     private bool WantsRoot() =>
         _limits.IsCheckpointDue || _pass.WantsCheckpoint || _recovery.WantsRoot(_reclaimer.Passes)
-        || (_isIdle && _reclaimer.AwaitsCheckpoints);
+        || (_isIdle && _reclaimer.AwaitsCheckpoints) || _parts.HasDiscardedFiles;
 
     private TimeSpan SleepTime()
     {

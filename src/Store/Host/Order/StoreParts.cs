@@ -25,6 +25,7 @@ internal sealed class StoreParts : IDisposable
 
     private readonly Lock _removal = new();
     private volatile bool _keepsUnnamedFiles;
+    private volatile bool _hasBuiltBeside;
 
     private StoreParts(
         IDisk disk,
@@ -76,6 +77,9 @@ internal sealed class StoreParts : IDisposable
         get => _keepsUnnamedFiles;
         set => _keepsUnnamedFiles = value;
     }
+
+    /// <summary>Whether the files of a discarded state wait for their removal. Any thread.</summary>
+    public bool HasDiscardedFiles => _hasBuiltBeside && !KeepsUnnamedFiles;
 
     /// <summary>The first segment numbers for a store that is built in the same directory.</summary>
     public SegmentNumbers NumbersBeside =>
@@ -139,6 +143,7 @@ internal sealed class StoreParts : IDisposable
             if (!KeepsUnnamedFiles)
             {
                 remove();
+                _hasBuiltBeside = false;
             }
         }
     }
@@ -152,6 +157,7 @@ internal sealed class StoreParts : IDisposable
         lock (_removal)
         {
             KeepsUnnamedFiles = true;
+            _hasBuiltBeside = true;
         }
     }
 

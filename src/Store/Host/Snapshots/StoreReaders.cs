@@ -232,19 +232,24 @@ internal sealed class StoreReaders(
     }
 
     /// <summary>
-    /// Enters the epoch before it checks for a stop, so that <see cref="Close"/> waits for every reader.
+    /// Checks for a stop after it has entered the epoch, so that <see cref="Close"/> waits for every reader, and also
+    /// before, so that refused readers cannot keep it waiting.
     /// </summary>
     /// <exception cref="StoreException">Stopped.</exception>
     public EpochPin Enter()
     {
-        EpochPin pin = epochs.Enter();
-        if (Volatile.Read(ref _closed) != 0)
+        if (Volatile.Read(ref _closed) == 0)
         {
+            EpochPin pin = epochs.Enter();
+            if (Volatile.Read(ref _closed) == 0)
+            {
+                return pin;
+            }
+
             pin.Dispose();
-            throw new StoreException(StoreError.Stopped);
         }
 
-        return pin;
+        throw new StoreException(StoreError.Stopped);
     }
 
     private ReadTools Rent()
