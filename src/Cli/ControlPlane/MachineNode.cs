@@ -75,7 +75,7 @@ internal sealed class MachineNode : IAsyncDisposable
     public static async Task RequireNoForeignPodsAsync(string endpoint, string directory)
     {
         using var runtime = new CriRuntime(ContainerRuntimes.PathOf(endpoint), TimeProvider.System);
-        string own = Path.Combine(directory, "node");
+        string own = NodeDirectoryIn(directory);
         if (await NodePreflight.FindForeignPodAsync(runtime, own, CancellationToken.None) is { } pod)
         {
             throw new IOException(
@@ -136,10 +136,12 @@ internal sealed class MachineNode : IAsyncDisposable
         _runtime.Dispose();
     }
 
+    private static string NodeDirectoryIn(string directory) => Path.Combine(directory, "node");
+
     private static NodeSettings SettingsOf(MachineNodeOptions options, IPAddress? nameServer)
     {
         string directory = options.DataDirectory.Length > 0
-            ? Path.GetFullPath(Path.Combine(options.DataDirectory, "node")) : "";
+            ? Path.GetFullPath(NodeDirectoryIn(options.DataDirectory)) : "";
         // Log collectors and tools that watch containers read these directories, which only root can write.
         bool isRoot = Environment.IsPrivilegedProcess && directory.Length > 0;
         string logs = options.LogDirectory.Length > 0 ? Path.GetFullPath(options.LogDirectory)
@@ -172,7 +174,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Services = options.Services,
                 OwnPods = options.Pods,
                 CniFolders = await _runtime.ReadCniFoldersAsync(CancellationToken.None),
-                DataDirectory = Path.Combine(options.DataDirectory, "node"),
+                DataDirectory = NodeDirectoryIn(options.DataDirectory),
                 ResolverFile = MachineNetwork.FindResolverFile(options.ResolverFile),
                 Logger = _logger,
             },

@@ -21,7 +21,7 @@ internal static class MasterStoreFlags
     private static readonly Option<long> Quota = new Option<long>("--quota-backend-bytes")
     {
         Description = "The store refuses writes while its data is larger than this.",
-        DefaultValueFactory = static _ => 2L << 30,
+        DefaultValueFactory = static _ => StoreServerOptions.QuotaBytesDefault,
     }.Between(QuotaBytesMin, long.MaxValue, $"{QuotaBytesMin} or more");
 
     public static void AddTo(Command command) => Array.ForEach<Option>([MetricsUrls, Quota], command.Options.Add);

@@ -10,7 +10,7 @@ public sealed record StoreServerOptions
     internal const int TracingRateMax = 1_000_000;
 
     /// <summary>What --quota-backend-bytes=0 means (etcd 3.5, server/storage/quota.go).</summary>
-    internal const long QuotaBytesDefault = 2L * 1024 * 1024 * 1024;
+    public const long QuotaBytesDefault = 2L * 1024 * 1024 * 1024;
 
     public string Name { get; init; } = "default";
 

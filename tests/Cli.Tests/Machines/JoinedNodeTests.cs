@@ -25,7 +25,7 @@ internal sealed class JoinedNodeTests
         string[] own = ["--container-runtime-endpoint", containerd.Socket, "--port", "0"];
         await machines.Start(2, [.. line, .. own, "--hostname-override", "annex"]).WaitForLineAsync("is registered");
         ApiClient client = machines.ClientOf(1);
-        await RunPodAsync(machines, client);
+        await machines.RunPodAsync(1);
         (_, string text) =
             await machines.RunAsync(3, [.. line, "--hostname-override", "annex", "--node-ip", "127.0.0.3"]);
         Assert.That(text, Does.Contain("a node named annex runs at"));
@@ -47,15 +47,5 @@ internal sealed class JoinedNodeTests
         Assert.That(await machines[2].WaitForExitAsync(), Is.Zero, machines[2].Text);
         Assert.That((await client.ListAsync<Node>()).Items, Is.Empty);
         Assert.That(Directory.GetFiles(machines.DirectoryOf(2)).Select(Path.GetFileName), Is.EqualTo(["machine.lock"]));
-    }
-
-    private static async Task RunPodAsync(LoopbackMachines machines, ApiClient client)
-    {
-        var pod = new Pod { Metadata = { Name = "cook", Namespace = "default" } };
-        pod.Spec.Containers = [new() { Name = "main", Image = TestContainerd.Image, Command = ["sleep", "1000"] }];
-        pod.Spec.TerminationGracePeriodSeconds = 1;
-        await machines.UntilAsync("the pod's creation", async () => await client.CreateAsync(pod) is not null);
-        await machines.UntilAsync(
-            "the pod's start", async () => (await client.GetAsync<Pod>("default", "cook")).Status.Phase == "Running");
     }
 }

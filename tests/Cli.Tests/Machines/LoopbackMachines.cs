@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Keelson.Client;
+using Keelson.NodeAgent.Tests.Containers;
+using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Machines;
 
@@ -89,6 +91,19 @@ internal sealed class LoopbackMachines : IDisposable
 
         Assert.Fail($"{what} did not happen. {fault}\n"
             + string.Concat(_started.Select(static one => $"m{one.Machine}:\n{one.Process.Text}")));
+    }
+
+    /// <summary>Creates the pod default/cook through a master, and waits until it runs in a real container.</summary>
+    public async Task RunPodAsync(int master, bool? mountsToken = null)
+    {
+        ApiClient client = ClientOf(master);
+        var pod = new Pod { Metadata = { Name = "cook", Namespace = "default" } };
+        pod.Spec.Containers = [new() { Name = "main", Image = TestContainerd.Image, Command = ["sleep", "1000"] }];
+        pod.Spec.AutomountServiceAccountToken = mountsToken;
+        pod.Spec.TerminationGracePeriodSeconds = 1;
+        await UntilAsync("the pod's creation", async () => await client.CreateAsync(pod) is not null);
+        await UntilAsync(
+            "the pod's start", async () => (await client.GetAsync<Pod>("default", "cook")).Status.Phase == "Running");
     }
 
     public void Dispose()

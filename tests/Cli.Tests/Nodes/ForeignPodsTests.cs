@@ -1,9 +1,7 @@
 using Keelson.Cli.Tests.Machines;
-using Keelson.Client;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Tests.Containers;
-using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Nodes;
 
@@ -28,7 +26,8 @@ internal sealed class ForeignPodsTests
         string[] node = ["--container-runtime-endpoint", containerd.Socket, .. KeelsonProcess.WithoutNetwork];
         string[] up = ["up", "--api-port", "0", .. node];
         await machines.Start(1, [.. up, "--keep-pods"]).WaitForLineAsync("Ctrl+C");
-        await RunPodAsync(machines, machines.ClientOf(1));
+        // Without a token it has no volume, whose mount a killed node would leave behind.
+        await machines.RunPodAsync(1, mountsToken: false);
         await machines[1].KillAsync();
         string[] sandboxes = await ListReadyAsync(runtime);
 
@@ -58,16 +57,5 @@ internal sealed class ForeignPodsTests
     {
         IReadOnlyList<RuntimeSandbox> all = await runtime.ListPodSandboxAsync("", CancellationToken.None);
         return [.. all.Where(static one => one.IsReady).Select(static one => one.Id)];
-    }
-
-    private static async Task RunPodAsync(LoopbackMachines machines, ApiClient client)
-    {
-        var pod = new Pod { Metadata = { Name = "cook", Namespace = "default" } };
-        pod.Spec.Containers = [new() { Name = "main", Image = TestContainerd.Image, Command = ["sleep", "1000"] }];
-        pod.Spec.AutomountServiceAccountToken = false;
-        pod.Spec.TerminationGracePeriodSeconds = 1;
-        await machines.UntilAsync("the pod's creation", async () => await client.CreateAsync(pod) is not null);
-        await machines.UntilAsync(
-            "the pod's start", async () => (await client.GetAsync<Pod>("default", "cook")).Status.Phase == "Running");
     }
 }
