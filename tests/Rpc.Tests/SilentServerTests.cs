@@ -1,10 +1,11 @@
 using System.Net.Sockets;
 using Grpc.Core;
 using Keelson.Etcd.Client;
+using Keelson.Rpc.Server;
 
 namespace Keelson.Rpc.Tests;
 
-/// <summary>One of several servers accepts connections and does not answer, as a process that stands still.</summary>
+/// <summary>One of several servers does not answer: its process stands still, or its machine is off.</summary>
 public sealed class SilentServerTests
 {
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(static bytes => bytes, static bytes => bytes);
@@ -46,6 +47,45 @@ public sealed class SilentServerTests
             async () => await endpoint.Invoker.AsyncUnaryCall(wait, null, brief, []), Throws.TypeOf<RpcException>());
         time.Shift = TimeSpan.FromSeconds(6);
         Assert.That(() => endpoint.IsSkipped, Is.False.After(30_000, 10));
+    }
+
+    /// <summary>A connection to a machine that is off takes seconds to fail, and no call should wait again.</summary>
+    [Test]
+    public async Task Server_ThatWasUnreachable_IsSkippedUntilItAnswers()
+    {
+        string path = Path.Combine(Path.GetTempPath(), $"keelson-{Guid.NewGuid():N}.sock");
+        var address = new Uri($"unix://{path}");
+        var time = new ShiftedTime();
+        using var endpoint = new EtcdEndpoint(address, new EtcdChannelOptions { Endpoints = [address], Time = time });
+        var echo = new Method<byte[], byte[]>(MethodType.Unary, TestServer.Service, "Echo", Bytes, Bytes);
+        Assert.That(
+            async () => await endpoint.Invoker.AsyncUnaryCall(echo, null, default, []), Throws.TypeOf<RpcException>());
+        time.Shift = TimeSpan.FromHours(1);
+        Assert.That(endpoint.IsSkipped, Is.True);
+
+        await using TestServer server = await TestServer.StartAsync(new() { Listen = [ListenAddress.Unix(path)] });
+        Assert.That(() => endpoint.IsSkipped, Is.False.After(30_000, 10));
+    }
+
+    [Test]
+    public async Task Writes_BesideAServerThatDropsPackets_GoToTheOthers()
+    {
+        // Linux drops connection requests while the backlog is full, which takes one more than its size (listen(2)).
+        using var full = new TcpListener(IPAddress.Loopback, 0);
+        full.Start(backlog: 0);
+        using var waiting = new TcpClient();
+        await waiting.ConnectAsync((IPEndPoint)full.LocalEndpoint);
+        await using TestServer server = await TestServer.StartAsync();
+        using var channel = new EtcdChannel(new EtcdChannelOptions
+        {
+            Endpoints = [new Uri($"http://{full.LocalEndpoint}"), server.Uri],
+            ConnectTimeout = TimeSpan.FromMilliseconds(500),
+        });
+        for (int call = 0; call < 4; call++)
+        {
+            RpcStatus status = (await channel.CallAsync("Echo", 1, new() { Retry = RetryRule.IfNeverSent })).Status;
+            Assert.That(status, Is.EqualTo(RpcStatus.OK));
+        }
     }
 
     private sealed class ShiftedTime : TimeProvider

@@ -17,7 +17,9 @@ public sealed record EtcdChannelOptions
 
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long an endpoint is skipped after a failed connection, if there is another one.</summary>
+    /// <summary>
+    /// The pause before each probe of an endpoint that failed. Until it answers, calls go to the others.
+    /// </summary>
     public TimeSpan PenaltyTime { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>TLS settings for https and unixs endpoints; null for the platform's defaults.</summary>

@@ -8,7 +8,8 @@ namespace Keelson.Etcd.Client;
 /// </summary>
 /// <remarks>
 /// A frozen process, or a machine behind a network partition, still accepts calls, and each would wait for its timeout.
-/// Such a server is skipped until it answers a probe.
+/// A connection to a machine that is off takes seconds to fail. So a server is skipped until it answers a probe, much
+/// as gRPC's round_robin policy uses only ready connections.
 /// </remarks>
 internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChannelOptions options)
     : DelegatingHandler(transport)
@@ -18,15 +19,14 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
     /// </summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProbeIntervalMin = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _disposed = new();
-    private long _penaltyEndTimestamp;
+    private volatile bool _isUnreachable;
     private long _sentTimestamp;
     private int _givenUp;
 
-    public bool IsSkipped =>
-        Volatile.Read(ref _penaltyEndTimestamp) > options.Time.GetTimestamp() || IsUnresponsive;
+    public bool IsSkipped => _isUnreachable || IsUnresponsive;
 
     /// <summary>Whether the oldest call since the server's last response has waited too long.</summary>
     private bool IsUnresponsive => Volatile.Read(ref _sentTimestamp) is not 0 and var sent
@@ -39,15 +39,20 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
         try
         {
             HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
-            Volatile.Write(ref _penaltyEndTimestamp, 0);
-            Volatile.Write(ref _sentTimestamp, 0);
+            NoteResponse();
             return response;
+        }
+        catch (OperationCanceledException exception) when (exception.InnerException is TimeoutException)
+        {
+            // The transport reports its ConnectTimeout as a cancellation, which no caller would retry.
+            NoteUnreachable(request.RequestUri!);
+            throw new HttpRequestException(
+                HttpRequestError.ConnectionError,
+                $"no connection in {options.ConnectTimeout.TotalSeconds} s ({request.RequestUri!.Authority})");
         }
         catch (HttpRequestException exception) when (CallStatus.NeverConnected(exception))
         {
-            long penalty = (long)(options.PenaltyTime.TotalSeconds * options.Time.TimestampFrequency);
-            Volatile.Write(ref _penaltyEndTimestamp, options.Time.GetTimestamp() + penalty);
-            Volatile.Write(ref _sentTimestamp, 0);
+            NoteUnreachable(request.RequestUri!);
             throw;
         }
         catch
@@ -67,7 +72,19 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
         base.Dispose(disposing);
     }
 
-    /// <summary>A cancelled call does not show whether the server responds, so this probes until it does.</summary>
+    private void NoteResponse()
+    {
+        _isUnreachable = false;
+        Volatile.Write(ref _sentTimestamp, 0);
+    }
+
+    private void NoteUnreachable(Uri address)
+    {
+        _isUnreachable = true;
+        _ = ProbeAsync(address);
+    }
+
+    /// <summary>After a call without a response, probes until the server answers. One loop serves all calls.</summary>
     private async Task ProbeAsync(Uri address)
     {
         if (Interlocked.Increment(ref _givenUp) > 1)
@@ -75,16 +92,17 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
             return;
         }
 
+        TimeSpan interval = options.PenaltyTime > ProbeIntervalMin ? options.PenaltyTime : ProbeIntervalMin;
         bool isOver = false;
         while (!isOver && !_disposed.IsCancellationRequested)
         {
             // Wait first: most calls are cancelled for other reasons, and other calls are answered meanwhile.
-            await Task.Delay(ProbeInterval, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(interval, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             int known = Volatile.Read(ref _givenUp);
-            if (Volatile.Read(ref _sentTimestamp) == 0
+            if ((!_isUnreachable && Volatile.Read(ref _sentTimestamp) == 0)
                 || await RespondsAsync(new Uri(address, "/grpc.health.v1.Health/Check")))
             {
-                Volatile.Write(ref _sentTimestamp, 0);
+                NoteResponse();
                 isOver = Interlocked.Add(ref _givenUp, -known) == 0;
             }
         }
