@@ -27,7 +27,7 @@ internal static class Program
         Console.SetError(
             new StreamWriter(LogTargets.Open(["stderr"], null, TimeProvider.System)) { AutoFlush = true });
         // etcd's flags follow the syntax of Go's flag package, so the store's own parser reads them.
-        string program = Environment.GetCommandLineArgs()[0];
+        string program = StoreCommand.ReadProgramPath();
         if (StoreCommand.FindFlags(program, args) is { } flags)
         {
             int exitCode = await StoreCommand.RunAsync(flags);

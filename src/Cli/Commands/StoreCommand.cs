@@ -25,6 +25,12 @@ internal static class StoreCommand
         : TakesAll(arguments) ? arguments[1..]
         : null;
 
+    /// <summary>The path by which the program was started. The .NET runtime reports its assembly instead.</summary>
+    public static string ReadProgramPath() => Environment.GetCommandLineArgs()[0] is var path
+        && path.EndsWith(".dll", StringComparison.Ordinal)
+            ? File.ReadAllText("/proc/self/cmdline").Split('\0')[0]
+            : path;
+
     /// <summary>Whether the program was started by etcd's name.</summary>
     public static bool IsEtcd(string program) => Path.GetFileName(program) == "etcd";
 
