@@ -10,6 +10,9 @@ internal static class PeerPrograms
 
     public static string Etcd => Require("bin/etcd");
 
+    /// <summary>Debian's systemd unit for it.</summary>
+    public static string EtcdUnit => Require("etcd/usr/lib/systemd/system/etcd.service");
+
     public static string Etcdctl => Require("bin/etcdctl");
 
     public static string OldEtcdctl => Require("bin/etcdctl-3.4");

@@ -1,0 +1,192 @@
+using System.Text.RegularExpressions;
+using Keelson.Architecture;
+using Keelson.Compatibility.Processes;
+
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>Goal: the manual's commands for a Kubernetes cluster work as they are written.</summary>
+internal sealed partial class ClusterPageTests : PageFixture
+{
+    private const string Readme = "README.md";
+    private const string Operators = "docs/operators.md";
+    private const string Running = "docs/operations/running.md";
+    private const string Machines = "docs/operations/machines.md";
+    private const string Monitoring = "docs/operations/monitoring.md";
+    private const string Networking = "docs/operations/networking.md";
+    private const string Security = "docs/operations/security.md";
+    private const string Backups = "docs/operations/backups.md";
+    private const string Ready = "Ctrl+C";
+    private const string AsAdministrator = "export KUBECONFIG=/var/lib/keelson/admin.kubeconfig";
+    private const string InClone = "export KUBECONFIG=data/admin.kubeconfig";
+
+    [Test]
+    [Follows(Readme)]
+    [Follows(Operators)]
+    public void MakeRun_ServesKubectl_AndTheOperator()
+    {
+        PageMachine machine = Boot();
+        // A clone whose build is done. Its nodes are simulated, because no image can be pulled here.
+        machine.Run(
+            $"cp -r '{PeerPrograms.Root}'/{{Makefile,eng}} .",
+            "echo '#!/bin/sh' >eng/build.sh && mkdir out && ln -s /opt/keelson out/keelson");
+        machine.Replacements["make run"] = "make run RUNTIME=none";
+        ManualPage readme = ManualPage.Read(Readme).Section("Run it");
+        string output = machine.Start(readme.Commands.First(), Ready).Output + machine.Run(readme.Commands.Skip(1));
+        Assert.That(output.Split('\n'), Is.SupersetOf(readme.Output.Except(["…"])));
+
+        ManualPage operators = ManualPage.Read(Operators);
+        string configuration = Path.GetFileName(TestContext.CurrentContext.TestDirectory);
+        string build = Path.Combine(PeerPrograms.Root, "artifacts/bin/Keelson.Samples.Operator", configuration);
+        machine.Replacements["dotnet run --project samples/Operator"] =
+            $"dotnet '{build}/Keelson.Samples.Operator.dll' &>/var/log/services";
+        output = machine.Run([InClone, .. operators.Commands]);
+        Assert.That(WithoutNumbers(output.Split('\n')), Is.SupersetOf(WithoutNumbers(operators.Output)));
+    }
+
+    [Test]
+    [Follows(Security, "Add a user", "Encryption at rest", "Audit log")]
+    [Follows(Networking)]
+    public void Cluster_IsEncrypted_Audited_AndBalancesLoad()
+    {
+        PageMachine machine = Boot();
+        ManualPage encryption = ManualPage.Read(Security).Section("Encryption at rest");
+        ManualPage audit = ManualPage.Read(Security).Section("Audit log");
+        machine.Write("encryption.yaml", encryption.Blocks("yaml").Single());
+        machine.Write("policy.yaml", audit.Blocks("yaml").Single());
+        machine.Run(
+            "mkdir /etc/keelson",
+            "sed \"s|KEY|$(head -c 32 /dev/urandom | base64)|\" encryption.yaml >/etc/keelson/encryption.yaml");
+
+        RunningCommand up = machine.Start(audit.Commands.Single(), Ready);
+        ManualPage user = ManualPage.Read(Security).Section("Add a user");
+        machine.Follow(user, [InClone, .. user.Commands, "kubectl create secret generic sample --from-literal a=b"]);
+        machine.Interrupt(up);
+        Assert.That(machine.Run("cat audit/audit.log"), Does.Contain("\"username\":\"ann\""));
+
+        up = machine.Start(ManualPage.Read(Networking).Commands.Single(), Ready);
+        machine.Run(
+            InClone,
+            "kubectl create service loadbalancer web --tcp 80",
+            "kubectl wait service/web --for=jsonpath='{.status.loadBalancer.ingress[0].ip}'=10.0.0.240");
+        machine.Interrupt(up);
+
+        machine.Start(encryption.Commands.First(), Ready);
+        machine.Run([InClone, .. encryption.Commands.Skip(1)]);
+        Assert.That(
+            machine.Run("etcdctl --endpoints unix://$PWD/data/store.sock get /registry/secrets/default/sample"),
+            Does.Contain("k8s:enc:secretbox:v1:first:"));
+    }
+
+    [Test]
+    [Follows(Running, "Everything in one process", "As a systemd service", "Shell completion")]
+    [Follows(Backups, "A Kubernetes cluster")]
+    public void Machine_RunsByHand_ThenAsAService_AndIsBackedUp()
+    {
+        PageMachine machine = BootWithRuntime();
+        ManualPage byHand = ManualPage.Read(Running).Section("Everything in one process");
+        RunningCommand up = machine.Start(byHand.Commands.First(), Ready);
+        Assert.That(machine.Run(byHand.Commands.Skip(1)), Does.Contain("\nm1 "));
+        machine.Interrupt(up);
+
+        machine.Follow(ManualPage.Read(Running).Section("As a systemd service"));
+        machine.Run(AsAdministrator, "kubectl create configmap kept", "systemctl is-enabled keelson");
+        machine.Follow(ManualPage.Read(Backups).Section("A Kubernetes cluster"));
+        machine.Run("systemctl stop keelson", "! systemctl is-failed keelson");
+        machine.Start("keelson up --data-dir /var/lib/restored", Ready);
+        machine.Run(AsAdministrator, "kubectl get configmap kept");
+
+        machine.Follow(ManualPage.Read(Running).Section("Shell completion"));
+        Assert.That(machine.Run("COMP_LINE='keelson bac' COMP_POINT=11 keelson-complete"), Is.EqualTo("backup\n"));
+    }
+
+    [Test]
+    [Follows(Running, "As separate processes")]
+    public void Processes_ScheduleAPod_OnTheirNode()
+    {
+        PageMachine machine = BootWithRuntime();
+        string[] commands = [.. ManualPage.Read(Running).Section("As separate processes").Commands];
+        // The command's second store member is a machine that is off.
+        machine.Start("etcd --listen-client-urls http://10.0.0.1:2379 --advertise-client-urls http://10.0.0.1:2379");
+        machine.Start(commands[0], Ready);
+        machine.Run("cp /var/lib/keelson/admin.kubeconfig /var/lib/keelson/pki/*-ca.crt .");
+        Array.ForEach(commands[1..], command => machine.Start(command));
+
+        machine.Run(AsAdministrator, "kubectl create deployment web --image=localhost/web");
+        machine.Await("kubectl --kubeconfig admin.kubeconfig get pods -o wide | grep ' m1 '");
+    }
+
+    [Test]
+    [Follows(Machines)]
+    [Follows(Monitoring)]
+    public void Machines_Join_AndAreMonitored()
+    {
+        PageMachine[] machines = [BootWithRuntime(), BootWithRuntime(), BootWithRuntime(), BootWithRuntime()];
+        string[] commands = [.. ManualPage.Read(Machines).Commands];
+        machines[0].Replacements["keelson up"] = "keelson up --listen-metrics-urls http://10.0.0.1:2381";
+        machines[1].Replacements["--master"] = "--master --listen-metrics-urls http://10.0.0.2:2381";
+        machines[2].Replacements["--master"] = "--master --listen-metrics-urls http://10.0.0.3:2381";
+        machines[0].Start(commands[0], Ready);
+        Join(machines[3], commands[3], machines[0].Run(commands[1]));
+        string invitation = machines[0].Run(commands[2]);
+        Join(machines[1], commands[4], invitation);
+        RunningCommand third = Join(machines[2], commands[4], invitation);
+
+        ManualPage status = ManualPage.Read(Monitoring).Section("Status");
+        machines[1].Await(status.Commands.Single());
+        RequireAllScraped(machines[0]);
+        machines[2].Interrupt(third);
+        CommandResult result = machines[1].Try(status.Commands.Single());
+        Assert.That(result.ExitCode, Is.EqualTo(1));
+        Assert.That(WithoutNumbers(result.Output.Split('\n')), Is.SupersetOf(WithoutNumbers(status.Output)));
+    }
+
+    /// <param name="machine">Where the command runs.</param>
+    /// <param name="command">The page's, with dots for the secrets.</param>
+    /// <param name="printed">The output of <c>keelson token create</c>, which has them.</param>
+    private static RunningCommand Join(PageMachine machine, string command, string printed)
+    {
+        foreach (Match secret in Secret().Matches(printed))
+        {
+            machine.Replacements[$"{secret.Groups["flag"]}…"] = secret.Value;
+        }
+
+        return machine.Start(command, Ready);
+    }
+
+    private static void RequireAllScraped(PageMachine machine)
+    {
+        ManualPage page = ManualPage.Read(Monitoring);
+        machine.Write("prometheus.yml", "global: {scrape_interval: 1s}\n" + page.Blocks("yaml").Single());
+        machine.Replacements["O=developers"] = "O=system:monitoring";
+        machine.Run(
+        [
+            AsAdministrator, .. ManualPage.Read(Security).Section("Add a user").Commands,
+            "mv ann.crt prometheus.crt && mv ann.key prometheus.key",
+            $"cp /var/lib/keelson/pki/serving-ca.crt '{PeerPrograms.Root}/docs/operations/monitoring/alerts.yml' .",
+        ]);
+        machine.Start("prometheus --config.file prometheus.yml --storage.tsdb.path metrics");
+        machine.Await("promtool query instant http://localhost:9090 'sum(up)' | grep '=> 6 '");
+    }
+
+    /// <summary>Ages and process IDs differ from run to run. A line of dots stands for others.</summary>
+    private static IEnumerable<string> WithoutNumbers(IEnumerable<string> lines) =>
+        lines.Except(["…"]).Select(static line => LastNumber().Replace(line, ""));
+
+    private PageMachine BootWithRuntime()
+    {
+        PageMachine machine = Boot();
+        if (machine.Try("command -v containerd && command -v nft").ExitCode != 0)
+        {
+            Assert.Ignore("needs containerd and nft");
+        }
+
+        machine.Run("systemctl start containerd");
+        return machine;
+    }
+
+    [GeneratedRegex(@"(?<flag>--token |--ca-hash sha256:|--key )\S+")]
+    private static partial Regex Secret();
+
+    [GeneratedRegex(@"\d+s?$")]
+    private static partial Regex LastNumber();
+}

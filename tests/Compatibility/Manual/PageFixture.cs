@@ -1,0 +1,64 @@
+using System.Reflection;
+using Keelson.NodeAgent.Tests.Network;
+using NUnit.Framework.Interfaces;
+
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>
+/// Gives each test the machines that the manual speaks of: m1 at 10.0.0.1, m2 at 10.0.0.2 and so on, in a network that
+/// leads nowhere else. Without root, the tests are ignored.
+/// </summary>
+internal abstract class PageFixture
+{
+    private const string Gateway = "10.0.0.254";
+
+    private readonly Stack<IDisposable> _parts = [];
+    private readonly List<PageMachine> _machines = [];
+    private NetworkNamespace _switch = null!;
+
+    [SetUp]
+    public void CreateSwitch()
+    {
+        _switch = Keep(new NetworkNamespace());
+        _switch.Ip("link add lan up type bridge", $"address add {Gateway}/24 dev lan");
+    }
+
+    [TearDown]
+    public void RequireAllCommands()
+    {
+        string[] typed = [.. _machines.SelectMany(static machine => machine.History)];
+        bool hasPassed = TestContext.CurrentContext.Result.Outcome == ResultState.Success;
+        if (!hasPassed)
+        {
+            _machines.ForEach(static machine => TestContext.Out.WriteLine(machine.Describe()));
+        }
+
+        _machines.Clear();
+        while (_parts.TryPop(out IDisposable? part))
+        {
+            part.Dispose();
+        }
+
+        IEnumerable<string> promised = GetType().GetMethod(TestContext.CurrentContext.Test.MethodName!)!
+            .GetCustomAttributes<FollowsAttribute>().SelectMany(static follows => follows.Commands);
+        Assert.That(hasPassed ? promised.Except(typed) : [], Is.Empty, "commands that the test did not run");
+    }
+
+    /// <summary>Boots the next machine.</summary>
+    protected PageMachine Boot()
+    {
+        int number = _machines.Count + 1;
+        NetworkNamespace network = Keep(new NetworkNamespace());
+        _switch.Ip($"link add m{number} up master lan type veth peer name eth0 netns {network.Path}");
+        network.Ip($"address add 10.0.0.{number}/24 dev eth0", "link set eth0 up", $"route add default via {Gateway}");
+        _machines.Add(Keep(new PageMachine($"m{number}", network.Path)));
+        return _machines[^1];
+    }
+
+    private T Keep<T>(T part)
+        where T : IDisposable
+    {
+        _parts.Push(part);
+        return part;
+    }
+}

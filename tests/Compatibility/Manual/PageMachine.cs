@@ -1,0 +1,112 @@
+using Keelson.Architecture;
+using Keelson.Compatibility.Processes;
+
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>
+/// A reader's machine (see machine.sh), with keelson in /usr/local/bin and the real peers in the path. Commands run as
+/// root, in an empty home directory.
+/// </summary>
+internal sealed class PageMachine : IDisposable
+{
+    private const string Home = "/var/home";
+
+    private readonly string _peers = Path.GetDirectoryName(PeerPrograms.Etcdctl)!;
+    private readonly string _folder = Directory.CreateTempSubdirectory("keelson-machine-").FullName;
+    private readonly List<RunningCommand> _terminals = [];
+    private readonly string _name;
+    private readonly RunningCommand _supervisor;
+    private readonly string _init;
+
+    /// <param name="name">The host name.</param>
+    /// <param name="network">The file of its network namespace.</param>
+    public PageMachine(string name, string network)
+    {
+        _name = name;
+        string script = Path.Combine(PeerPrograms.Root, "tests/Compatibility/Manual/machine.sh");
+        string build = Path.GetDirectoryName(PeerPrograms.Keelson()[^1])!;
+        Directory.CreateDirectory(_folder + Home);
+        _supervisor = RunningCommand.Start(
+            "nsenter", [$"--net={network}", "unshare", "--mount", script, _folder, name]);
+        Assert.That(_supervisor.WaitForOutput("\n"), Is.True, () => $"{name} does not boot: {_supervisor.Errors}");
+        _init = _supervisor.Output.Trim();
+        // Mounted, so that services of other users reach it wherever the repository is.
+        Run($"mkdir /opt/keelson; mount --bind '{build}' /opt/keelson; ln -sf /opt/keelson/keelson /usr/local/bin");
+    }
+
+    /// <summary>What a page has, and what the reader types instead: a token, or this machine's address.</summary>
+    public Dictionary<string, string> Replacements { get; } = [];
+
+    /// <summary>The commands that were run, before replacements.</summary>
+    public List<string> History { get; } = [];
+
+    public void Write(string file, string text) => File.WriteAllText(Path.Combine(_folder + Home, file), text);
+
+    /// <summary>Runs commands in one shell, requires that all succeed, and returns their output.</summary>
+    public string Run(params IEnumerable<string> commands) => Try(commands).RequireSuccess();
+
+    /// <summary>Runs commands that may fail. The deadline is inside the machine, where it ends all of them.</summary>
+    public CommandResult Try(params IEnumerable<string> commands) =>
+        RunningCommand.Run("nsenter", [.. Entry(), "timeout", "--verbose", "55", .. Shell("", [.. commands])]);
+
+    /// <summary>Runs a section's commands, or these instead, and requires the output that the section shows.</summary>
+    public void Follow(ManualPage section, IEnumerable<string>? commands = null) =>
+        Assert.That(Run(commands ?? section.Commands).Split('\n'), Is.SupersetOf(section.Output));
+
+    /// <summary>Repeats a command until it succeeds.</summary>
+    public void Await(string command) => Run($"until {command}; do sleep 0.2; done");
+
+    /// <summary>Runs a command in a terminal of its own, until it has printed the text.</summary>
+    public RunningCommand Start(string command, string text = "")
+    {
+        string start = $"exec 2>&1; echo $$ >/run/terminal-{_terminals.Count}; exec ";
+        var terminal = RunningCommand.Start("nsenter", [.. Entry(), .. Shell(start, [command])]);
+        _terminals.Add(terminal);
+        Assert.That(terminal.WaitForOutput(text), Is.True, command);
+        return terminal;
+    }
+
+    /// <summary>Presses Ctrl+C, requires a clean exit, and returns all that the command printed.</summary>
+    public string Interrupt(RunningCommand terminal)
+    {
+        Run($"kill -INT $(</run/terminal-{_terminals.IndexOf(terminal)})");
+        return terminal.WaitForEnd().RequireSuccess();
+    }
+
+    /// <summary>What its terminals and services printed last.</summary>
+    public string Describe() => string.Join(
+        $"\n--- {_name}\n",
+        [
+            "",
+            .. _terminals.Select(static terminal => string.Join('\n', terminal.Output.Split('\n').TakeLast(20))),
+            Try("tail -n 20 /var/log/services").Output,
+        ]);
+
+    public void Dispose()
+    {
+        _supervisor.EndInput();
+        _supervisor.WaitForEnd();
+        _supervisor.Dispose();
+        _terminals.ForEach(static terminal => terminal.Dispose());
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    /// <summary>
+    /// Drops the variables of the developer's shell, such as KUBECONFIG. A test that was started in the background
+    /// ignores SIGINT, and so would its children.
+    /// </summary>
+    private string[] Entry() =>
+    [
+        "--all", "--target", _init, "env", "-i", "--default-signal", $"HOME={Home}",
+        $"PATH=/usr/local/bin:{_peers}:{Environment.GetEnvironmentVariable("PATH")}",
+    ];
+
+    private string[] Shell(string start, string[] commands)
+    {
+        History.AddRange(commands);
+        string script = Replacements.Aggregate(
+            string.Join('\n', commands),
+            static (text, pair) => text.Replace(pair.Key, pair.Value, StringComparison.Ordinal));
+        return ["bash", "-eo", "pipefail", "-c", $"cd; {start}{script}"];
+    }
+}

@@ -1,0 +1,74 @@
+#!/bin/sh
+# Boots a machine for the manual's commands: systemd as process 1 of new namespaces, without this system's units.
+# What it writes to /etc, /usr, /opt, /var and /run stays in FOLDER or in memory. It ends when standard input is closed.
+# usage: unshare --mount machine.sh FOLDER HOST-NAME     prints the host's ID for its process 1
+set -eu
+folder=$1 name=$2
+
+# A control group of its own keeps systemd away from the host's groups.
+supervise() {
+    mkdir "$folder/cgroups"
+    mount -t cgroup2 none "$folder/cgroups"
+    group=$folder/cgroups/${folder##*/}
+    mkdir "$group"
+    sh -c 'echo $$ >"$0/cgroup.procs" && exec unshare --cgroup --ipc --uts --pid --mount-proc --kill-child "$@"' \
+        "$group" "$0" "$folder" "$name" boot &
+    # An interrupted test run closes standard input too, so the end below is the only one.
+    trap '' HUP INT TERM
+    until [ -e "$group/init.scope" ] && [ -S "/proc/$!/root/run/systemd/private" ]; do
+        kill -0 $!
+        sleep 0.02
+    done
+    init=$(pgrep -P $!)
+    echo "$init"
+    cat >/dev/null
+    kill -KILL "$init"
+    wait
+    find "$group" -type d -delete
+}
+
+mount_files() {
+    for own in etc usr opt; do
+        mkdir "$folder/$own" "$folder/$own.work"
+        mount -t overlay none -o "lowerdir=/$own,upperdir=$folder/$own,workdir=$folder/$own.work" "/$own"
+    done
+    mkdir -p "$folder/var/lib" "$folder/var/log" "$folder/var/tmp"
+    ln -s /run "$folder/var/run"
+    mount --bind "$folder/var" /var
+    mount -t tmpfs none /run
+    mount -t tmpfs none /etc/systemd
+}
+
+# As systemd's "Container Interface" asks: no real devices, and only the network's kernel settings are writable.
+mount_kernel() {
+    mkdir "$folder/dev"
+    mount -t tmpfs none "$folder/dev"
+    cp -a /dev/null /dev/zero /dev/random /dev/urandom "$folder/dev"
+    mount --move "$folder/dev" /dev
+    mount -o remount,bind,ro /sys
+    mount -t cgroup2 none /sys/fs/cgroup
+    mount --bind /proc/sys/net /proc/sys/net
+    mount --rbind /proc/sys /proc/sys
+    mount -o remount,bind,ro /proc/sys
+}
+
+write_units() {
+    mkdir -p "$units/service.d"
+    for target in sysinit basic multi-user network-online shutdown; do
+        printf '[Unit]\nDefaultDependencies=no\n' >"$units/$target.target"
+    done
+    printf '[Service]\nStandardOutput=append:/var/log/services\n' >"$units/service.d/log.conf"
+    printf '[Service]\nType=notify\nExecStart=/usr/bin/containerd\n' >"$units/containerd.service"
+}
+
+boot() {
+    units=/etc/systemd/system
+    mount_files
+    echo "$name" >/etc/hostname
+    mount_kernel
+    write_units
+    exec env -i container=keelson SYSTEMD_UNIT_PATH=$units SYSTEMD_GENERATOR_PATH=/nonexistent \
+        /lib/systemd/systemd --unit=multi-user.target
+}
+
+"${3:-supervise}"
