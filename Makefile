@@ -86,7 +86,7 @@ bench-definitions: build ## memory and discovery with 1,000 custom resource defi
 bench-embedded: ## the store inside a program beside SQLite, LiteDB and RocksDB; CASE=word for some cases, ROUNDS=n
 	@ROUNDS="$(or $(ROUNDS),5)" eng/bench-embedded.sh $(CASE)
 
-bench-api: ## what requests cost the API server, beside its goals; CASE=name for some, CASE=all for long ones too, ROUNDS=n, STORE=etcd over a real etcd, OWNERS=no without managedFields
+bench-api: ## what requests cost the API server, beside its goals; CASE=name for some, CASE=all for long ones too, ROUNDS=n, STORE=etcd over a real etcd, KUBE_APISERVER=path in turns with that, OWNERS=no without managedFields
 	@STORE="$(STORE)" ROUNDS="$(or $(ROUNDS),1)" eng/bench-api.sh $(CASE)
 
 package: ## NuGet packages and the program in out/package

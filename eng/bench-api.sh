@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # What requests cost the API server, beside what they may cost. usage: eng/bench-api.sh [case ...]; "all" takes minutes
 # ROUNDS=n in the environment measures everything so often and takes the middle.
-# STORE=etcd in the environment: the API server alone over a real etcd, beside what kube-apiserver needs there.
+# STORE=etcd in the environment: the API server alone over a real etcd.
+# KUBE_APISERVER=PATH in the environment: the same, in turns with that program, whose costs are then the goals.
 # OWNERS=no in the environment: the pods have no managedFields.
 source "$(dirname "$0")/environment.sh"
 
@@ -10,7 +11,8 @@ say "build bench/Api (the first time takes a minute or two)"
 dotnet_with_progress build bench/Api -c "$configuration"
 arguments=(--rounds "${ROUNDS:-1}")
 [ "${OWNERS:-}" != no ] || arguments+=(--without-owners)
-if [ "${STORE:-}" = etcd ]; then
+[ -z "${KUBE_APISERVER:-}" ] || arguments+=(--kube-apiserver "$KUBE_APISERVER")
+if [ "${STORE:-}" = etcd ] || [ -n "${KUBE_APISERVER:-}" ]; then
     say "real peers"
     eng/peers.sh
     arguments+=(--etcd .peers/bin/etcd)

@@ -17,9 +17,10 @@ Option<string[]> wanted = new("--case")
     Description = $"only these (all: also those with {CaseTable.ManyPods:N0} pods): {CaseTable.Names}",
 };
 Option<string> program = Text("--server", "out/keelson/keelson", "the program that is measured");
-Option<string?> etcd = new("--etcd")
+Option<string?> etcd = new("--etcd") { Description = "an etcd program: the API server runs alone over it" };
+Option<string?> upstream = new("--kube-apiserver")
 {
-    Description = "an etcd program: the API server runs alone over it, and goals are what kube-apiserver needs",
+    Description = "this program runs in turns with ours, over --etcd, and its costs are the goals",
 };
 Option<string> dataRoot = Text("--data-root", ".state/bench", "where data directories are made");
 Option<string> results = Text("--results", "bench/results", "where lines of JSON are appended");
@@ -36,7 +37,7 @@ Option<int> rounds = new("--rounds")
 Option<bool> withoutOwners = new("--without-owners") { Description = "the pods have no managedFields" };
 RootCommand root = new("api: what requests cost an API server, beside what they may cost")
 {
-    wanted, program, etcd, dataRoot, results, seconds, rounds, withoutOwners,
+    wanted, program, etcd, upstream, dataRoot, results, seconds, rounds, withoutOwners,
 };
 root.SetAction((line, _) => RunAsync(line));
 try
@@ -55,30 +56,32 @@ static Option<string> Text(string name, string otherwise, string description) =>
 
 async Task<int> RunAsync(ParseResult line)
 {
-    IReadOnlyList<IApiCase> cases = CaseTable.Choose(line.GetValue(wanted) ?? []);
     string path = Path.GetFullPath(line.GetRequiredValue(program));
     if (!File.Exists(path))
     {
         throw new FileNotFoundException($"{path} does not exist; `make build` makes it", path);
     }
 
-    string? below = line.GetValue(etcd);
-    bool isOverEtcd = below is not null;
+    bool isOverEtcd = line.GetValue(etcd) is not null;
+    string? theirs = line.GetValue(upstream);
+    if (theirs is not null && !(isOverEtcd && File.Exists(theirs)))
+    {
+        throw new ArgumentException($"--kube-apiserver needs --etcd, and the program {theirs} must exist");
+    }
+
     List<IReadOnlyList<Figure>> measured = [];
+    List<IReadOnlyList<Figure>> compared = [];
     do
     {
-        using Stage stage = new(path, line.GetRequiredValue(dataRoot))
-        {
-            CpuSeconds = line.GetValue(seconds),
-            DropsOwners = line.GetValue(withoutOwners),
-            Etcd = isOverEtcd ? Path.GetFullPath(below!) : null,
-        };
-        measured.Add(await MeasureAsync(cases, stage, $"round {measured.Count + 1}: "));
+        measured.Add(await MeasureAsync(line, path, isUpstream: false, $"round {measured.Count + 1}: "));
+        compared.Add(theirs is null
+            ? []
+            : await MeasureAsync(line, Path.GetFullPath(theirs), isUpstream: true, "kube-apiserver: "));
     }
     while (measured.Count < line.GetValue(rounds));
 
     List<Figure> figures = Rounds.Combine(measured);
-    figures = isOverEtcd ? figures.ConvertAll(UpstreamCosts.ToGoal) : figures;
+    figures = isOverEtcd ? Rounds.WithGoals(figures, Rounds.Combine(compared)) : figures;
     FigureTable.Show(
         isOverEtcd ? "keelson apiserver and etcd, CPU of both" : "keelson up, CPU of the whole process",
         figures);
@@ -87,10 +90,19 @@ async Task<int> RunAsync(ParseResult line)
     return 0;
 }
 
-static async Task<List<Figure>> MeasureAsync(IReadOnlyList<IApiCase> cases, Stage stage, string progress)
+async Task<List<Figure>> MeasureAsync(ParseResult line, string server, bool isUpstream, string progress)
 {
+    using Stage stage = new(server, line.GetRequiredValue(dataRoot))
+    {
+        CpuSeconds = line.GetValue(seconds),
+        DropsOwners = line.GetValue(withoutOwners),
+        Etcd = line.GetValue(etcd) is { } store ? Path.GetFullPath(store) : null,
+        IsUpstream = isUpstream,
+    };
     List<Figure> figures = [];
-    foreach (IApiCase item in cases)
+    // The restart is that of `keelson up`, with its own store.
+    foreach (IApiCase item in CaseTable.Choose(line.GetValue(wanted) ?? [])
+        .Where(item => stage.Etcd is null || item is not RestartCase))
     {
         Screen.Progress(progress + item.Name);
         figures.AddRange(await item.MeasureAsync(stage));

@@ -19,6 +19,15 @@ public sealed class RoundsTests
         Assert.That(Rounds.Combine([Round(60, 9)]), Is.EqualTo(Round(60, 9)));
     }
 
+    [Test]
+    public void WithGoals_OfAnotherProgram_ReplacesOrDropsEachGoal()
+    {
+        List<Figure> ours = [.. Round(60, 9).Select(figure => figure with { Goal = 1 })];
+        Assert.That(
+            Rounds.WithGoals(ours, [Round(700, 40)[1]]).Select(figure => figure.Goal),
+            Is.EqualTo(new double?[] { null, 40 }));
+    }
+
     private static IReadOnlyList<Figure> Round(double get, double list) =>
         [new Figure("get", "GET", get, "us"), new Figure("list", "LIST", list, "ms")];
 }

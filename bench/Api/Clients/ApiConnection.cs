@@ -16,13 +16,13 @@ internal sealed class ApiConnection : IDisposable
     private const int BufferBytes = 64 << 10;
 
     private readonly Uri _address;
-    private readonly string? _token;
+    private readonly string _token;
     private readonly HttpMessageInvoker _http;
 
     /// <param name="address">Of the server.</param>
-    /// <param name="tls">The trusted authority, and a client certificate if there is no token.</param>
-    /// <param name="token">Null for clients with a certificate.</param>
-    public ApiConnection(Uri address, SslClientAuthenticationOptions tls, string? token)
+    /// <param name="tls">The trusted authority.</param>
+    /// <param name="token">Of the user.</param>
+    public ApiConnection(Uri address, SslClientAuthenticationOptions tls, string token)
     {
         _address = address;
         _token = token;
@@ -94,11 +94,7 @@ internal sealed class ApiConnection : IDisposable
         };
         message.Headers.TryAddWithoutValidation("Accept", request.Accept);
         message.Headers.TryAddWithoutValidation("Accept-Encoding", "identity");
-        if (_token is not null)
-        {
-            message.Headers.TryAddWithoutValidation("Authorization", $"Bearer {_token}");
-        }
-
+        message.Headers.TryAddWithoutValidation("Authorization", $"Bearer {_token}");
         if (!request.Body.IsEmpty)
         {
             message.Content = new ReadOnlyMemoryContent(request.Body);

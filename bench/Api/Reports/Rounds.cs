@@ -10,6 +10,10 @@ internal static class Rounds
             ? [.. rounds[0]]
             : [.. rounds[0].Select((_, index) => Median([.. rounds.Select(round => round[index])]))];
 
+    /// <summary>Replaces each goal by another program's figure of the same name, or by none.</summary>
+    public static List<Figure> WithGoals(List<Figure> figures, List<Figure> goals) =>
+        figures.ConvertAll(figure => figure with { Goal = goals.Find(goal => goal.Name == figure.Name)?.Value });
+
     private static Figure Median(List<Figure> figures)
     {
         figures.Sort(static (left, right) => left.Value.CompareTo(right.Value));

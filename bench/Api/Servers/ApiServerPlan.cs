@@ -14,18 +14,24 @@ internal sealed class ApiServerPlan(IPEndPoint? store) : IServerPlan
     /// <summary>Another user, whose token is the name.</summary>
     public const string Neighbour = "neighbour";
 
+    /// <summary>Likewise; in the group system:masters.</summary>
+    public const string Administrator = "administrator";
+
     public IPEndPoint Client { get; } = MemberPlan.FreePorts(1)[0];
 
     public string ReadyLine => "ready";
 
     public string Command => store is null ? "up" : "apiserver";
 
-    /// <summary>The server's data directory.</summary>
-    public static string DataOf(string folder) => Path.Combine(folder, "data");
+    /// <summary>The CA of the server's certificate.</summary>
+    public static string AuthorityOf(string folder) => Path.Combine(DataOf(folder), "pki", "serving-ca.crt");
+
+    public static string TokensOf(string folder) => Path.Combine(folder, "tokens.csv");
 
     /// <summary>Must be there before the server starts.</summary>
-    public static void WriteTokens(string folder) =>
-        File.WriteAllText(TokensOf(folder), $"{Token},{User},1\n{Neighbour},{Neighbour},2\n");
+    public static void WriteTokens(string folder) => File.WriteAllLines(
+        TokensOf(folder),
+        [$"{Token},{User},1", $"{Neighbour},{Neighbour},2", $"{Administrator},{Administrator},3,system:masters"]);
 
     public IEnumerable<string> Arguments(string folder) =>
     [
@@ -41,5 +47,5 @@ internal sealed class ApiServerPlan(IPEndPoint? store) : IServerPlan
             : ["--secure-port", $"{Client.Port}", "--etcd-servers", $"http://{store}"],
     ];
 
-    private static string TokensOf(string folder) => Path.Combine(folder, "tokens.csv");
+    private static string DataOf(string folder) => Path.Combine(folder, "data");
 }

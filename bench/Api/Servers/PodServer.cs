@@ -12,6 +12,9 @@ internal sealed class PodServer : IDisposable
     /// <summary>The JIT compiles hot code again up to three times.</summary>
     private const int WarmUps = 5;
 
+    /// <summary>Expensive requests are warm in fewer rounds.</summary>
+    private const double WarmUpCpuSecondsMax = 5;
+
     /// <summary>A server that uses less of a core than this is idle.</summary>
     private const double IdleCpuRatio = 0.05;
 
@@ -25,7 +28,7 @@ internal sealed class PodServer : IDisposable
         _process = process;
         _store = store;
         Pods = pods;
-        Access = new ServerAccess(Path.Combine(ApiServerPlan.DataOf(process.Folder), "admin.kubeconfig"));
+        Access = new ServerAccess(process);
         Connections = [.. Enumerable.Range(0, ConnectionsMax).Select(_ => Access.Connect())];
     }
 
@@ -39,17 +42,18 @@ internal sealed class PodServer : IDisposable
     public LoadCost FillCost { get; private set; }
 
     /// <summary>Starts on an empty directory, and fills it.</summary>
-    /// <param name="program">Keelson.</param>
+    /// <param name="start">Starts the API server over this etcd, if there is one.</param>
     /// <param name="etcd">The etcd executable; null for the in-process store.</param>
     /// <param name="root">Where data directories are made.</param>
     /// <param name="pods">How many.</param>
-    public static async Task<PodServer> StartAsync(string program, string? etcd, string root, int pods)
+    public static async Task<PodServer> StartAsync(
+        Func<ServerProcess?, ServerProcess> start, string? etcd, string root, int pods)
     {
         ServerProcess? store = etcd is null ? null : ServerProcess.StartFresh(new ServerKind("etcd", etcd, []), root);
         ServerProcess? process = null;
         try
         {
-            process = StartEmpty(program, root, store);
+            process = start(store);
             PodServer server = new(process, store, pods);
             using (ApiConnection administrator = server.Access.ConnectAdministrator())
             {
@@ -102,7 +106,8 @@ internal sealed class PodServer : IDisposable
     /// <param name="work">Sends them; called several times.</param>
     public async Task<LoadCost> MeasureWarmAsync(Func<Task<Histogram>> work)
     {
-        for (int round = 0; round < WarmUps; round++)
+        double limit = Sample().CpuSeconds + WarmUpCpuSecondsMax;
+        for (int round = 0; round < WarmUps && Sample().CpuSeconds < limit; round++)
         {
             await work();
             await SettleAsync();
@@ -133,15 +138,13 @@ internal sealed class PodServer : IDisposable
 
     private async Task FillAsync()
     {
-        int part = Pods / (WarmUps + 1);
-        int next = 0;
+        int measured = Pods / (WarmUps + 1);
         RequestLoad load = new(Connections) { InFlight = ConnectionsMax };
-        FillCost = await MeasureWarmAsync(async () =>
-        {
-            int first = next;
-            next = Pods - first < 2 * part ? Pods : first + part;
-            return await load.RunAsync(
-                first, next - first, (connection, number) => connection.SendAsync(Servers.Pods.Create(number)));
-        });
+        await load.RunAsync(0, Pods - measured, CreateAsync);
+        await SettleAsync();
+        FillCost = await MeasureAsync(() => load.RunAsync(Pods - measured, measured, CreateAsync));
+
+        static Task CreateAsync(ApiConnection connection, long number) =>
+            connection.SendAsync(Servers.Pods.Create(number));
     }
 }

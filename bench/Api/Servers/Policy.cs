@@ -16,6 +16,9 @@ internal static class Policy
         foreach (string name in namespaces.Append(LeaseNamespace))
         {
             await CreateAsync(administrator, "/api/v1/namespaces", $$$"""{"metadata":{"name":"{{{name}}}"}}""");
+            // kube-apiserver admits no pod without it, and no controller runs that would create it.
+            await CreateAsync(
+                administrator, $"/api/v1/namespaces/{name}/serviceaccounts", """{"metadata":{"name":"default"}}""");
         }
 
         await CreateAsync(administrator, $"{Access}/clusterroles", """
@@ -41,7 +44,7 @@ internal static class Policy
         }
         catch (HttpRequestException failure) when (failure.StatusCode == System.Net.HttpStatusCode.Conflict)
         {
-            // The server creates some namespaces itself.
+            // The server creates some of these itself.
         }
     }
 }

@@ -1,9 +1,10 @@
 using Keelson.Bench.Api.Clients;
+using Keelson.Bench.Load.Servers;
 
 namespace Keelson.Bench.Api.Servers;
 
 /// <summary>Provides the server for the next case; it is reused as long as it fits.</summary>
-/// <param name="program">Keelson.</param>
+/// <param name="program">Keelson, or kube-apiserver.</param>
 /// <param name="root">Where data directories are made.</param>
 internal sealed class Stage(string program, string root) : IDisposable
 {
@@ -16,6 +17,9 @@ internal sealed class Stage(string program, string root) : IDisposable
     /// <summary>The etcd executable that backs the API server; null for the in-process store.</summary>
     public string? Etcd { get; init; }
 
+    /// <summary>The program is kube-apiserver; it needs <see cref="Etcd"/>.</summary>
+    public bool IsUpstream { get; init; }
+
     /// <summary>Minimum CPU time behind each figure, since the kernel counts in hundredths of a second.</summary>
     public required double CpuSeconds { get; init; }
 
@@ -27,7 +31,7 @@ internal sealed class Stage(string program, string root) : IDisposable
         if (_server?.Pods != pods)
         {
             Dispose();
-            _server = await PodServer.StartAsync(program, Etcd, root, pods);
+            _server = await PodServer.StartAsync(Start, Etcd, root, pods);
             if (DropsOwners)
             {
                 await new RequestLoad(_server.Connections) { InFlight = _server.Connections.Count }.RunAsync(
@@ -43,4 +47,8 @@ internal sealed class Stage(string program, string root) : IDisposable
         _server?.Dispose();
         _server = null;
     }
+
+    private ServerProcess Start(ServerProcess? store) => IsUpstream
+        ? KubeApiServerPlan.Start(program, root, store!.Client)
+        : PodServer.StartEmpty(program, root, store);
 }

@@ -14,7 +14,8 @@ internal static class LargeRequests
     private const long Lease = 0x4b65656c;
     private const int TimeToLiveSeconds = 3_600;
 
-    private static readonly LargeRequest Deletion = new("deletion", "one request deletes", 1_000_000)
+    // With a million keys, etcd gives up on the request on a slow machine.
+    private static readonly LargeRequest Deletion = new("deletion", "one request deletes", 500_000)
     {
         Make = static keys => new(RpcMethod.DeleteRange, EtcdRequest.Interval(KeySpace.Prefix, keys.PrefixEnd)),
         // Of DeleteRangeResponse.

@@ -108,10 +108,12 @@ internal sealed class ServerProcess : IDisposable
         process.BeginErrorReadLine();
     }
 
-    public void WaitUntilReady()
+    public void WaitUntilReady() => WaitUntil(IsReady);
+
+    public void WaitUntil(Func<bool> isReady)
     {
         long began = Stopwatch.GetTimestamp();
-        while (!IsReady())
+        while (!isReady())
         {
             if (!IsRunning)
             {
