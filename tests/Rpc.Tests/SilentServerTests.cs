@@ -79,13 +79,13 @@ public sealed class SilentServerTests
         using var channel = new EtcdChannel(new EtcdChannelOptions
         {
             Endpoints = [new Uri($"http://{full.LocalEndpoint}"), server.Uri],
-            ConnectTimeout = TimeSpan.FromMilliseconds(500),
+            ConnectTimeout = TimeSpan.FromSeconds(1),
         });
-        for (int call = 0; call < 4; call++)
-        {
-            RpcStatus status = (await channel.CallAsync("Echo", 1, new() { Retry = RetryRule.IfNeverSent })).Status;
-            Assert.That(status, Is.EqualTo(RpcStatus.OK));
-        }
+        // Half of them wait for that server. One after the other, they would need 30 seconds to give up.
+        EtcdCallOptions write = new() { Retry = RetryRule.IfNeverSent, Timeout = TimeSpan.FromSeconds(15) };
+        RpcStatus[] statuses = await Task.WhenAll(
+            Enumerable.Range(0, 60).Select(async _ => (await channel.CallAsync("Echo", 1, write)).Status));
+        Assert.That(statuses, Is.All.EqualTo(RpcStatus.OK));
     }
 
     private sealed class ShiftedTime : TimeProvider

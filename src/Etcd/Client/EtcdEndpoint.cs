@@ -44,6 +44,7 @@ internal sealed class EtcdEndpoint : IDisposable
 
     private static SocketsHttpHandler CreateTransport(Uri address, EtcdChannelOptions options)
     {
+        var failure = new RecentDialFailure();
         var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
@@ -58,7 +59,8 @@ internal sealed class EtcdEndpoint : IDisposable
             InitialHttp2StreamWindowSize = 1024 * 1024,
             // With a custom callback, the gRPC library lets this handler connect, and each call reports whether it
             // reached the server. Otherwise the library connects in advance, and fails calls until it tries again.
-            ConnectCallback = (context, cancellation) => ConnectAsync(address, context, options, cancellation),
+            ConnectCallback = (context, cancellation) =>
+                failure.DialAsync(() => ConnectAsync(address, context, options, cancellation)),
         };
         if (options.Tls is not null)
         {
