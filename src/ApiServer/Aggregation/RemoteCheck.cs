@@ -44,7 +44,7 @@ internal static class RemoteCheck
             {
                 Version = RemoteResources.Of(spec, good.List) with
                 {
-                    RemoteOpenApi = await FindOpenApiAsync(route, good.Authority, linked.Token),
+                    RemoteOpenApi = await FindOpenApiAsync(route, good.Authority, time, stop),
                 },
                 Authorities = [.. route.Authorities.Except(failed)],
             },
@@ -56,12 +56,15 @@ internal static class RemoteCheck
     /// not trusted.
     /// </summary>
     private static async Task<string?> FindOpenApiAsync(
-        RemoteRoute route, string authority, CancellationToken cancellation)
+        RemoteRoute route, string authority, TimeProvider time, CancellationToken stop)
     {
         const string Index = "/openapi/v3";
+        // A timeout of its own: a silent pod has used up that of the probes.
+        using var limit = new CancellationTokenSource(ResponseTimeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         try
         {
-            byte[] index = await route.At(authority, Index).ReadAsync(DocumentBytesMax, Checker, cancellation);
+            byte[] index = await route.At(authority, Index).ReadAsync(DocumentBytesMax, Checker, linked.Token);
             DocumentNode? found = ((string[])["paths", route.Version.Path, "serverRelativeURL"]).Aggregate(
                 (DocumentNode?)DocumentNode.Parse(index), static (node, name) => (node as DocumentObject)?.Find(name));
             return (found as DocumentScalar)?.Text.Split("?hash=") switch

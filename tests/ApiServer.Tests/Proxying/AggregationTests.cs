@@ -19,6 +19,7 @@ namespace Keelson.ApiServer.Tests.Proxying;
 public sealed class AggregationTests : IHttpApplication<HttpContext>
 {
     private const string Services = "/apis/apiregistration.k8s.io/v1/apiservices";
+    private const string SilentPod = "192.0.2.8";
     private const string Trust = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication";
     private const string Resources = """
         {"groupVersion":"x/v1","resources":[{"name":"boats","kind":"Boat","namespaced":true,"verbs":["get"],
@@ -115,6 +116,17 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
         Assert.That(await _api.Admin.GetStringAsync(url), Is.EqualTo(Resources));
     }
 
+    [Test]
+    [Category("Long")]
+    public async Task OpenApi_OfAServerWithASilentPod_IsListed()
+    {
+        await AddServiceAsync("half", 8443, $$"""{"addresses":["{{SilentPod}}"]},""");
+        await RegisterAsync("half.example", "half", """ "insecureSkipTLSVerify":true """);
+        await UntilAsync("half.example", "Passed");
+        JsonNode index = (await _api.SendAsync(HttpMethod.Get, "/openapi/v3")).Body;
+        Assert.That(index["paths"]!["apis/half.example/v1"], Is.Not.Null);
+    }
+
     [TestCase("absent", null, "ServiceNotFound")]
     [TestCase("empty", 0, "EndpointsNotFound")]
     [TestCase("closed", 1, "FailedDiscoveryCheck")]
@@ -172,8 +184,10 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
 
         if (got.Path.Value == "/openapi/v3")
         {
-            await context.Response.WriteAsync(
-                """{"paths":{"apis/boats.example/v1":{"serverRelativeURL":"/api/v1/secrets?hash=A1"}}}""");
+            await context.Response.WriteAsync("""
+                {"paths":{"apis/boats.example/v1":{"serverRelativeURL":"/api/v1/secrets?hash=A1"},
+                 "apis/half.example/v1":{"serverRelativeURL":"/"}}}
+                """);
             return;
         }
 
@@ -197,12 +211,17 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
         (string?)(await _api.SendAsync(HttpMethod.Get, $"{Services}/v1.{group}"))
             .Body["status"]!["conditions"]?[0]!["reason"]);
 
-    /// <summary>Whatever address is dialled leads to the test's server, but port 1 is closed.</summary>
+    /// <summary>Whatever address is dialled leads to the test's server, but for port 1 and the silent pod.</summary>
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
     {
         if (context.DnsEndPoint.Port == 1)
         {
             throw new SocketException((int)SocketError.ConnectionRefused);
+        }
+
+        if (context.DnsEndPoint.Host == SilentPod)
+        {
+            await Task.Delay(Timeout.Infinite, cancellation);
         }
 
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -211,7 +230,7 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
     }
 
     /// <summary>With the port 0, it has no endpoints.</summary>
-    private async Task AddServiceAsync(string name, int port)
+    private async Task AddServiceAsync(string name, int port, string otherEndpoints = "")
     {
         await _api.SendAsync(HttpMethod.Post, "/api/v1/namespaces/default/services", $$"""
             {"metadata":{"name":"{{name}}"},"spec":{"ports":[{"name":"tls","port":443}] } }
@@ -219,7 +238,7 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
         await (port == 0 ? Task.CompletedTask : _api.SendAsync(
             HttpMethod.Post, "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", $$"""
             {"metadata":{"name":"{{name}}-1","labels":{"kubernetes.io/service-name":"{{name}}"} },"addressType":"IPv4",
-             "ports":[{"name":"tls","port":{{port}} }],"endpoints":[{"addresses":["192.0.2.7"]}]}
+             "ports":[{"name":"tls","port":{{port}} }],"endpoints":[{{otherEndpoints}}{"addresses":["192.0.2.7"]}]}
             """));
     }
 
