@@ -19,7 +19,6 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
     private const int BatchBytesMax = 4 << 20;
     private const int TriesMax = 5;
 
-    private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
 
@@ -110,7 +109,7 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
                 return fault;
             }
 
-            await Task.Delay(FirstRetryDelay * (1 << (tries - 1)), time, deadline).ConfigureAwait(
+            await Task.Delay(RetryDelays.AfterFailure * (1 << (tries - 1)), time, deadline).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }

@@ -14,8 +14,6 @@ namespace Keelson.ApiServer.Policies;
 /// </summary>
 internal sealed class PolicyStatuses
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
-
     private readonly MatchServices _services;
     private readonly ObjectCache<ValidatingAdmissionPolicy> _policies;
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
@@ -40,7 +38,7 @@ internal sealed class PolicyStatuses
 
                 if (!isDone)
                 {
-                    await Task.Delay(RetryDelay, _services.Time, stop);
+                    await Task.Delay(RetryDelays.AfterLastingFailure, _services.Time, stop);
                     Wake();
                 }
             }

@@ -13,7 +13,7 @@ internal sealed record ExecStreams(bool HasInput, bool HasOutput, bool HasErrors
         request.IsTrue("stderr") && !request.IsTrue("tty"),
         request.IsTrue("tty"));
 
-    /// <summary>Under the kubelet's names, and under those that agents of the first releases read.</summary>
+    /// <summary>The query parameters, as both the kubelet (input) and older node agents (stdin) spell them.</summary>
     public IEnumerable<KeyValuePair<string, string?>> ToParameters()
     {
         string[] names =

@@ -17,7 +17,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     private const string SourceRanges = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
     /// <summary>For this long, a node that did not answer is tried last.</summary>
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PenaltyTime = TimeSpan.FromSeconds(10);
 
     private readonly SemaphoreSlim _lock = new(1);
     private readonly Dictionary<int, (Service Owner, TcpGateway Gateway)> _ports = [];
@@ -94,7 +94,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
 
         try
         {
-            _ports[port] = (service, await TcpGateway.StartAsync(new(address, port), targets, RetryDelay, logger));
+            _ports[port] = (service, await TcpGateway.StartAsync(new(address, port), targets, PenaltyTime, logger));
         }
         catch (IOException exception)
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using Keelson.Base;
 using Keelson.Cli.Tools;
 using Keelson.Client;
 using Keelson.StoreServer.Logging;
@@ -9,8 +10,6 @@ namespace Keelson.Cli.ControlPlane;
 /// <summary>Runs a command that is a client of an API server until a signal arrives.</summary>
 internal static class ClusterRunner
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
-
     /// <param name="name">Of the command, for its log.</param>
     /// <param name="options">Where to work.</param>
     /// <param name="flags">The values.</param>
@@ -75,7 +74,7 @@ internal static class ClusterRunner
                 }
             }
 
-            await Task.Delay(RetryDelay, stop);
+            await Task.Delay(RetryDelays.UntilOthersAct, stop);
         }
     }
 }

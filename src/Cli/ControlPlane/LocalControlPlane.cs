@@ -41,7 +41,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         _ofControllers = logOf("Controllers");
         _ofScheduler = logOf("Scheduler");
         _ofNodes = logOf("Node");
-        // Caches serve all controllers, and no controller may read everything.
+        // The shared caches use the admin client, because no controller's account may read every kind.
         _informers = OwnPrograms.CreateCaches(Admin, logOf("Caches"));
     }
 
@@ -106,7 +106,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // It was waiting.
+            // Expected at shutdown.
         }
     }
 

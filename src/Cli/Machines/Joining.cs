@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using Keelson.Base;
 using Keelson.Client;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Certificates;
@@ -20,8 +21,6 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
 
     /// <summary>Roles that were made a moment ago may not have reached every API server.</summary>
     private static readonly TimeSpan RbacTimeout = TimeSpan.FromSeconds(3);
-
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <param name="directory">Has not joined yet.</param>
     /// <param name="name">The machine's.</param>
@@ -133,7 +132,7 @@ internal sealed record Joining(IReadOnlyList<string> Servers, string Token, stri
             catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Forbidden
                 && Stopwatch.GetElapsedTime(started) < RbacTimeout)
             {
-                await Task.Delay(RetryDelay);
+                await Task.Delay(RetryDelays.UntilReady);
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
+using Keelson.Base;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
@@ -14,8 +15,6 @@ internal sealed class StoreMembers(string directory) : IDisposable
 {
     /// <summary>After a start, members need five seconds to count as healthy.</summary>
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(8);
-
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
     private static readonly EtcdCallOptions Once =
         new() { Retry = RetryRule.Never, Timeout = TimeSpan.FromSeconds(10) };
@@ -53,7 +52,7 @@ internal sealed class StoreMembers(string directory) : IDisposable
         RpcResult<TResponse> result = await _channel.CallAsync(method, request, Once);
         while (result.Status == EtcdErrors.Unhealthy && Stopwatch.GetElapsedTime(started) < HealthTimeout)
         {
-            await Task.Delay(RetryDelay);
+            await Task.Delay(RetryDelays.UntilOthersAct);
             result = await _channel.CallAsync(method, request, Once);
         }
 

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Etcd.Mirroring;
 
 namespace Keelson.Cli.Migration;
@@ -5,8 +6,6 @@ namespace Keelson.Cli.Migration;
 /// <summary>A mirror between two servers that goes on after lost connections.</summary>
 internal sealed class MirrorRun(ServerAddress source, ServerAddress target, MirrorOptions options)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
     /// <summary>How long the last changes may take after the mirror was told to stop.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(30);
 
@@ -50,7 +49,7 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
                     exception);
             }
 
-            await Task.Delay(RetryDelay, options.Time);
+            await Task.Delay(RetryDelays.AfterFailure, options.Time);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Grpc.Core;
+using Keelson.Base;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
@@ -12,7 +13,6 @@ namespace Keelson.Cli.Tools;
 /// </summary>
 internal sealed class StoreWait(EtcdChannel channel, string servers, string flag)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
     private static readonly Method<RangeRequest, RangeResponse> Range =
@@ -49,7 +49,7 @@ internal sealed class StoreWait(EtcdChannel channel, string servers, string flag
                     + $"({flag})?");
             }
 
-            await Task.WhenAny(stop, Task.Delay(RetryDelay));
+            await Task.WhenAny(stop, Task.Delay(RetryDelays.AfterFailure));
         }
 
         return false;

@@ -14,6 +14,7 @@ public sealed class EventRecorder : IAsyncDisposable
     private const int WaitingMax = 1000;
     private const int TriesMax = 12;
 
+    /// <summary>As in client-go (tools/record/event.go).</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
 

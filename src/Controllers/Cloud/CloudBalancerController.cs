@@ -14,7 +14,7 @@ namespace Keelson.Controllers.Cloud;
 /// </summary>
 internal sealed class CloudBalancerController : IController
 {
-    private static readonly ExponentialBackoff Backoff = new(CloudCalls.RetryDelay, TimeSpan.FromMinutes(5));
+    private static readonly ExponentialBackoff Backoff = new(RetryDelays.AfterLastingFailure, TimeSpan.FromMinutes(5));
 
     private readonly ICloudBalancers? _cloud;
     private readonly TimeProvider _time;

@@ -3,9 +3,6 @@ namespace Keelson.Controllers.Cloud;
 /// <summary>Calls a cloud, which may fail or hang.</summary>
 internal static class CloudCalls
 {
-    /// <summary>The delay after a failed call.</summary>
-    public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
-
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
 
     public static async Task<CloudResult<T>> CallAsync<T>(

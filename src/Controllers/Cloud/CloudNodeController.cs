@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Keelson.Base;
 using Keelson.Client.Caches;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
@@ -22,7 +23,7 @@ internal sealed class CloudNodeController(Watches watches, ICloudProvider? cloud
             _known.TryRemove(key, out _);
         }
         else if (!_known.TryGetValue(key, out var last) || last.Uid != node.Metadata.Uid
-            || time.GetElapsedTime(last.At) >= CloudCalls.RetryDelay / 2)
+            || time.GetElapsedTime(last.At) >= RetryDelays.AfterLastingFailure / 2)
         {
             CloudResult<CloudMachine?> result =
                 await CloudCalls.CallAsync(stop => cloud!.FindMachineAsync(node, stop), time, cancellation);

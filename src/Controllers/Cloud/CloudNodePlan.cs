@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
 
@@ -19,7 +20,7 @@ internal static class CloudNodePlan
         bool isNew = node.Spec.Taints?.Exists(static one => one.Key == CloudNames.Uninitialized) == true;
         var plan = new Plan
         {
-            RequeueAfter = isReady && !isNew && result.Fault is null ? Refresh : CloudCalls.RetryDelay,
+            RequeueAfter = isReady && !isNew && result.Fault is null ? Refresh : RetryDelays.AfterLastingFailure,
         };
         if (result.Value is not { } machine)
         {

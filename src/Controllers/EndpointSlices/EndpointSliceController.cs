@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Client.Caches;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
@@ -10,9 +11,6 @@ namespace Keelson.Controllers.EndpointSlices;
 /// <summary>Keeps the slices of services by <see cref="EndpointSlicePlan"/>.</summary>
 internal sealed class EndpointSliceController : IController
 {
-    /// <summary>The requeue delay while a pod's node is not yet known, or is gone.</summary>
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
-
     private readonly ILister<Service> _services;
     private readonly ILister<Node> _nodes;
     private readonly Children<Service, EndpointSlice> _slices;
@@ -42,7 +40,7 @@ internal sealed class EndpointSliceController : IController
             service, pods, _slices.Of(service), NodeOf, _triggers.Next(service, pods));
         return Array.TrueForAll(pods, pod => NodeOf(pod.Spec.NodeName) is not null)
             ? plan
-            : plan with { RequeueAfter = RetryDelay };
+            : plan with { RequeueAfter = RetryDelays.AfterLastingFailure };
     }
 
     private Node? NodeOf(string name) => _nodes.Find("", name);

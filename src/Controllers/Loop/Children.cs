@@ -17,10 +17,10 @@ internal sealed class Children<TOwner, TChild>(
     /// <summary>Null if nothing is adopted.</summary>
     public required Func<TOwner, TChild, bool>? Matches { get; init; }
 
-    /// <summary>The owner's.</summary>
+    /// <summary>The objects that this owner controls.</summary>
     public IEnumerable<TChild> Of(TOwner owner) => children.ByIndex(ControllerIndex.Name, owner.Metadata.Uid);
 
-    /// <summary>The owner's, and those in its namespace that belong to nobody.</summary>
+    /// <summary>The objects that this owner controls, and the orphans in its namespace.</summary>
     public IEnumerable<TChild> WithOrphans(TOwner owner) =>
         Of(owner).Concat(children.ByIndex(
             ControllerIndex.Name, ControllerIndex.OrphansIn(owner.Metadata.Namespace)));
@@ -42,7 +42,7 @@ internal sealed class Children<TOwner, TChild>(
     {
         AddOwner(before);
         AddOwner(after);
-        // Most changes are of the status, and cannot make an orphan interesting.
+        // An object can gain an adopter only by losing its controller or changing its labels.
         if (Owners.ControllerOf(before) is not null || !HaveSameLabels(before, after))
         {
             AddAdopters(after);

@@ -12,8 +12,9 @@ namespace Keelson.Controllers.Loop;
 /// <item>One key is never planned or carried out twice at a time. Different keys are, on several threads.</item>
 /// <item>The caches that it watches show the writes of the previous plan for this key. Those of others may be missing:
 /// a write on an outdated object conflicts, and <see cref="Write.Confirm"/> asks the server.</item>
-/// <item>Writes are made in order and are no transaction. If one fails, or the program ends, the rest is dropped, so
-/// the next plan must be able to go on from every prefix.</item>
+/// <item>Writes are made in order, except that adjacent ones of the same type and kind may run at the same time
+/// (<see cref="Batches"/>). They are no transaction: if one fails, or the program ends, later batches are dropped, and
+/// the next plan must go on from whichever writes succeeded.</item>
 /// <item>After a conflict, a refusal, a broken connection or an exception the key is planned again, after a delay.
 /// </item>
 /// </list>

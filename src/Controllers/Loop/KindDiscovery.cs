@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Keelson.Base;
 using Keelson.Client.Caches;
 using Keelson.Objects.ApiextensionsV1;
 using Microsoft.Extensions.Logging;
@@ -22,8 +23,6 @@ internal sealed class KindDiscovery(
     /// <summary>A kind whose objects cannot be read must not stop the collection of all others for ever.</summary>
     private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
 
     /// <summary>
@@ -42,20 +41,20 @@ internal sealed class KindDiscovery(
     {
         while (!await TryDiscoverAsync(cancellation))
         {
-            await Task.Delay(RetryDelay, time, cancellation);
+            await Task.Delay(RetryDelays.AfterFailure, time, cancellation);
         }
     }
 
     /// <summary>Polls until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        await using ITimer timer = time.CreateTimer(_ => Wake(), null, Interval - RetryDelay, Interval);
+        await using ITimer timer = time.CreateTimer(_ => Wake(), null, Interval - RetryDelays.AfterFailure, Interval);
         try
         {
             while (await _due.Reader.WaitToReadAsync(cancellation))
             {
                 // CRDs are usually installed by the dozen, so wait for the rest.
-                await Task.Delay(RetryDelay, time, cancellation);
+                await Task.Delay(RetryDelays.AfterFailure, time, cancellation);
                 _due.Reader.TryRead(out _);
                 if (await TryDiscoverAsync(cancellation) && !kinds.AreCached)
                 {

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Keelson.Base;
 using Keelson.Client;
 using Keelson.NodeAgent.Logging;
 using Keelson.Objects.CertificatesV1;
@@ -22,7 +23,6 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
     private static readonly TimeSpan ApprovalMax = TimeSpan.FromMinutes(15);
 
     private static readonly TimeSpan ApprovalLogDelay = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Waits while no API server answers.</summary>
     /// <returns>Certificate and key, as PEM.</returns>
@@ -48,7 +48,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
                 // The connection already logs that it is waiting.
             }
 
-            await Task.Delay(RetryDelay, time, cancellation);
+            await Task.Delay(RetryDelays.UntilOthersAct, time, cancellation);
         }
     }
 

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Runtime;
@@ -11,8 +12,6 @@ namespace Keelson.NodeAgent.Workers;
 /// </summary>
 internal sealed class ContainerResize(AgentContext agent, PodLimits limits, Action<Func<PodMemory, PodMemory>> remember)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
-
     public async Task RunAsync(PodSituation now, IReadOnlyList<Container> containers, CancellationToken cancellation)
     {
         StartFault? fault = null;
@@ -32,7 +31,7 @@ internal sealed class ContainerResize(AgentContext agent, PodLimits limits, Acti
         catch (Exception exception)
             when (exception is RuntimeException or ConfigException or IOException or UnauthorizedAccessException)
         {
-            fault = new StartFault("Error", exception.Message, agent.Clock.Now + RetryDelay);
+            fault = new StartFault("Error", exception.Message, agent.Clock.Now + RetryDelays.AfterLastingFailure);
         }
 
         remember(memory => memory with { Resize = memory.Resize with { Fault = fault } });

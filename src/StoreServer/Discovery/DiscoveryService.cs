@@ -17,8 +17,6 @@ namespace Keelson.StoreServer.Discovery;
 /// </summary>
 internal sealed class DiscoveryService(StoreServerOptions options, ILogger logger)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
     private readonly string _registry = $"/_etcd/registry/{options.Discovery.Token}";
 
     private string OwnKey
@@ -43,7 +41,7 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
             Tls = ReadTls(),
         });
         string own = OwnKey;
-        for (bool isRegistered = false; ; await Task.Delay(RetryDelay, cancellationToken))
+        for (bool isRegistered = false; ; await Task.Delay(RetryDelays.AfterFailure, cancellationToken))
         {
             EtcdClient? client = await TrySignInAsync(channel, cancellationToken);
             if (client is null || await TryReadAsync(client, cancellationToken) is not { } cluster)

@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.KeysV2;
 /// <summary>Notifies waiting clients of changes. It reads nothing while there are none.</summary>
 internal sealed class WaitHub(KeysStore keys) : IDisposable
 {
-    /// <summary>Each has a connection or a stream of its own, so that other limits are reached first.</summary>
+    /// <summary>A safety limit: each waiter needs a connection or a stream, whose limits are lower.</summary>
     private const int WaitersMax = 100_000;
 
     private readonly Lock _lock = new();

@@ -16,8 +16,6 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network, MemberId self)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
-
     /// <summary>The reports of this member and of all others that answer, this one's first.</summary>
     /// <param name="revision">0 for this member's newest.</param>
     /// <param name="cancellationToken">Ends the wait for the others.</param>
@@ -48,7 +46,7 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
         var revision = new Revision(HashKVRequest.Parser.ParseFrom(request.Message.Span).Revision);
         while (member.Engine.State.Revision < revision)
         {
-            await Task.Delay(RetryDelay, cancellationToken);
+            await Task.Delay(RetryDelays.WithinRequest, cancellationToken);
         }
 
         HistoryReport own = await ReadAsync(revision);

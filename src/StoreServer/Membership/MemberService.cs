@@ -15,8 +15,6 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal sealed class MemberService(MemberEngine member, MemberChanges changes, PeerNetwork network)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
-
     public required NodeIdentity Identity { get; init; }
 
     /// <summary>Answers requests for this member's history hash.</summary>
@@ -40,7 +38,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
             PeerResponse response = await AskLeaderAsync(request, timeout.Token);
             while (response.Status == EtcdErrors.NotLeader)
             {
-                await Task.Delay(RetryDelay, timeout.Token);
+                await Task.Delay(RetryDelays.WithinRequest, timeout.Token);
                 response = await AskLeaderAsync(request, timeout.Token);
             }
 

@@ -11,8 +11,6 @@ namespace Keelson.StoreServer.Peers;
 /// <summary>Accepts the other members' connections; this member only receives on them.</summary>
 internal sealed class PeerListener : IAsyncDisposable
 {
-    private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(200);
-
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<Socket> _sockets = [];
@@ -113,7 +111,7 @@ internal sealed class PeerListener : IAsyncDisposable
             {
                 // Without file descriptors accept fails at once, again and again.
                 _context.Logger.AcceptFailed(exception.Message);
-                await Task.Delay(AcceptRetryDelay, _context.Options.Time, _stopping.Token)
+                await Task.Delay(RetryDelays.AfterFailedAccept, _context.Options.Time, _stopping.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }

@@ -22,7 +22,6 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
     : IPeerEvents
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     /// <summary>True if this member is chosen; false once the cluster has started with another one's data.</summary>
     /// <exception cref="IOException">The peer port is in use, or this member has run in it before.</exception>
@@ -43,7 +42,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
             options.ListenPeerUrls, peers, this, new PeerMetrics(meter, identity.Member), logger);
         var caller = new PeerCaller(peers);
         Member[] others = [.. members.Where(member => member.ID != identity.Member.Value)];
-        for (string? logged = null; ; await Task.Delay(RetryDelay, stopping))
+        for (string? logged = null; ; await Task.Delay(RetryDelays.UntilOthersAct, stopping))
         {
             Answer[] answers = await Task.WhenAll(others.Select(other => AskAsync(caller, other, stopping)));
             if (Decide(answers) is { } isSource)

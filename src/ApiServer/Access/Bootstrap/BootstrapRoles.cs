@@ -17,8 +17,6 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
     private const string Exists = "AlreadyExists";
     private const string Missing = "NotFound";
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
-
     private IReadOnlyList<KubernetesObject> _remaining = BootstrapText.Load();
 
     /// <summary>Writes all missing objects once; <see cref="RunAsync"/> retries those that failed.</summary>
@@ -38,7 +36,7 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
     {
         while (_remaining.Count > 0)
         {
-            await Task.Delay(RetryDelay, time, stop);
+            await Task.Delay(RetryDelays.AfterFailure, time, stop);
             await WriteAsync(stop);
         }
     }

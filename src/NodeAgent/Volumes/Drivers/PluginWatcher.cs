@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Keelson.Base;
 using Keelson.Client;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Csi;
@@ -16,7 +17,6 @@ namespace Keelson.NodeAgent.Volumes.Drivers;
 internal sealed class PluginWatcher(AgentContext agent)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private static readonly EnumerationOptions AllFiles = new()
     {
@@ -48,7 +48,7 @@ internal sealed class PluginWatcher(AgentContext agent)
                     agent.Logger.PluginFailed(_paths.Registry, fault);
                 }
 
-                await Task.Delay(fault is null ? Period : RetryDelay, agent.Time, cancellation);
+                await Task.Delay(fault is null ? Period : RetryDelays.AfterLastingFailure, agent.Time, cancellation);
             }
         }
         finally
@@ -113,7 +113,7 @@ internal sealed class PluginWatcher(AgentContext agent)
                     agent.Logger.PluginFailed(path, logged = fault);
                 }
 
-                await Task.Delay(RetryDelay, agent.Time, stop);
+                await Task.Delay(RetryDelays.AfterLastingFailure, agent.Time, stop);
             }
 
             agent.Logger.DriverRegistered(client!.Name, path);

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Base.Memory;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
@@ -29,8 +30,6 @@ internal sealed class ApplyLoop
 
     /// <summary>If more bytes of changes wait behind a deletion, the rest of it is written in one slice.</summary>
     private const long PendingBytesMax = 64 << 20;
-
-    private static readonly TimeSpan TrimRetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly StateMachine _machine;
     private readonly EpochGate _epochs;
@@ -174,7 +173,7 @@ internal sealed class ApplyLoop
         }
 
         // Reading the oldest pin also expires pins that are overdue, so it is read again even without new writes.
-        return Trimming.TrimmedTo < _state.CompactRevision ? TrimRetryDelay : Timeout.InfiniteTimeSpan;
+        return Trimming.TrimmedTo < _state.CompactRevision ? RetryDelays.AfterFailure : Timeout.InfiniteTimeSpan;
     }
 
     private void Apply(Batch batch)

@@ -20,7 +20,10 @@ internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
 
     private static int _isPerforming;
 
-    /// <summary>The pool whose write this thread is reporting. It performs the first write that it submits.</summary>
+    /// <summary>
+    /// Set while a writer runs a completion callback. The first write submitted there wakes no other thread, because
+    /// this writer is about to be free.
+    /// </summary>
     [ThreadStatic]
     private static LogWriterPool? _completing;
 

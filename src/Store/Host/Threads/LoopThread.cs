@@ -135,7 +135,7 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
         {
             // A full fence. Work added before it is seen by this step; a later wake-up sets Woken, checked below.
             Interlocked.Exchange(ref _state, Running);
-            // Otherwise the loop's own thread would find a step overdue again and again while a borrowed one blocks.
+            // Clear the deadline, or the loop's thread would spin on it while another thread runs a slow step.
             Volatile.Write(ref _due, long.MaxValue);
             TimeSpan sleep = _stopping ? Timeout.InfiniteTimeSpan : StepOnce();
             _due = sleep == Timeout.InfiniteTimeSpan ? long.MaxValue

@@ -73,7 +73,7 @@ internal sealed class OnDemandLoop : ILoop
     /// <summary>The step that was due, on any thread.</summary>
     public void RunOnce()
     {
-        // In this order: a stop that comes after _isStopping is read is seen as a wake-up when the step ends.
+        // Set Running before reading _isStopping. A later stop then sets Woken, and the next run sees it.
         Interlocked.Exchange(ref _state, Running);
         if (_isStopping)
         {
