@@ -3,6 +3,7 @@ using System.Text;
 using Keelson.Base.Codec;
 using Keelson.Compatibility.Grpc;
 using Keelson.Compatibility.Processes;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility;
 
@@ -18,6 +19,7 @@ public sealed class ClusterLoadTests
     private readonly int[] _acknowledged = new int[Writers];
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Leader_KilledUnderLoad_LosesNothingAndComesBack()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));
@@ -31,6 +33,7 @@ public sealed class ClusterLoadTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Members_RestartedInTurnUnderLoad_AnswerNoErrors()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Keelson.Compatibility.Processes;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility;
 
@@ -30,6 +31,7 @@ public sealed partial class ClusterTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Start_WhenAnotherProgramTookAPort_ChoosesAgain()
     {
         string[] peers = ClusterProcesses.FreeEndpoints(2);
@@ -41,6 +43,7 @@ public sealed partial class ClusterTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Cluster_LeaderKilledUnderPuts_LosesNoneAndTakesItBack()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));
@@ -63,6 +66,7 @@ public sealed partial class ClusterTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Member_WhoseDiskDamagedTheHistory_GetsTheAlarmOrDoesNotStart()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(
@@ -88,6 +92,7 @@ public sealed partial class ClusterTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Cluster_EachMemberRestartedInTurn_StaysUp()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Keelson.Compatibility.Processes;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility;
 
@@ -41,6 +42,7 @@ public sealed class EtcdDirectoryTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Members_ReplacedOneByOne_GoOnWithTheNewestData()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartEtcd(ClusterProcesses.FreeEndpoints(3));

@@ -1,4 +1,5 @@
 using Keelson.Compatibility.Processes;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility;
 
@@ -8,6 +9,7 @@ public sealed class MembershipTests
     private const string RemovedText = "the member has been permanently removed from the cluster";
 
     [Test]
+    [RetryOnTakenPort]
     public void Cluster_GrowsToThreeUnderPutsAndShrinksAgain_FailsNone()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartFirst(ClusterProcesses.FreeEndpoints(3));
@@ -52,6 +54,7 @@ public sealed class MembershipTests
     /// With its disk the member has lost what it acknowledged, so it must not rejoin under its old id.
     /// </summary>
     [Test]
+    [RetryOnTakenPort]
     public void Member_WithAnEmptyDisk_IsRemovedAndAddedAnew()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));
@@ -72,6 +75,7 @@ public sealed class MembershipTests
 
     /// <summary>etcd's begins a cluster of its own, and never becomes a member.</summary>
     [Test]
+    [RetryOnTakenPort]
     public void Member_AddedAndStartedAsOfANewCluster_Joins()
     {
         string[] peers = ClusterProcesses.FreeEndpoints(2);
@@ -84,6 +88,7 @@ public sealed class MembershipTests
 
     /// <summary>etcd's would begin another cluster, and each client would find the data of one of them.</summary>
     [Test]
+    [RetryOnTakenPort]
     public void Members_ThatNameOneOfAnotherCluster_DoNotBegin()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartFirst(ClusterProcesses.FreeEndpoints(3));
@@ -96,6 +101,7 @@ public sealed class MembershipTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Cluster_WithAnotherToken_TakesTheAddressesOneByOne()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(2));
@@ -114,6 +120,7 @@ public sealed class MembershipTests
 
     /// <summary>It would vote in the other's name, perhaps while the other runs.</summary>
     [Test]
+    [RetryOnTakenPort]
     public void Member_WithTheDirectoryOfAnother_DoesNotStart()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));
@@ -135,6 +142,7 @@ public sealed class MembershipTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Learner_IsPromoted_ServesEverythingAfterwards()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartFirst(ClusterProcesses.FreeEndpoints(2));
@@ -158,6 +166,7 @@ public sealed class MembershipTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Quorum_Lost_IsReplacedByANewClusterOfWhoIsLeft()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Keelson.Compatibility.Processes;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility;
 
@@ -42,6 +43,7 @@ public sealed partial class MonitoringTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Alert_WhenAMemberDies_Fires()
     {
         string rules = Path.Combine(_directory, "alerts.yml");

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Keelson.Compatibility.Processes;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility;
 
@@ -13,6 +14,7 @@ public sealed class PatroniTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(40);
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Primary_LeaderOfTheStoreDies_KeepsItsLock()
     {
         string? postgres = Directory.Exists("/usr/lib/postgresql")

@@ -1,4 +1,5 @@
 using Keelson.Compatibility.Processes;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility;
 
@@ -7,6 +8,7 @@ public sealed class ProxyTests
 {
     [TestCase("gateway")]
     [TestCase("grpc-proxy")]
+    [RetryOnTakenPort]
     public void Etcdctl_ThroughAProxy_HasTheRightsOfItsUser(string command)
     {
         using EtcdProcess etcd = EtcdProcess.StartNew(

@@ -69,6 +69,7 @@ public sealed partial class SecureStoreTests
 
     // Goal: members replicate, join and go on over TLS while everything that they trust is replaced.
     [Test]
+    [RetryOnTakenPort]
     public void Cluster_WhoseCertificatesAreRenewedUnderPuts_LosesNoCall()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartSecure(ClusterProcesses.FreeEndpoints(3), _files);

@@ -1,4 +1,5 @@
 using Keelson.Compatibility.Processes;
+using Keelson.Wire;
 
 namespace Keelson.Compatibility.KeysV2;
 
@@ -8,6 +9,7 @@ public sealed class KeysClusterTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Leader_KilledWhileClientsWait_CostsNoEventAndNoExpiry()
     {
         using var cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3), ["--enable-v2"]);

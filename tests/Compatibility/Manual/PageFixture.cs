@@ -52,6 +52,7 @@ internal abstract class PageFixture
         _switch.Ip($"link add m{number} up master lan type veth peer name eth0 netns {network.Path}");
         network.Ip($"address add 10.0.0.{number}/24 dev eth0", "link set eth0 up", $"route add default via {Gateway}");
         _machines.Add(Keep(new PageMachine($"m{number}", network.Path)));
+        _machines[^1].FinishBoot();
         return _machines[^1];
     }
 

@@ -16,7 +16,6 @@ internal sealed class PageMachine : IDisposable
     private readonly List<RunningCommand> _terminals = [];
     private readonly string _name;
     private readonly RunningCommand _supervisor;
-    private readonly string _init;
 
     /// <param name="name">The host name.</param>
     /// <param name="network">The file of its network namespace.</param>
@@ -24,14 +23,9 @@ internal sealed class PageMachine : IDisposable
     {
         _name = name;
         string script = Path.Combine(PeerPrograms.Root, "tests/Compatibility/Manual/machine.sh");
-        string build = Path.GetDirectoryName(PeerPrograms.Keelson()[^1])!;
         Directory.CreateDirectory(_folder + Home);
         _supervisor = RunningCommand.Start(
             "nsenter", [$"--net={network}", "unshare", "--mount", script, _folder, name]);
-        Assert.That(_supervisor.WaitForOutput("\n"), Is.True, () => $"{name} does not boot: {_supervisor.Errors}");
-        _init = _supervisor.Output.Trim();
-        // Mounted, so that services of other users reach it wherever the repository is.
-        Run($"mkdir /opt/keelson; mount --bind '{build}' /opt/keelson; ln -sf /opt/keelson/keelson /usr/local/bin");
     }
 
     /// <summary>What a page has, and what the reader types instead: a token, or this machine's address.</summary>
@@ -39,6 +33,15 @@ internal sealed class PageMachine : IDisposable
 
     /// <summary>The commands that were run, before replacements.</summary>
     public List<string> History { get; } = [];
+
+    /// <summary>Waits for systemd, and installs the program.</summary>
+    public void FinishBoot()
+    {
+        Assert.That(_supervisor.WaitForOutput("\n"), Is.True, () => $"{_name} does not boot: {_supervisor.Errors}");
+        // Mounted, so that services of other users reach it wherever the repository is.
+        string build = Path.GetDirectoryName(PeerPrograms.Keelson()[^1])!;
+        Run($"mkdir /opt/keelson; mount --bind '{build}' /opt/keelson; ln -sf /opt/keelson/keelson /usr/local/bin");
+    }
 
     public void Write(string file, string text) => File.WriteAllText(Path.Combine(_folder + Home, file), text);
 
@@ -97,7 +100,7 @@ internal sealed class PageMachine : IDisposable
     /// </summary>
     private string[] Entry() =>
     [
-        "--all", "--target", _init, "env", "-i", "--default-signal", $"HOME={Home}",
+        "--all", "--target", _supervisor.Output.Trim(), "env", "-i", "--default-signal", $"HOME={Home}",
         $"PATH=/usr/local/bin:{_peers}:{Environment.GetEnvironmentVariable("PATH")}",
     ];
 

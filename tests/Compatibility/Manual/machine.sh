@@ -7,10 +7,11 @@ folder=$1 name=$2
 
 # A control group of its own keeps systemd away from the host's groups.
 supervise() {
-    mkdir "$folder/cgroups"
-    mount -t cgroup2 none "$folder/cgroups"
-    group=$folder/cgroups/${folder##*/}
+    hierarchy=$(findmnt --first-only --noheadings --types cgroup2 --output TARGET) \
+        || { echo "expected a mounted cgroup2 hierarchy, found none" >&2; exit 1; }
+    group=$hierarchy/${folder##*/}
     mkdir "$group"
+    trap 'find "$group" -type d -delete' EXIT
     sh -c 'echo $$ >"$0/cgroup.procs" && exec unshare --cgroup --ipc --uts --pid --mount-proc --kill-child "$@"' \
         "$group" "$0" "$folder" "$name" boot &
     # An interrupted test run closes standard input too, so the end below is the only one.
@@ -24,7 +25,6 @@ supervise() {
     cat >/dev/null
     kill -KILL "$init"
     wait
-    find "$group" -type d -delete
 }
 
 mount_files() {

@@ -12,7 +12,7 @@ public sealed class ControlPlaneTests
         Enum.GetValues<ControllerFault>().Except([ControllerFault.None]);
 
     [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(1, 5)] int seed)
+    public void Run_ASeed_KeepsAllPromises([Range(2, 5)] int seed)
     {
         SeedReport report = new ControlPlaneRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
@@ -27,11 +27,11 @@ public sealed class ControlPlaneTests
     }
 
     [Test]
-    public void Run_TheSameSeedTwice_DoesTheSame()
+    public void Run_TheSameSeedTwice_KeepsAllPromises_AndDoesTheSame()
     {
-        ulong first = new ControlPlaneRun(1).Run().TraceHash;
-        ulong second = new ControlPlaneRun(1).Run().TraceHash;
-        Assert.That(second, Is.EqualTo(first));
+        SeedReport first = new ControlPlaneRun(1).Run();
+        Assert.That(first.Violation, Is.Null, () => $"{first.Journal}\n{first}");
+        Assert.That(new ControlPlaneRun(1).Run().TraceHash, Is.EqualTo(first.TraceHash));
     }
 
     [Test]
@@ -41,11 +41,14 @@ public sealed class ControlPlaneTests
     [Test]
     public void Run_WithAFaultInTheControllers_IsFoundOut(
         [ValueSource(nameof(PlantedFaults))] ControllerFault fault) =>
-        AssertIsFoundOut(seed => new ControlPlaneRun(seed) { Fault = fault });
+        AssertIsFoundOut(
+            seed => new ControlPlaneRun(seed) { Fault = fault },
+            fault is ControllerFault.OwnerNotCompared or ControllerFault.EvictionsOverlooked ? [6] : []);
 
-    private static void AssertIsFoundOut(Func<ulong, ControlPlaneRun> create)
+    private static void AssertIsFoundOut(Func<ulong, ControlPlaneRun> create, params ulong[] likeliest)
     {
-        foreach (ulong seed in TellingSeeds.Union(Enumerable.Range(1, SeedsMax).Select(static seed => (ulong)seed)))
+        IEnumerable<ulong> all = Enumerable.Range(1, SeedsMax).Select(static seed => (ulong)seed);
+        foreach (ulong seed in likeliest.Union(TellingSeeds).Union(all))
         {
             if (create(seed).Run().Violation is { } complaint)
             {
