@@ -100,9 +100,9 @@ async Task<List<Figure>> MeasureAsync(ParseResult line, string server, bool isUp
         IsUpstream = isUpstream,
     };
     List<Figure> figures = [];
-    // The restart is that of `keelson up`, with its own store.
+    // These two measure `keelson up` and Keelson's own index.
     foreach (IApiCase item in CaseTable.Choose(line.GetValue(wanted) ?? [])
-        .Where(item => stage.Etcd is null || item is not RestartCase))
+        .Where(item => stage.Etcd is null || item is not (RestartCase or HeadersCase)))
     {
         Screen.Progress(progress + item.Name);
         figures.AddRange(await item.MeasureAsync(stage));
