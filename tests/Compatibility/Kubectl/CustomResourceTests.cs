@@ -8,9 +8,28 @@ namespace Keelson.Compatibility.Kubectl;
 public sealed class CustomResourceTests
 {
     private const string Patience = "--timeout=25s";
+    private const string Definition = """
+        apiVersion: apiextensions.k8s.io/v1
+        kind: CustomResourceDefinition
+        metadata: {name: widgets.example.com}
+        spec:
+          group: example.com
+          scope: Namespaced
+          names: {plural: widgets, kind: Widget, shortNames: [wd]}
+          versions:
+          - name: v1
+            served: true
+            storage: true
+            additionalPrinterColumns: [{name: Size, type: integer, jsonPath: .spec.size}]
+            schema:
+              openAPIV3Schema:
+                type: object
+                properties:
+                  spec: {type: object, properties: {size: {type: integer, minimum: 1, default: 3}}}
+        """;
 
     [Test]
-    public void Kind_OfTheManual_IsExplainedShownAndCollected()
+    public void Kind_FromYaml_IsExplainedShownAndCollected()
     {
         using var server = ApiServerProcess.StartWithNodes("--simulated-nodes", "0");
         string file = Path.Combine(Path.GetDirectoryName(server.AdminKubeconfig)!, "objects.yaml");
@@ -20,9 +39,8 @@ public sealed class CustomResourceTests
             return server.Kubectl("apply", "-n", "shop", "-f", file, "-o", "jsonpath={.metadata.uid}");
         }
 
-        string page = File.ReadAllText(Path.Combine(PeerPrograms.Root, "docs/operations/custom-resources.md"));
         server.Kubectl("create", "namespace", "shop");
-        Apply(page.Split("```yaml\n")[1].Split("```")[0]);
+        Apply(Definition);
         server.Kubectl("wait", "--for=condition=Established", "crd/widgets.example.com");
         const string Widget = "apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: NAME}\nspec: ";
         Apply(Widget.Replace("NAME", "b", StringComparison.Ordinal) + "{}");
