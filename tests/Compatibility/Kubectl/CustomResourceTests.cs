@@ -1,5 +1,3 @@
-using Keelson.Compatibility.Processes;
-
 namespace Keelson.Compatibility.Kubectl;
 
 /// <summary>
