@@ -12,6 +12,7 @@ namespace Keelson.Rpc.Tests.Http2;
 public sealed class RulesTests
 {
     private const string Echo = $"/{TestServer.Service}/EchoAll";
+    private const string Hold = $"/{TestServer.Service}/Hold";
     private const byte Padded = 8;
     private const byte Priority = 0x20;
 
@@ -21,14 +22,21 @@ public sealed class RulesTests
 
     [OneTimeSetUp]
     public async Task StartAsync() => _server = await TestServer.StartAsync(
-        TestServer.Options with { StreamWindowBytes = 1 << 16, StreamsPerConnectionMax = 2 });
+        TestServer.Options with { StreamWindowBytes = 1 << 16, StreamsPerConnectionMax = 2 },
+        static router => router.AddBidiStream(
+            TestServer.Service, "Hold", new StreamFunction(static async (call, _, _) =>
+            {
+                await Task.Delay(Timeout.InfiniteTimeSpan, call.CancellationToken);
+                return RpcStatus.OK;
+            })));
 
     [OneTimeTearDown]
     public ValueTask StopAsync() => _server.DisposeAsync();
 
     private static IEnumerable<TestCaseData> Violations()
     {
-        byte[] call = Frame.Call(1, Echo);
+        // A call that reads would reopen its window or end its stream, and the frames after that would break no rule.
+        byte[] call = Frame.Call(1, Hold);
         yield return Case("data without a stream", 1, Frame.Write(FrameType.Data, 0, 0, [1]));
         yield return Case("data of a stream that was not opened", 1, Frame.Write(FrameType.Data, 0, 1, [1]));
         yield return Case("a server's stream", 1, Frame.Call(2, Echo));
