@@ -23,6 +23,8 @@ internal sealed class KindDiscovery(
     /// <summary>A kind whose objects cannot be read must not stop the collection of all others for ever.</summary>
     private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan DebounceDelay = TimeSpan.FromSeconds(1);
+
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
 
     /// <summary>
@@ -48,13 +50,13 @@ internal sealed class KindDiscovery(
     /// <summary>Polls until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        await using ITimer timer = time.CreateTimer(_ => Wake(), null, Interval - RetryDelays.AfterFailure, Interval);
+        await using ITimer timer = time.CreateTimer(_ => Wake(), null, Interval - DebounceDelay, Interval);
         try
         {
             while (await _due.Reader.WaitToReadAsync(cancellation))
             {
                 // CRDs are usually installed by the dozen, so wait for the rest.
-                await Task.Delay(RetryDelays.AfterFailure, time, cancellation);
+                await Task.Delay(DebounceDelay, time, cancellation);
                 _due.Reader.TryRead(out _);
                 if (await TryDiscoverAsync(cancellation) && !kinds.AreCached)
                 {
