@@ -90,7 +90,7 @@ public static class ObjectProtobuf
 
         try
         {
-            var reader = new JsonObjectReader(json);
+            var reader = new JsonObjectReader(json) { IsOwn = true };
             new MessageConversion(output).WriteFields(ref reader, kind.Table.Message);
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)

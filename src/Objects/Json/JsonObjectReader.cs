@@ -253,9 +253,7 @@ public ref struct JsonObjectReader
     public void CopyTo(JsonWriter writer)
     {
         Utf8JsonReader beginning = _json;
-        int start = (int)Offset;
-        Skip();
-        ReadOnlySpan<byte> value = _document[start..^(_rest.Length - (int)_json.BytesConsumed)];
+        ReadOnlySpan<byte> value = ReadRaw();
         writer.Separate();
         if (IsOwn || IsCanonical(value))
         {
@@ -265,6 +263,14 @@ public ref struct JsonObjectReader
 
         _json = beginning;
         CopyTokens(writer);
+    }
+
+    /// <summary>The bytes of the value, as the document has them.</summary>
+    internal ReadOnlySpan<byte> ReadRaw()
+    {
+        int start = (int)Offset;
+        Skip();
+        return _document[start..^(_rest.Length - (int)_json.BytesConsumed)];
     }
 
     /// <summary>

@@ -20,9 +20,6 @@ internal sealed class ConversionField(FieldRow row, int[] wrappers)
 
     public int[] Wrappers { get; } = wrappers;
 
-    /// <summary>Protobuf has the field even if JSON does not.</summary>
-    public bool IsAlwaysEncoded { get; } = row.IsAlwaysEncoded;
-
     /// <summary>The fields of the object; only for objects.</summary>
     public ConversionLayout Object => field ??= row.Object!.Message;
 

@@ -17,10 +17,14 @@ internal sealed class ConversionLayout
             int[] own = [.. rows[index].Around];
             wrappers = wrappers.AsSpan().SequenceEqual(own) ? wrappers : own;
             _fields[index] = new ConversionField(rows[index], wrappers);
+            AlwaysEncoded |= rows[index].IsAlwaysEncoded ? 1UL << index : 0;
         }
     }
 
     public ReadOnlySpan<ConversionField> Fields => _fields;
+
+    /// <summary>A bit for each field that protobuf has even if JSON does not.</summary>
+    public ulong AlwaysEncoded { get; }
 
     /// <summary>
     /// The index of a field; negative if the type has none of this name. The documents' fields are in the same order as

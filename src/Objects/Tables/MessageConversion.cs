@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Numerics;
 using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
 
@@ -12,7 +13,9 @@ internal readonly struct MessageConversion(ProtoBuffer output)
 {
     private const int MapKey = 1;
     private const int MapValue = 2;
-    private const int QuantityText = 1;
+
+    /// <summary>The only field in the message of a quantity or of raw JSON.</summary>
+    private const int Content = 1;
 
     /// <summary>Writes the fields of the object that <paramref name="json"/> is positioned on.</summary>
     public void WriteFields(ref JsonObjectReader json, ConversionLayout layout)
@@ -37,13 +40,11 @@ internal readonly struct MessageConversion(ProtoBuffer output)
             WriteField(ref json, fields[index]);
         }
 
-        for (int index = 0; index < fields.Length; index++)
+        for (ulong missing = layout.AlwaysEncoded & ~seen; missing != 0; missing &= missing - 1)
         {
-            if (fields[index].IsAlwaysEncoded && (seen >> index & 1) == 0)
-            {
-                wrappers.MoveTo(fields[index].Wrappers);
-                output.Write(fields[index].Absent);
-            }
+            ConversionField field = fields[BitOperations.TrailingZeroCount(missing)];
+            wrappers.MoveTo(field.Wrappers);
+            output.Write(field.Absent);
         }
 
         wrappers.MoveTo([]);
@@ -63,14 +64,22 @@ internal readonly struct MessageConversion(ProtoBuffer output)
                 output.Message(number, text);
                 break;
             case FieldType.Quantity when json.TryGetPlainText(out ReadOnlySpan<byte> text):
-                int quantity = output.BeginMessage(number);
-                output.Message(QuantityText, text);
-                output.EndMessage(quantity);
+                WriteWrapped(number, text);
+                break;
+            case FieldType.Json when !json.IsNull:
+                WriteWrapped(number, json.ReadRaw());
                 break;
             default:
                 WriteScalar(ref json, field.Type, number);
                 break;
         }
+    }
+
+    private void WriteWrapped(int number, ReadOnlySpan<byte> content)
+    {
+        int mark = output.BeginMessage(number);
+        output.Message(Content, content);
+        output.EndMessage(mark);
     }
 
     private void WriteField(ref JsonObjectReader json, ConversionField field)
