@@ -18,6 +18,15 @@ internal sealed partial class ClusterPageTests : PageFixture
     private const string Ready = "Ctrl+C";
     private const string AsAdministrator = "export KUBECONFIG=/var/lib/keelson/admin.kubeconfig";
     private const string InClone = "export KUBECONFIG=data/admin.kubeconfig";
+    private const string AsInAPod = "KUBECONFIG= KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT=6443";
+
+    /// <summary>The files that a node gives a pod of the operator's service account.</summary>
+    private static readonly string[] MountAccount =
+    [
+        "account=/var/run/secrets/kubernetes.io/serviceaccount && mkdir -p $account",
+        "kubectl create token greeter >$account/token && printf default >$account/namespace",
+        "cp data/pki/serving-ca.crt $account/ca.crt",
+    ];
 
     [Test]
     [Follows(Readme)]
@@ -37,9 +46,11 @@ internal sealed partial class ClusterPageTests : PageFixture
         ManualPage operators = ManualPage.Read(Operators);
         string configuration = Path.GetFileName(TestContext.CurrentContext.TestDirectory);
         string build = Path.Combine(PeerPrograms.Root, "artifacts/bin/Keelson.Samples.Operator", configuration);
-        machine.Replacements["dotnet run --project samples/Operator"] =
-            $"dotnet '{build}/Keelson.Samples.Operator.dll' &>/var/log/services";
-        output = machine.Run([InClone, .. operators.Commands]);
+        string[] account = [.. operators.Section("In a pod").Commands];
+        machine.Run([InClone, .. account, .. MountAccount]);
+        machine.Replacements["dotnet run --project samples/Operator data/admin.kubeconfig"] =
+            $"{AsInAPod} dotnet '{build}/Keelson.Samples.Operator.dll' &>/var/log/services";
+        output = machine.Run([InClone, .. operators.Commands.Except(account)]);
         Assert.That(WithoutNumbers(output.Split('\n')), Is.SupersetOf(WithoutNumbers(operators.Output)));
     }
 
@@ -108,11 +119,13 @@ internal sealed partial class ClusterPageTests : PageFixture
         // The command's second store member is a machine that is off.
         machine.Start("etcd --listen-client-urls http://10.0.0.1:2379 --advertise-client-urls http://10.0.0.1:2379");
         machine.Start(commands[0], Ready);
-        machine.Run("cp /var/lib/keelson/admin.kubeconfig /var/lib/keelson/pki/*-ca.crt .");
+        machine.Run("cp /var/lib/keelson/admin.kubeconfig /var/lib/keelson/pki/* .");
         Array.ForEach(commands[1..], command => machine.Start(command));
 
         machine.Run(AsAdministrator, "kubectl create deployment web --image=localhost/web");
         machine.Await("kubectl --kubeconfig admin.kubeconfig get pods -o wide | grep ' m1 '");
+        ManualPage user = ManualPage.Read(Security).Section("Add a user");
+        machine.Follow(user, [AsAdministrator, .. user.Commands]);
     }
 
     [Test]
