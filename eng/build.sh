@@ -26,6 +26,9 @@ if [ "${1:-}" != --built ]; then
     # Own artifacts too, since the analyzers are left out: they check the same sources in the build of the solution,
     # and would double the time here.
     options+=(--artifacts-path out/artifacts/publish -p:RunAnalyzers=false)
+else
+    # Tests run beside this build, and the threads of a parallel collector would spin while they wait for each other.
+    options+=(-p:IlcUseServerGc=false)
 fi
 
 # $@: what makes this kind of program
@@ -56,7 +59,7 @@ choose_kind() {
 say "fetching the packages that are not here yet"
 mkdir -p out
 choose_kind
-say "publishing to $target (the first time takes a few minutes)"
+say "publishing to $target (the first time takes up to ten minutes)"
 rm -rf "$target"
 dotnet_with_progress publish src/Cli --no-restore -c "$configuration" "${options[@]}" "${kind[@]}" \
     -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false \
