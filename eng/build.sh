@@ -26,9 +26,6 @@ if [ "${1:-}" != --built ]; then
     # Own artifacts too, since the analyzers are left out: they check the same sources in the build of the solution,
     # and would double the time here.
     options+=(--artifacts-path out/artifacts/publish -p:RunAnalyzers=false)
-else
-    # Tests run beside this build, and the threads of a parallel collector would spin while they wait for each other.
-    options+=(-p:IlcUseServerGc=false)
 fi
 
 # $@: what makes this kind of program
