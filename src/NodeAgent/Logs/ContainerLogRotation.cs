@@ -20,7 +20,7 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
             {
                 await RotateAsync(cancellation);
             }
-            catch (Exception exception) when (exception is RuntimeException or IOException)
+            catch (RuntimeException exception)
             {
                 agent.Logger.RotationFailed(agent.NodeName, exception.Message);
             }
@@ -33,18 +33,36 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
         {
             if (one.IsRunning && find(one.PodUid) is { } pod)
             {
-                string path = _files.PathOf(pod, one);
-                if (!File.Exists(path) && await agent.Runtime.ContainerStatusAsync(one, cancellation) is { } status)
+                try
                 {
-                    // It was started while the node had its logs elsewhere.
-                    path = _files.PathOf(pod, status);
+                    await CheckAsync(pod, one, cancellation);
                 }
-
-                if (File.Exists(path) && new FileInfo(path).Length >= agent.Settings.LogBytesMax)
+                catch (Exception exception)
+                    when (exception is RuntimeException or IOException or UnauthorizedAccessException)
                 {
-                    await RotateAsync(path, one.Id, cancellation);
+                    agent.Logger.RotationFailed(agent.NodeName, exception.Message);
                 }
             }
+        }
+    }
+
+    private async Task CheckAsync(Pod pod, RuntimeContainer container, CancellationToken cancellation)
+    {
+        string path = _files.PathOf(pod, container);
+        if (!File.Exists(path) && await agent.Runtime.ContainerStatusAsync(container, cancellation) is { } status)
+        {
+            // It was started while the node had its logs elsewhere.
+            path = _files.PathOf(pod, status);
+        }
+
+        if (!File.Exists(path))
+        {
+            // The file was deleted, or the node stopped in the middle of a rotation.
+            await agent.Runtime.ReopenContainerLogAsync(container.Id, cancellation);
+        }
+        else if (new FileInfo(path).Length >= agent.Settings.LogBytesMax)
+        {
+            await RotateAsync(path, container.Id, cancellation);
         }
     }
 
@@ -59,6 +77,15 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
 
         string time = agent.Time.GetUtcNow().ToString("yyyyMMdd-HHmmssfff", CultureInfo.InvariantCulture);
         File.Move(path, $"{path}.{time}");
-        await agent.Runtime.ReopenContainerLogAsync(container, cancellation);
+        try
+        {
+            await agent.Runtime.ReopenContainerLogAsync(container, cancellation);
+        }
+        catch (RuntimeException)
+        {
+            // The container still writes to this file, or has ended and left its last lines there.
+            File.Move($"{path}.{time}", path);
+            throw;
+        }
     }
 }

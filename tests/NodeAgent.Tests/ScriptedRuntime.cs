@@ -1,0 +1,20 @@
+using System.Reflection;
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent.Tests;
+
+/// <summary>A runtime whose calls are answered by a function of the method's name and its first argument.</summary>
+public class ScriptedRuntime : DispatchProxy
+{
+    private Func<string, object?, Task>? _answer;
+
+    public static IContainerRuntime Of(Func<string, object?, Task> answer)
+    {
+        IContainerRuntime proxy = Create<IContainerRuntime, ScriptedRuntime>();
+        ((ScriptedRuntime)proxy)._answer = answer;
+        return proxy;
+    }
+
+    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+        _answer!(targetMethod!.Name, args![0]);
+}
