@@ -38,8 +38,16 @@ internal sealed class ImageCleanup(AgentContext agent)
         foreach (RuntimeImage one in ImagePlan.Choose(images, _ages, agent.Settings.ImageAgeLeast, now)
             .TakeWhile(_ => freed < wanted))
         {
-            await agent.Runtime.RemoveImageAsync(one.Id, cancellation);
-            freed += one.Size;
+            try
+            {
+                await agent.Runtime.RemoveImageAsync(one.Id, cancellation);
+                freed += one.Size;
+            }
+            catch (RuntimeException exception)
+            {
+                // The same image comes first next time, and would hold up all others and every eviction.
+                agent.Logger.ImageCleanupFailed(agent.NodeName, exception.Message);
+            }
         }
 
         return freed;
