@@ -67,6 +67,11 @@ public sealed record NodeSettings
     /// <summary>How often the eviction thresholds are checked.</summary>
     public TimeSpan PressureCheckPeriod { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// How long the next eviction waits for the previous pod to be cleaned up (kubelet: podCleanupTimeout).
+    /// </summary>
+    internal TimeSpan ReclaimTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>How long the node keeps reporting a pressure condition after its cause has gone.</summary>
     public TimeSpan PressureHold { get; init; } = TimeSpan.FromMinutes(5);
 

@@ -21,6 +21,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     private readonly NodeResources _resources = new(agent);
     private readonly EvictionThreshold[] _thresholds = EvictionThreshold.ParseAll(agent.Settings.EvictionHard);
     private PodWorker? _evicting;
+    private DateTimeOffset _reclaimDeadline;
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -71,7 +72,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         agent.Pressure.Observe(
             met.Select(static one => PressureRules.ConditionOf(one.Signal.Name)), agent.Clock.Now);
         IReadOnlyList<PodWorker> pods = workers.List();
-        if (met.Length == 0 || pods.Any(one => one == _evicting && !IsReclaimed(one)))
+        if (met.Length == 0 || pods.Any(IsAwaited))
         {
             return;
         }
@@ -86,12 +87,16 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         }
     }
 
+    private bool IsAwaited(PodWorker pod) =>
+        pod == _evicting && !IsReclaimed(pod) && agent.Clock.Now < _reclaimDeadline;
+
     private static bool IsReclaimed(PodWorker pod) => pod.HasFinished && (pod.HasFreedDisk || !pod.FreesDisk);
 
     /// <summary>Removes what no pod needs any more. False if there was nothing.</summary>
     private async Task<bool> FreeDiskAsync(IEnumerable<PodWorker> pods, CancellationToken cancellation)
     {
-        PodWorker[] finished = [.. pods.Where(static one => one.HasFinished && !one.HasFreedDisk)];
+        // Each pod counts once, because its cleanup may never succeed.
+        PodWorker[] finished = [.. pods.Where(static one => one.HasFinished && !one.HasFreedDisk && !one.FreesDisk)];
         foreach (PodWorker one in finished)
         {
             one.FreeDisk();
@@ -121,12 +126,14 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     {
         string resource = EvictionPlan.ResourceOf(signal.Name);
         // Evicting a new pod that the node is about to reject would free nothing.
-        IEnumerable<Pod> running =
-            pods.Where(static one => one.IsAdmitted && !one.HasFinished).Select(static one => one.Pod);
+        IEnumerable<Pod> running = pods
+            .Where(static one => one is { IsAdmitted: true, HasFinished: false, IsTerminatedByNode: false })
+            .Select(static one => one.Pod);
         if (EvictionPlan.Choose(resource, await _resources.ReadPodsAsync(running, cancellation)) is { } chosen)
         {
             string message = EvictionPlan.Explain(chosen, threshold, signal);
             _evicting = pods.First(one => one.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);
+            _reclaimDeadline = agent.Clock.Now + agent.Settings.ReclaimTimeout;
             agent.Events.Warning(chosen.Pod, "", "Evicted", message);
             if (resource == EvictionPlan.Disk)
             {

@@ -7,26 +7,11 @@ internal static class MountPoints
 
     /// <summary>Removes a folder and its contents. Mounts in it are unmounted, and their files are kept.</summary>
     /// <exception cref="IOException">Something cannot be removed.</exception>
-    public static void RemoveTree(string path)
-    {
-        if (NativeFiles.TryRemove(path))
-        {
-            return;
-        }
-
-        Array.ForEach(Directory.GetFileSystemEntries(path), RemoveTree);
-        RemoveMountPoint(path);
-    }
+    public static void RemoveTree(string path) => RemoveTree(NativeFiles.Text(path));
 
     /// <summary>Unmounts a path and removes the mount point.</summary>
     /// <exception cref="IOException">It has files of its own.</exception>
-    public static void RemoveMountPoint(string path)
-    {
-        if (!NativeFiles.TryRemove(path))
-        {
-            throw new IOException($"remove {path}: the folder is not empty");
-        }
-    }
+    public static void RemoveMountPoint(string path) => RemoveMountPoint(NativeFiles.Text(path));
 
     /// <summary>Unmounts the volumes in a node's folder, and what <see cref="Share"/> mounted.</summary>
     public static void UnmountVolumes(string folder)
@@ -74,6 +59,24 @@ internal static class MountPoints
             }
 
             NativeFiles.ShareAll(folder);
+        }
+    }
+
+    /// <summary>Works on bytes: pods choose the names, and .NET cannot address one that is not UTF-8.</summary>
+    private static void RemoveTree(byte[] path)
+    {
+        if (!NativeFiles.TryRemove(path))
+        {
+            NativeFiles.ListFolder(path).ForEach(RemoveTree);
+            RemoveMountPoint(path);
+        }
+    }
+
+    private static void RemoveMountPoint(byte[] path)
+    {
+        if (!NativeFiles.TryRemove(path))
+        {
+            throw new IOException($"remove {NativeFiles.Show(path)}: the folder is not empty");
         }
     }
 

@@ -89,23 +89,64 @@ internal static class NativeFiles
     /// before it reports a non-empty folder, so a caller never descends into a mount.
     /// </summary>
     /// <returns>False for a folder that has entries of its own.</returns>
-    public static bool TryRemove(string path)
+    public static bool TryRemove(string path) => TryRemove(Text(path));
+
+    /// <inheritdoc cref="TryRemove(string)"/>
+    public static bool TryRemove(byte[] path)
     {
         while (true)
         {
-            int error = RemoveFolder(ref Text(path)[0]) == 0 ? 0 : Marshal.GetLastPInvokeError();
-            error = error != NoFolder ? error : Unlink(ref Text(path)[0]) == 0 ? 0 : Marshal.GetLastPInvokeError();
+            int error = RemoveFolder(ref path[0]) == 0 ? 0 : Marshal.GetLastPInvokeError();
+            error = error != NoFolder ? error : Unlink(ref path[0]) == 0 ? 0 : Marshal.GetLastPInvokeError();
             if (error is 0 or Missing or NotEmpty)
             {
                 return error != NotEmpty;
             }
 
-            if (error != Busy || !Unmount(path))
+            if (error != Busy || Unmount(ref path[0], Detach | NoFollow) != 0)
             {
-                throw new IOException($"remove {path}: {new Win32Exception(error).Message}");
+                throw new IOException($"remove {Show(path)}: {new Win32Exception(error).Message}");
             }
         }
     }
+
+    /// <summary>The paths of a folder's entries. The offsets are those of linux_dirent64 (getdents(2)).</summary>
+    public static List<byte[]> ListFolder(byte[] path)
+    {
+        const int lengthOffset = 16;
+        const int nameOffset = 19;
+        const int readOnlyNonBlockingCloseOnExec = 0x80800;
+        string what = $"list {Show(path)}";
+        byte[] buffer = new byte[8192];
+        List<byte[]> entries = [];
+        int folder = Check(Open(ref path[0], readOnlyNonBlockingCloseOnExec, 0), what);
+        try
+        {
+            while (Check((int)ReadEntries(folder, ref buffer[0], buffer.Length), what) is > 0 and var length)
+            {
+                for (int at = 0; at < length; at += BitConverter.ToUInt16(buffer, at + lengthOffset))
+                {
+                    ReadOnlySpan<byte> name = buffer.AsSpan(at + nameOffset);
+                    name = name[..name.IndexOf((byte)0)];
+                    if (!name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8))
+                    {
+                        entries.Add([.. path.AsSpan(..^1), (byte)'/', .. name, 0]);
+                    }
+                }
+            }
+
+            return entries;
+        }
+        finally
+        {
+            _ = Close(folder);
+        }
+    }
+
+    public static byte[] Text(string text) => Encoding.UTF8.GetBytes(text + '\0');
+
+    /// <summary>A path for a message.</summary>
+    public static string Show(byte[] path) => Encoding.UTF8.GetString(path.AsSpan(..^1));
 
     /// <summary>Opens a file with O_PATH, without following a link.</summary>
     /// <returns>A descriptor, which the caller closes; negative if there is no such file.</returns>
@@ -177,8 +218,6 @@ internal static class NativeFiles
             (BinaryPrimitives.ReadUInt64LittleEndian(status[8..]) & mountRoot) != 0);
     }
 
-    private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text + '\0');
-
     private static int Check(int result, string what) =>
         result >= 0 ? result : throw new IOException($"{what}: {Reason}");
 
@@ -217,6 +256,10 @@ internal static class NativeFiles
     [DllImport(Library, EntryPoint = "readlinkat", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint ReadLink(int file, ref byte name, ref byte target, nint length);
+
+    [DllImport(Library, EntryPoint = "getdents64", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint ReadEntries(int folder, ref byte buffer, nint length);
 
     [DllImport(Library, EntryPoint = "mkdirat", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -38,6 +38,9 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4011, LogLevel.Warning, "without root, secrets and tokens of pods are kept on the disk")]
     public static partial void SecretsOnDisk(this ILogger logger, string path);
 
+    [LoggerMessage(4012, LogLevel.Warning, "logs of a container could not be removed, and stay on the disk")]
+    public static partial void LogsNotRemoved(this ILogger logger, string pod, string reason);
+
     [LoggerMessage(4030, LogLevel.Warning, "the directory of a deleted volume could not be removed; trying again")]
     public static partial void DirectoryNotRemoved(this ILogger logger, string volume, string reason);
 

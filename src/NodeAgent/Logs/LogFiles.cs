@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Logs;
@@ -56,7 +57,7 @@ internal sealed class LogFiles(NodeSettings settings)
             File.Delete(link);
         }
 
-        Array.ForEach(folders, static folder => Directory.Delete(folder, recursive: true));
+        Array.ForEach(folders, MountPoints.RemoveTree);
     }
 
     private string LinkOf(Pod pod, string container, string id)

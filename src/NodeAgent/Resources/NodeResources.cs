@@ -10,6 +10,9 @@ namespace Keelson.NodeAgent.Resources;
 /// <summary>Measures what the node has left, and what its pods take.</summary>
 internal sealed class NodeResources(AgentContext agent)
 {
+    /// <summary>Sparse files can claim any size, and sums over folders must not overflow.</summary>
+    private const long FolderBytesMax = 1L << 48;
+
     private static readonly EnumerationOptions AllFiles = new()
     {
         RecurseSubdirectories = true,
@@ -54,9 +57,29 @@ internal sealed class NodeResources(AgentContext agent)
     }
 
     /// <summary>A file that goes while it is counted has no size.</summary>
-    private static long SizeOf(string folder) => !Directory.Exists(folder) ? 0
-        : new FileSystemEnumerable<long>(folder, static (ref entry) => entry.IsDirectory ? 0 : entry.Length, AllFiles)
-            .Sum();
+    private static long SizeOf(string folder)
+    {
+        if (!Directory.Exists(folder))
+        {
+            return 0;
+        }
+
+        long sum = 0;
+        try
+        {
+            foreach (long size in new FileSystemEnumerable<long>(
+                folder, static (ref entry) => entry.IsDirectory ? 0 : entry.Length, AllFiles))
+            {
+                sum += Math.Min(size, FolderBytesMax - sum);
+            }
+        }
+        catch (IOException)
+        {
+            // A path that is too long, for example. One pod's files must not keep the others from being measured.
+        }
+
+        return sum;
+    }
 
     private PodUsage AddFiles(PodUsage usage)
     {

@@ -1,6 +1,8 @@
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Volumes;
 
@@ -63,7 +65,7 @@ internal sealed class PodSteps
                 await _volumes.ReleaseAsync(now, cancellation);
                 return true;
             case PodStep.RemoveVolumes:
-                _logs.Remove(now.Pod.Metadata.Uid);
+                RemoveLogs(now.Pod, () => _logs.Remove(now.Pod.Metadata.Uid));
                 // Cgroups first: while the pod's folder exists, this step is retried, even by the next agent.
                 _agent.Cgroups.Remove(now.Pod.Metadata.Uid);
                 await _volumes.RemoveAsync(now.Pod, cancellation);
@@ -83,11 +85,25 @@ internal sealed class PodSteps
                 await _resize.RunAsync(now, resize.Containers, cancellation);
                 return true;
             case PodStep.RemoveContainer remove:
-                _logs.Remove(now.Pod, now.Runtime.Containers.First(one => one.Id == remove.Id));
+                RuntimeContainer container = now.Runtime.Containers.First(one => one.Id == remove.Id);
+                RemoveLogs(now.Pod, () => _logs.Remove(now.Pod, container));
                 await _agent.Runtime.RemoveContainerAsync(remove.Id, cancellation);
                 return true;
             default:
                 throw new System.Diagnostics.UnreachableException(step.ToString());
+        }
+    }
+
+    /// <summary>Logs may be on a disk of their own, whose failure must not keep containers and volumes.</summary>
+    private void RemoveLogs(Pod pod, Action remove)
+    {
+        try
+        {
+            remove();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            _agent.Logger.LogsNotRemoved(PodIdentity.Of(pod).ToString(), exception.Message);
         }
     }
 }

@@ -130,7 +130,8 @@ internal sealed class PodWorker
     }
 
     private static bool IsTransient(Exception exception) =>
-        exception is RuntimeException or ApiException or HttpRequestException or IOException;
+        exception is RuntimeException or ApiException or HttpRequestException or IOException
+            or UnauthorizedAccessException;
 
     private static long VersionOf(Pod pod) =>
         long.TryParse(pod.Metadata.ResourceVersion, CultureInfo.InvariantCulture, out long version) ? version : 0;
