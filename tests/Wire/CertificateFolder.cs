@@ -107,7 +107,7 @@ public sealed class CertificateFolder : IDisposable
         }
 
         byte[] serial = Guid.NewGuid().ToByteArray();
-        using X509Certificate2 signed = request.Create(signer, now - Lifetime, now + Lifetime + Lifetime, serial);
+        using X509Certificate2 signed = request.Create(signer, signer.NotBefore, signer.NotAfter, serial);
         return signed.CopyWithPrivateKey(key);
     }
 

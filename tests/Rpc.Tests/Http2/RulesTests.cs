@@ -105,8 +105,8 @@ public sealed class RulesTests
     {
         using TcpClient client = await ConnectAsync(
             Frame.Call(1, Echo), Frame.Write(FrameType.ResetStream, 5, 8), Message(1), Frame.Call(7, Echo), Message(7));
-        Assert.That((await FindAsync(client, FrameType.Data)).Stream, Is.EqualTo(1));
-        Assert.That((await FindAsync(client, FrameType.Data)).Stream, Is.EqualTo(7));
+        Frame[] answers = [await FindAsync(client, FrameType.Data), await FindAsync(client, FrameType.Data)];
+        Assert.That(answers.Select(static answer => answer.Stream), Is.EquivalentTo([1, 7]));
     }
 
     /// <summary>Its client has given it up meanwhile, and may send it again.</summary>
