@@ -11,8 +11,6 @@ quick=false
 # A suite that takes longer hangs; the limit is far above the slowest one, and CI still has time to tell of it.
 suite_seconds_max=1800
 declare -A suites_max=([waits]=3 [computes]=1) suites_now=([waits]=0 [computes]=0)
-# The program's build comes first: the longest suites wait for it, and much of it can use only one processor.
-declare -A niceness=([waits]=3 [computes]=7)
 logs=.state/test
 # What failed without being a test: the format, a host that crashed.
 broken=0
@@ -110,7 +108,7 @@ longest_first() {
 run_suite() {
     local name TIMEFORMAT='%0R %0U %0S' command=(timeout --kill-after=30 "$suite_seconds_max")
     name=$(basename "$1" .csproj)
-    command+=(nice -n "${niceness[$(lane "$1")]}")
+    [ "$(lane "$1")" = waits ] || command+=(nice -n 5)
     command+=(dotnet test "artifacts/bin/$name/${configuration,,}/$name.dll")
     ! $quick || command+=(--filter "$(quick_filter "$1")")
     command+=(--logger "console;verbosity=normal" --logger "trx;LogFileName=$PWD/$logs/$name.trx")
