@@ -13,6 +13,8 @@ namespace Keelson.Cli.Machines;
 /// </summary>
 internal sealed class StoreMembers(string directory) : IDisposable
 {
+    private const int TriesMax = 3;
+
     /// <summary>After a start, members need five seconds to count as healthy.</summary>
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(8);
 
@@ -41,13 +43,38 @@ internal sealed class StoreMembers(string directory) : IDisposable
 
     public void Dispose() => _channel.Dispose();
 
+    /// <summary>Repeats a call that an election interrupted. All of these calls may be made twice.</summary>
     private async Task<TResponse> CallAsync<TRequest, TResponse>(
         string name, TRequest request, MessageParser<TResponse> parser)
         where TRequest : class, IMessage<TRequest>
-        where TResponse : class, IMessage<TResponse>
+        where TResponse : class, IMessage<TResponse>, new()
     {
         Method<TRequest, TResponse> method =
             MessageMethod.Create<TRequest, TResponse>(MethodType.Unary, $"/etcdserverpb.Cluster/{name}", parser);
+        RpcResult<TResponse> result = await CallWhenHealthyAsync(method, request);
+        for (int tries = 1; tries < TriesMax && WasInterrupted(result.Status); tries++)
+        {
+            result = await CallWhenHealthyAsync(method, request);
+            if (request is MemberRemoveRequest && result.Status == EtcdErrors.MemberNotFound)
+            {
+                // The interrupted call took effect.
+                return new TResponse();
+            }
+        }
+
+        return result.IsOK ? result.Value : throw new IOException(result.Status == EtcdErrors.Unhealthy
+            ? "another master is down, and the rest would lack a majority: start it, or let it leave first"
+            : $"the store at {SocketIn(directory)} says: {result.Status.Message}");
+    }
+
+    private static bool WasInterrupted(RpcStatus status) =>
+        status == EtcdErrors.TimedOutLeaderFailure || status == EtcdErrors.LeaderChanged;
+
+    private async Task<RpcResult<TResponse>> CallWhenHealthyAsync<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, TRequest request)
+        where TRequest : class, IMessage<TRequest>
+        where TResponse : class, IMessage<TResponse>
+    {
         long started = Stopwatch.GetTimestamp();
         RpcResult<TResponse> result = await _channel.CallAsync(method, request, Once);
         while (result.Status == EtcdErrors.Unhealthy && Stopwatch.GetElapsedTime(started) < HealthTimeout)
@@ -56,8 +83,6 @@ internal sealed class StoreMembers(string directory) : IDisposable
             result = await _channel.CallAsync(method, request, Once);
         }
 
-        return result.IsOK ? result.Value : throw new IOException(result.Status == EtcdErrors.Unhealthy
-            ? "another master is down, and the rest would lack a majority: start it, or let it leave first"
-            : $"the store at {SocketIn(directory)} says: {result.Status.Message}");
+        return result;
     }
 }
