@@ -76,7 +76,8 @@ public sealed partial class ContainerNodeTests
     [Test]
     public async Task LongLog_IsRotated_AndReadAfterwards()
     {
-        const string Script = "seq 1 5000; while [ ! -e /end/now ]; do echo waiting; sleep 0.1; done; "
+        // One long line, so that no rotation comes in the middle of the output.
+        const string Script = "printf %012000d 0; echo; while [ ! -e /end/now ]; do sleep 0.1; done; "
             + "rm /end/now; echo last; exit 1";
         string folder = Path.Combine(_containerd.Folder, "end");
         await _cluster.RunAsync(Node, "scribe", Container(
@@ -85,14 +86,13 @@ public sealed partial class ContainerNodeTests
         Pod pod = await _cluster.UntilAsync("scribe", static pod => pod?.Status.Phase == "Running");
         string logs = Path.Combine(
             _containerd.Folder, "logs", $"default_scribe_{pod.Metadata.Uid}", "main");
-        Assert.That(() => Directory.GetFiles(logs), Has.Length.AtLeast(2).After(10_000, 50));
+        Assert.That(() => Directory.GetFiles(logs), Has.Length.EqualTo(2).After(10_000, 50));
         // containerd creates the new file before it stops writing to the old one.
-        Assert.That(() => File.ReadAllText($"{logs}/0.log"), Does.Contain("waiting").After(10_000, 50));
+        string rotated = Directory.GetFiles(logs, "0.log.2*").Single();
+        Assert.That(() => _containerd.HasOpen(rotated), Is.False.After(10_000, 50));
         await File.WriteAllTextAsync(Path.Combine(folder, "now"), "");
         await _cluster.UntilAsync("scribe", static pod => pod?.Status.ContainerStatuses?[0].RestartCount == 1);
-        Assert.That(
-            await _cluster.ReadLogAsync("scribe", "previous=true"),
-            Does.EndWith("waiting\nlast\n").And.Not.StartWith("1\n"));
+        Assert.That(await _cluster.ReadLogAsync("scribe", "previous=true"), Is.EqualTo("last\n"));
     }
 
     private async Task<string> LastWordsAsync(string name)

@@ -78,6 +78,9 @@ internal sealed class TestContainerd : IAsyncDisposable
 
     public CriRuntime Connect() => new(Socket, TimeProvider.System);
 
+    public bool HasOpen(string path) =>
+        new DirectoryInfo($"/proc/{_process!.Id}/fd").EnumerateFileSystemInfos().Any(file => file.LinkTarget == path);
+
     /// <summary>Starts it, or starts it again.</summary>
     public async Task RunAsync()
     {
