@@ -220,7 +220,7 @@ internal sealed class StoreCommandTests
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         int length = await socket.ReceiveAsync(message, timeout.Token);
         Assert.That(System.Text.Encoding.ASCII.GetString(message, 0, length), Is.EqualTo("READY=1"));
-        Assert.That(process.Text, Does.Contain("ready to serve client requests"));
+        await process.WaitForLineAsync("ready to serve client requests");
         await process.TerminateAsync();
         Assert.That(await process.WaitForExitAsync(), Is.Zero, process.Text);
         Assert.That(socket.Available, Is.Zero);
