@@ -50,8 +50,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         PodWorker[] limited =
         [
             .. workers.List().Where(static one =>
-                one is { IsAdmitted: true, HasFinished: false, IsTerminatedByNode: false }
-                && StorageLimits.HasAny(one.Pod.Spec) && !CriticalPods.IsCritical(one.Pod)),
+                IsEvictable(one) && StorageLimits.HasAny(one.Pod.Spec) && !CriticalPods.IsCritical(one.Pod)),
         ];
         IReadOnlyList<PodUsage> pods = limited.Length == 0 ? []
             : await _resources.ReadPodsAsync(limited.Select(static one => one.Pod), cancellation);
@@ -86,6 +85,10 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
             await EvictAsync(pods, threshold, signal, cancellation);
         }
     }
+
+    /// <summary>Evicting a pod that is ending, or that the node may still reject, would free nothing.</summary>
+    private static bool IsEvictable(PodWorker pod) =>
+        pod is { IsAdmitted: true, HasFinished: false, IsTerminatedByNode: false };
 
     private bool IsAwaited(PodWorker pod) =>
         pod == _evicting && !IsReclaimed(pod) && agent.Clock.Now < _reclaimDeadline;
@@ -125,10 +128,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         CancellationToken cancellation)
     {
         string resource = EvictionPlan.ResourceOf(signal.Name);
-        // Evicting a new pod that the node is about to reject would free nothing.
-        IEnumerable<Pod> running = pods
-            .Where(static one => one is { IsAdmitted: true, HasFinished: false, IsTerminatedByNode: false })
-            .Select(static one => one.Pod);
+        IEnumerable<Pod> running = pods.Where(IsEvictable).Select(static one => one.Pod);
         if (EvictionPlan.Choose(resource, await _resources.ReadPodsAsync(running, cancellation)) is { } chosen)
         {
             string message = EvictionPlan.Explain(chosen, threshold, signal);

@@ -143,9 +143,10 @@ internal static class NativeFiles
         }
     }
 
+    /// <summary>A C string: UTF-8 that ends with a zero byte.</summary>
     public static byte[] Text(string text) => Encoding.UTF8.GetBytes(text + '\0');
 
-    /// <summary>A path for a message.</summary>
+    /// <summary>Decodes a C string for a message. Bytes that are not UTF-8 are replaced.</summary>
     public static string Show(byte[] path) => Encoding.UTF8.GetString(path.AsSpan(..^1));
 
     /// <summary>Opens a file with O_PATH, without following a link.</summary>

@@ -76,7 +76,8 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
         }
 
         string time = agent.Time.GetUtcNow().ToString("yyyyMMdd-HHmmssfff", CultureInfo.InvariantCulture);
-        File.Move(path, $"{path}.{time}");
+        string rotated = $"{path}.{time}";
+        File.Move(path, rotated);
         try
         {
             await agent.Runtime.ReopenContainerLogAsync(container, cancellation);
@@ -84,7 +85,7 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
         catch (RuntimeException)
         {
             // The container still writes to this file, or has ended and left its last lines there.
-            File.Move($"{path}.{time}", path);
+            File.Move(rotated, path);
             throw;
         }
     }
