@@ -12,6 +12,7 @@ public sealed partial class ClusterTests
 {
     /// <summary>Ids are derived from URLs and token, so equal flags must give the same ids as etcd's.</summary>
     [Test]
+    [RetryOnTakenPort]
     public void Members_OfTheSameFlags_AreThoseOfEtcd()
     {
         string[] peers = ClusterProcesses.FreeEndpoints(3);
@@ -22,8 +23,11 @@ public sealed partial class ClusterTests
             ours = Describe(keelson);
         }
 
-        using (ClusterProcesses etcd = ClusterProcesses.StartEtcd(peers))
+        // A start that loses a port chooses other peers, and so other ids. The message repeats the whole test then.
+        string[] peersOfEtcd = [.. peers];
+        using (ClusterProcesses etcd = ClusterProcesses.StartEtcd(peersOfEtcd))
         {
+            Assert.That(peersOfEtcd, Is.EqualTo(peers), "etcd found an address already in use");
             theirs = Describe(etcd);
         }
 

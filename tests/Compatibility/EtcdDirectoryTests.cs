@@ -12,6 +12,7 @@ public sealed class EtcdDirectoryTests
     private static string[] Ours => PeerPrograms.Keelson("store");
 
     [Test]
+    [RetryOnTakenPort]
     public void Member_ThatWasKilled_GoesOnWithWhatOnlyItsLogHad()
     {
         using ClusterProcesses cluster = StartOne();
@@ -68,6 +69,7 @@ public sealed class EtcdDirectoryTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Directory_InWhichEtcdRanAgain_IsRefusedUntilOneOfTheTwoGoes()
     {
         using ClusterProcesses cluster = StartOne();
@@ -90,6 +92,7 @@ public sealed class EtcdDirectoryTests
 
     [TestCase("--snapshot-count=100000")]
     [TestCase("--snapshot-count=1")]
+    [RetryOnTakenPort]
     public async Task Keys_OfTheV2Api_AreLeftBehindOnlyOnDemand(string snapshots)
     {
         using ClusterProcesses cluster = StartOne("--enable-v2", snapshots);
@@ -104,6 +107,7 @@ public sealed class EtcdDirectoryTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Directory_ThatEtcdutlRestoredWithALogApart_IsTakenOver_AlsoAfterAnInterruption()
     {
         using ClusterProcesses cluster = StartOne();
@@ -123,6 +127,7 @@ public sealed class EtcdDirectoryTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public async Task Downgrade_OfOneMember_LeavesFilesOnWhichEtcdStarts([Values] bool isLogApart)
     {
         using ClusterProcesses cluster = StartOne();

@@ -34,6 +34,7 @@ public sealed class MembershipTests
     }
 
     [Test]
+    [RetryOnTakenPort]
     public void Leader_Removed_EndsAndTheOthersGoOn()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));
