@@ -43,9 +43,16 @@ public sealed partial class DocumentTests
 
     [Test]
     public void Names_InPages_AreInTheSources() => Assert.That(
-        Faults(static page => page.Spans.Where(static span => Name().IsMatch(span))
-            .SelectMany(static span => span.Split('.')).Where(static name => !SourceWords.Contain(name))),
+        Faults(static page => page.Spans.SelectMany(CodeNames.UnknownIn)),
         Is.Empty, "a type or member was renamed: rename it in the page too");
+
+    [Test]
+    public void Variables_InPages_AreInTheSources() => Assert.That(
+        Faults(static page => UnknownVariables(page.Text)), Is.Empty, "no source file or script has this variable");
+
+    [Test]
+    public void Labels_InPages_AreInTheProduct() => Assert.That(
+        Faults(OwnLabels.UnknownIn), Is.Empty, "no string below src has this label, annotation, key or instrument");
 
     [Test]
     public void Metrics_InPages_AreInTheProduct() => Assert.That(
@@ -133,6 +140,52 @@ public sealed partial class DocumentTests
     [TestCase("etcd_server_lacks_…", false)]
     public void Metric_Sample_IsJudged(string name, bool exists) => Assert.That(IsMetric(name), Is.EqualTo(exists));
 
+    [TestCase("KeyValueStore.OpenInMemory()", true)]
+    [TestCase("KeyValueStore.OpenInTheAir()", false)]
+    [TestCase("KeyValueStore.TakeReady()", false)]
+    [TestCase("StoreError.Compacted", true)]
+    [TestCase("StoreError.HistoryRetention", false)]
+    [TestCase("RouteSettings.Port", true)]
+    [TestCase("new StoreOptions().Within(bytes)", true)]
+    [TestCase("new StoreOptions().TakeReady()", false)]
+    [TestCase("builder.Services.AddKeelsonStore(\"Nowhere\")", true)]
+    [TestCase("builder.Services.AddKeelsonShop(store)", false)]
+    [TestCase("IValueSerializer<T>", true)]
+    [TestCase("IValueSerialiser<T>", false)]
+    [TestCase("IValueSerializer<Shipwreck>", false)]
+    [TestCase("[CustomKin]", false)]
+    [TestCase("Cli.Tests", true)]
+    [TestCase("Keelson.Cel.dll", true)]
+    [TestCase("Keelson.Transaction", false)]
+    [TestCase("Etcd.Tests", false)]
+    public void Name_Sample_IsJudged(string span, bool exists) =>
+        Assert.That(CodeNames.UnknownIn(span), exists ? Is.Empty : Is.Not.Empty);
+
+    [TestCase("a.cs", "    /// <summary>Gone</summary>\nint kept; // Gone\nGet(\"http://host\");")]
+    [TestCase("a.sh", "# Gone\nint kept # Gone\n${#Get} http host")]
+    public void Words_InComments_DoNotCount(string path, string text) =>
+        Assert.That(SourceWords.Of(path, text), Is.EquivalentTo(["int", "kept", "Get", "http", "host"]));
+
+    [TestCase("KEELSON_WITHOUT_PEERS=1 make test", true)]
+    [TestCase("KEELSON_WITHOUT_PEER=1 make test", false)]
+    public void Variable_Sample_IsJudged(string text, bool exists) =>
+        Assert.That(UnknownVariables(text), exists ? Is.Empty : Is.Not.Empty);
+
+    [TestCase("`simulated.keelson/node=true`", true)]
+    [TestCase("`volumes.keelson/node`", false)]
+    [TestCase("`main.simulated.keelson/run-for`", true)]
+    [TestCase("`simulated.keelson/miss…`", true)]
+    [TestCase("`simulated.keelson/miss`", false)]
+    [TestCase("`keelson.store.puts`", true)]
+    [TestCase("`keelson.store.gets`", false)]
+    [TestCase("| `simulated.keelson/…` | example |\n|---|---|\n| `run-for`, `exit-code` | `2s` |", true)]
+    [TestCase("| `simulated.keelson/…` | example |\n|---|---|\n| `run-for`, `exit-status` | `2s` |", false)]
+    public void Label_Sample_IsJudged(string text, bool exists) =>
+        Assert.That(OwnLabels.UnknownIn(new ManualPage("sample", text)), exists ? Is.Empty : Is.Not.Empty);
+
+    private static IEnumerable<string> UnknownVariables(string text) =>
+        Variable().Matches(text).Select(static match => match.Value).Where(static name => !SourceWords.Contain(name));
+
     private static IEnumerable<string> Faults(Func<ManualPage, IEnumerable<string>> find) =>
         [.. Pages.SelectMany(page => find(page).Select(fault => $"{page.Name}: {fault}"))];
 
@@ -175,9 +228,8 @@ public sealed partial class DocumentTests
     [GeneratedRegex(@"\]\(([^)\s]+)\)")]
     private static partial Regex Link();
 
-    /// <summary>The name of a type, and perhaps of a member.</summary>
-    [GeneratedRegex(@"^(?!.*_)[A-Z]\w*[a-z]\w*[A-Z]\w*(?:\.[A-Z]\w+)?$")]
-    private static partial Regex Name();
+    [GeneratedRegex(@"\bKEELSON_\w+")]
+    private static partial Regex Variable();
 
     [GeneratedRegex("^(?:etcd|keelson|apiserver|kubeproxy|coredns|process|dotnet)_[a-z_]*…?$")]
     private static partial Regex Metric();

@@ -12,12 +12,24 @@ internal sealed partial record ManualPage(string Name, string Text)
 
     private static readonly string Root = FindRoot();
 
+    private static readonly string[] Tools = ["bench", "jepsen-like"];
+
     /// <summary>README.md, CONTRIBUTING.md and everything in docs.</summary>
     public static IReadOnlyList<ManualPage> All { get; } =
     [
         Read("README.md"), Read("CONTRIBUTING.md"),
         .. Directory.EnumerateFiles(Path.Combine(Root, "docs"), "*.md", SearchOption.AllDirectories)
             .Order(StringComparer.Ordinal).Select(static path => Read(Path.GetRelativePath(Root, path))),
+    ];
+
+    /// <summary>The manual, and the README.md of each project and folder of code.</summary>
+    public static IReadOnlyList<ManualPage> AllWithReadmes { get; } =
+    [
+        .. All,
+        .. Directory.GetDirectories(Path.Combine(Root, "src")).Order(StringComparer.Ordinal)
+            .Select(static path => Path.GetRelativePath(Root, path)).Concat(["samples", .. Tools])
+            .Select(static folder => $"{folder}/README.md").Where(static name => File.Exists(Path.Combine(Root, name)))
+            .Select(Read),
     ];
 
     /// <summary>The text without its code blocks.</summary>
@@ -45,6 +57,11 @@ internal sealed partial record ManualPage(string Name, string Text)
     public IEnumerable<string> Blocks(string language) => Block().Matches(Text)
         .Where(block => block.Groups["language"].Value == language)
         .Select(static block => block.Groups["code"].Value);
+
+    /// <summary>Whether this is the README.md of a tool whose code has that flag.</summary>
+    public bool IsOfToolWith(string flag) => Tools.Any(tool => Name == $"{tool}/README.md"
+        && Directory.EnumerateFiles(Path.Combine(Root, tool), "*.cs", SearchOption.AllDirectories)
+            .Any(path => File.ReadAllText(path).Contains($"\"{flag}\"", StringComparison.Ordinal)));
 
     /// <summary>From a heading below the title to the next one.</summary>
     public ManualPage Section(string heading) => this with

@@ -37,8 +37,8 @@ public sealed class CommandTests
     [Test]
     public void Flags_InProse_BelongToACommand() => Assert.That(
         Faults(static page => page.Spans.Where(IsFlag).SelectMany(static span => FlagsOf(span.Split(' ')))
-            .Where(static flag => Find(Options, flag) is null
-                && !StoreHelp.Contains($" {flag} ", StringComparison.Ordinal))),
+            .Where(flag => Find(Options, flag) is null
+                && !StoreHelp.Contains($" {flag} ", StringComparison.Ordinal) && !page.IsOfToolWith(flag))),
         Is.Empty);
 
     [Test]
@@ -74,7 +74,10 @@ public sealed class CommandTests
         Assert.That(WrongDefault(row, Options), isRight ? Is.Null : Is.Not.Null);
 
     private static List<string> Faults(Func<ManualPage, IEnumerable<string?>> find) =>
-        [.. ManualPage.All.SelectMany(page => find(page).OfType<string>().Select(fault => $"{page.Name}: {fault}"))];
+    [
+        .. ManualPage.AllWithReadmes
+            .SelectMany(page => find(page).OfType<string>().Select(fault => $"{page.Name}: {fault}")),
+    ];
 
     private static bool IsOurs(string line) =>
         line.StartsWith(Start, StringComparison.Ordinal) && !line.Contains("COMMAND", StringComparison.Ordinal);

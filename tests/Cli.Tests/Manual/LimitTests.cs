@@ -13,11 +13,12 @@ public sealed partial class LimitTests
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
 
     /// <summary>In bytes, or in seconds.</summary>
-    private static readonly Dictionary<string, long> Units = new()
+    private static readonly Dictionary<string, decimal> Units = new()
     {
         ["KiB"] = 1 << 10,
         ["MiB"] = 1 << 20,
         ["GiB"] = 1 << 30,
+        ["ms"] = 0.001m,
         ["minutes"] = 60,
         ["hours"] = 3600,
         ["days"] = 86_400,
@@ -36,7 +37,8 @@ public sealed partial class LimitTests
     {
         Assert.That(ManualPage.All.SelectMany(static page => Limit().Matches(page.Text)), Is.Not.Empty);
         Assert.That(
-            ManualPage.All.SelectMany(static page => Faults(page.Text).Select(fault => $"{page.Name}: {fault}")),
+            ManualPage.AllWithReadmes
+                .SelectMany(static page => Faults(page.Text).Select(fault => $"{page.Name}: {fault}")),
             Is.Empty);
     }
 
@@ -46,6 +48,10 @@ public sealed partial class LimitTests
     [TestCase("a lot<!--StoreOptions.WaitingBytesMax-->", false)]
     [TestCase("15\ns<!--StoreLockOptions.TimeToLive-->", true)]
     [TestCase("15 minutes<!--StoreLockOptions.TimeToLive-->", false)]
+    [TestCase("50 ms<!--PeerOptions.RetryMin-->", true)]
+    [TestCase("50 s<!--PeerOptions.RetryMin-->", false)]
+    [TestCase("UDP 8472<!--RouteSettings.Port-->", true)]
+    [TestCase("UDP 4789<!--RouteSettings.Port-->", false)]
     public void Limit_Sample_IsJudged(string text, bool isRight) =>
         Assert.That(Faults(text), isRight ? Is.Empty : Is.Not.Empty);
 
@@ -55,22 +61,25 @@ public sealed partial class LimitTests
         where values.Count != 1 || values[0] != Stated(match)
         select $"{match.Value}, but the code has [{string.Join(", ", values)}]";
 
-    private static double? Stated(Match match) => match.Groups["number"] is { Success: true } number
-        ? double.Parse(number.Value, CultureInfo.InvariantCulture)
+    private static decimal? Stated(Match match) => match.Groups["number"] is { Success: true } number
+        ? decimal.Parse(number.Value, CultureInfo.InvariantCulture)
             * Units.GetValueOrDefault(match.Groups["unit"].Value, 1)
         : null;
 
-    private static IEnumerable<double> ValuesOf(string type, string name) =>
+    private static IEnumerable<decimal> ValuesOf(string type, string name) =>
         Types[type].SelectMany(each => each.GetMember(name, Any)).Select(Read).Select(value => value switch
         {
-            TimeSpan time => time.TotalSeconds,
-            _ => Convert.ToDouble(value, CultureInfo.InvariantCulture)
+            TimeSpan time => (decimal)time.TotalSeconds,
+            _ => Convert.ToDecimal(value, CultureInfo.InvariantCulture)
                 / (name.Contains("Milliseconds", StringComparison.Ordinal) ? 1000 : 1),
         });
 
+    /// <summary>A constant, or the default of a positional record's parameter or of a property.</summary>
     private static object? Read(MemberInfo member) => member is FieldInfo field
         ? field.GetValue(null)
-        : ((PropertyInfo)member).GetValue(Activator.CreateInstance(member.DeclaringType!, nonPublic: true));
+        : member.DeclaringType!.GetConstructors().SelectMany(static constructor => constructor.GetParameters())
+            .FirstOrDefault(parameter => parameter.Name == member.Name && parameter.HasDefaultValue)?.DefaultValue
+            ?? ((PropertyInfo)member).GetValue(Activator.CreateInstance(member.DeclaringType, nonPublic: true));
 
     [GeneratedRegex(@"(?:(?<number>\d[\d,]*)(?:\s+(?<unit>\w+))?)?<!--(?<type>\w+)\.(?<member>\w+)-->")]
     private static partial Regex Limit();
