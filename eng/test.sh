@@ -24,19 +24,20 @@ mkdir -p "$logs"
 # time, which protects from attackers (W^X).
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400
 
-# Simulation, Compatibility, Fuzz, Chaos and Package take minutes or need real peers: not in the quick gate.
+# Simulation, Fuzz, Chaos and Package take minutes or need real peers: not in the quick gate.
 is_quick() {
     case "$1" in
         */Chaos.Tests/* | */Package.Tests/*) return 1 ;;
-        *.Tests.csproj | *Keelson.Architecture.csproj) return 0 ;;
+        *.Tests.csproj | *Keelson.Architecture.csproj | *Keelson.Compatibility.csproj) return 0 ;;
         *) return 1 ;;
     esac
 }
 
-# $1: a project. Most of Cli.Tests starts processes; its checks of the manual do not.
+# $1: a project. Most of Cli.Tests and Compatibility starts processes; these checks of the manual do not.
 quick_filter() {
     case "$1" in
         */Cli.Tests/*) echo 'FullyQualifiedName~Tests.Manual.' ;;
+        */Compatibility/*) echo 'FullyQualifiedName~PageCoverageTests' ;;
         *) echo 'TestCategory!=Long' ;;
     esac
 }
