@@ -129,7 +129,7 @@ public sealed class ApiServerNode : IAsyncDisposable
             : listening.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback
             : listening;
 
-    /// <summary>That of the service "kubernetes", by which pods reach the server.</summary>
+    /// <summary>The address of the service "kubernetes", by which pods reach the server.</summary>
     private static IPAddress FirstAddressOf(IPNetwork range)
     {
         byte[] bytes = range.BaseAddress.GetAddressBytes();

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Keelson.Etcd.Client;
+using Keelson.Etcd.Messages;
 
 namespace Keelson.Etcd;
 
@@ -21,7 +21,7 @@ internal sealed class EtcdMethod<TCommand, TReply>
             $"etcdserverpb.{service}",
             name,
             new Marshaller<TCommand>(
-                (command, context) => MessageMethod.Write(toMessage(command), context),
+                (command, context) => MessagePayload.Write(toMessage(command), context),
                 static _ => throw new NotSupportedException()),
             new Marshaller<TReply>(
                 static (_, _) => throw new NotSupportedException(),

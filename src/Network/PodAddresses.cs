@@ -19,7 +19,7 @@ internal static class PodAddresses
         : Addresses.ParseAll(pod.Status.PodIPs?.Select(static one => one.Ip) ?? [pod.Status.PodIP])
             .FirstOrDefault(one => one.Family == family);
 
-    /// <summary>Those of its containers and sidecars.</summary>
+    /// <summary>The ports of the pod's containers and sidecars.</summary>
     public static IEnumerable<ContainerPort> PortsOf(Pod pod) => (pod.Spec.Containers ?? [])
         .Concat((pod.Spec.InitContainers ?? []).Where(static one => one.RestartPolicy == "Always"))
         .SelectMany(static one => one.Ports ?? []);

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.Codecs;
 using Keelson.Objects.Columns;
-using Keelson.Objects.Custom;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Patches;

@@ -12,7 +12,7 @@ public readonly record struct HostPort(string Address, string Protocol, int Numb
         Number == other.Number && Protocol == other.Protocol
         && (Address == other.Address || Address == AnyAddress || other.Address == AnyAddress);
 
-    /// <summary>Those of the containers that run at the same time.</summary>
+    /// <summary>The host ports of the containers that run at the same time.</summary>
     public static IReadOnlyList<HostPort> Of(PodSpec spec) =>
     [
         .. from container in (spec.InitContainers ?? []).Where(static one => one.RestartPolicy == "Always")

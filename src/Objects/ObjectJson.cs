@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
@@ -8,13 +7,6 @@ namespace Keelson.Objects;
 /// <summary>Reads and writes objects as JSON.</summary>
 public static class ObjectJson
 {
-    private enum Source
-    {
-        Foreign,
-        Own,
-        OwnForTable,
-    }
-
     /// <summary>Reads an object. The document's own kind and apiVersion are ignored.</summary>
     /// <param name="kind">The kind to read.</param>
     /// <param name="json">A single document.</param>
@@ -24,17 +16,17 @@ public static class ObjectJson
     /// </exception>
     public static ApiDocument Read(
         KindDescription kind, ReadOnlySpan<byte> json, ICollection<FieldProblem>? problems = null) =>
-        Read(json, kind.ReadJson, JsonObjectReader.Options, problems);
+        JsonDocumentReader.Read(json, kind.ReadJson, problems);
 
     /// <summary>Reads an object that <see cref="Write"/> wrote.</summary>
     /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
     internal static ApiDocument ReadOwn(KindDescription kind, ReadOnlySpan<byte> json) =>
-        Read(json, kind.ReadJson, JsonObjectReader.Options, source: Source.Own);
+        JsonDocumentReader.ReadOwn(json, kind.ReadJson, skipsDetails: false);
 
     /// <summary>Reads only what table columns show of such an object.</summary>
     /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
     internal static ApiDocument ReadForTable(KindDescription kind, ReadOnlySpan<byte> json) =>
-        Read(json, kind.ReadJson, JsonObjectReader.Options, source: Source.OwnForTable);
+        JsonDocumentReader.ReadOwn(json, kind.ReadJson, skipsDetails: true);
 
     /// <summary>Reads a list. The documents' own kinds and apiVersions are ignored.</summary>
     /// <param name="kind">The kind of the items.</param>
@@ -45,12 +37,12 @@ public static class ObjectJson
     /// </exception>
     public static (ListMeta Metadata, IReadOnlyList<ApiDocument> Items) ReadList(
         KindDescription kind, ReadOnlySpan<byte> json) =>
-        Read(json, (ref JsonObjectReader reader) => ReadList(ref reader, kind), JsonObjectReader.OuterOptions);
+        JsonDocumentReader.ReadOuter(json, (ref JsonObjectReader reader) => ReadList(ref reader, kind));
 
     /// <summary>Reads an event of a watch: its type, and an object of the kind, or the Status of an error.</summary>
     /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
     public static (string Type, ApiDocument Object) ReadEvent(KindDescription kind, ReadOnlySpan<byte> json) =>
-        Read(json, (ref JsonObjectReader reader) => ReadEvent(ref reader, kind), JsonObjectReader.OuterOptions);
+        JsonDocumentReader.ReadOuter(json, (ref JsonObjectReader reader) => ReadEvent(ref reader, kind));
 
     /// <summary>Writes an object; kind and apiVersion come first.</summary>
     public static void Write(JsonWriter json, ApiDocument value)
@@ -68,45 +60,6 @@ public static class ObjectJson
         json.Property("\"apiVersion\":"u8);
         json.Text(value.Kind.ApiVersion);
         value.WriteFields(json);
-    }
-
-    /// <summary>Reads a document that is no object of a kind.</summary>
-    /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
-    internal static T Read<T>(
-        ReadOnlySpan<byte> json, JsonValueReader<T> readValue, ICollection<FieldProblem>? problems) =>
-        Read(json, readValue, JsonObjectReader.Options, problems);
-
-    private static T Read<T>(
-        ReadOnlySpan<byte> json,
-        JsonValueReader<T> readValue,
-        JsonReaderOptions options,
-        ICollection<FieldProblem>? problems = null,
-        Source source = Source.Foreign)
-    {
-        try
-        {
-            var reader = new JsonObjectReader(json, problems, options)
-            {
-                IsOwn = source != Source.Foreign,
-                SkipsDetails = source == Source.OwnForTable,
-            };
-            T value = readValue(ref reader);
-            reader.End();
-            return value;
-        }
-        catch (ObjectFormatException exception) when (exception.Offset >= 0)
-        {
-            throw new ObjectFormatException(
-                $"{FieldProblems.PathOf(json, exception.Offset)}: {exception.Message}", exception.Offset);
-        }
-        catch (JsonException exception)
-        {
-            throw new ObjectFormatException(exception.Message);
-        }
-        catch (InvalidOperationException)
-        {
-            throw new ObjectFormatException(JsonObjectReader.NoText);
-        }
     }
 
     private static (ListMeta Metadata, IReadOnlyList<ApiDocument> Items) ReadList(

@@ -1,4 +1,3 @@
-using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
 
 namespace Keelson.Objects;
@@ -18,7 +17,7 @@ public sealed class RawJson : IEquatable<RawJson>
     public static RawJson? Parse(ReadOnlySpan<byte> utf8)
     {
         var reader = new JsonObjectReader(utf8);
-        return RawJsonCodec.ReadJson(ref reader);
+        return Read(ref reader);
     }
 
     public bool Equals(RawJson? other) => other is not null && Utf8.Span.SequenceEqual(other.Utf8.Span);
@@ -28,4 +27,18 @@ public sealed class RawJson : IEquatable<RawJson>
     public override int GetHashCode() => unchecked((int)Hash64.Compute(Utf8.Span));
 
     public override string ToString() => System.Text.Encoding.UTF8.GetString(Utf8.Span);
+
+    internal static RawJson? Read(ref JsonObjectReader json)
+    {
+        if (json.IsNull)
+        {
+            return null;
+        }
+
+        var output = new PooledBuffer();
+        json.CopyTo(new JsonWriter(output));
+        var value = new RawJson(output.Written.ToArray());
+        output.Release();
+        return value;
+    }
 }

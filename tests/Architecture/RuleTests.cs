@@ -33,6 +33,16 @@ public sealed class RuleTests
         Assert.That(CommentRules.All(file).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
     }
 
+    [TestCase("class A { TimeSpan RetryDelay = TimeSpan.FromSeconds(3); }", "delay")]
+    [TestCase("class A { ExponentialBackoff B = new(RetryDelays.UntilReady, TimeSpan.FromSeconds(3)); }", "delay")]
+    [TestCase("class A { ExponentialBackoff B = new(RetryDelays.UntilReady, RetryDelays.AfterFailure); }", "")]
+    [TestCase("class A {\n/// <summary>As etcd.</summary>\nTimeSpan PollInterval = TimeSpan.FromSeconds(3); }", "")]
+    public void Delay_Sample_IsJudged(string text, string rule)
+    {
+        SourceFile file = Sample("src/Store/Log/A.cs", text);
+        Assert.That(DelayRules.All(file).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
+    }
+
     [TestCase("src/Store/Log/A.cs", "unsafe class A { }", "unsafe")]
     [TestCase("src/Base/Memory/A.cs", "unsafe class A { }", "")]
     [TestCase("src/Store/Log/A.cs", "class A { async void M() { } }", "async-core")]

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Keelson.Architecture.Rules;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Keelson.Architecture;
 
@@ -26,13 +27,17 @@ public sealed partial class StructureTests
     {
         // Both are public, and users' programs name them: etcd's event and that of Kubernetes.
         const string Promised = "WatchEvent";
+        // An extension block has no name. A case of a union is written with the union's name, as in TxnOperation.Put.
         IEnumerable<string> repeated =
             from file in Repository.Sources
             where file.Path.StartsWith("src/", StringComparison.Ordinal)
-            from type in file.TopLevelTypes
-            group Path.GetDirectoryName(file.Path) by SourceFile.TypeName(type) into folders
-            where folders.Key != Promised && folders.Distinct().Count() > 1
-            select $"{folders.Key}: {string.Join(", ", folders.Distinct())}";
+            from type in file.Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
+            where type.Identifier.Text.Length > 0
+            let outer = (type.Parent as BaseTypeDeclarationSyntax)?.Identifier.Text
+            where outer is null || type.BaseList?.Types[0].Type.ToString() != outer
+            group outer ?? Path.GetDirectoryName(file.Path) by type.Identifier.Text into places
+            where places.Key != Promised && places.Distinct().Count() > 1
+            select $"{places.Key}: {string.Join(", ", places.Distinct())}";
         Assert.That(repeated, Is.Empty, "give the newer type a name that says what is different about it");
     }
 

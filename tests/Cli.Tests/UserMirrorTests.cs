@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Cli.Migration;
+using Keelson.Cli.Tools;
 using Keelson.Etcd.Mirroring;
 
 namespace Keelson.Cli.Tests;

@@ -22,8 +22,8 @@ internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
     /// </summary>
     private const int SharedMax = 1024;
 
-    private readonly ConcurrentDictionary<string, Entry> _accepted = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, Entry> _refused = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, CachedAnswer> _accepted = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, CachedAnswer> _refused = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, TaskCompletionSource<T>> _shared = new(StringComparer.Ordinal);
 
     /// <param name="question">All that the answer depends on.</param>
@@ -53,8 +53,8 @@ internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
         return await first.Task.WaitAsync(cancellation);
     }
 
-    private Entry? Find(ConcurrentDictionary<string, Entry> answers, string key) =>
-        answers.TryGetValue(key, out Entry? entry) && time.GetElapsedTime(entry.At) < entry.Ttl ? entry : null;
+    private CachedAnswer? Find(ConcurrentDictionary<string, CachedAnswer> answers, string key) =>
+        answers.TryGetValue(key, out CachedAnswer? entry) && time.GetElapsedTime(entry.At) < entry.Ttl ? entry : null;
 
     private async Task ShareAsync(string key, TaskCompletionSource<T> waiting, Func<CancellationToken, Task<T>> ask)
     {
@@ -76,17 +76,17 @@ internal sealed class AnswerCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
         (bool isYes, TimeSpan ttl) = classify(answer);
         if (ttl > TimeSpan.Zero)
         {
-            ConcurrentDictionary<string, Entry> answers = isYes ? _accepted : _refused;
+            ConcurrentDictionary<string, CachedAnswer> answers = isYes ? _accepted : _refused;
             if (answers.Count >= AnswersMax)
             {
                 answers.Clear();
             }
 
-            answers[key] = new Entry(answer, time.GetTimestamp(), ttl);
+            answers[key] = new CachedAnswer(answer, time.GetTimestamp(), ttl);
         }
 
         return answer;
     }
 
-    private sealed record Entry(T Answer, long At, TimeSpan Ttl);
+    private sealed record CachedAnswer(T Answer, long At, TimeSpan Ttl);
 }

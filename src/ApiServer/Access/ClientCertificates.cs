@@ -18,26 +18,26 @@ internal sealed class ClientCertificates(Authority authority, TimeProvider time)
     /// </summary>
     public const string CredentialId = "authentication.kubernetes.io/credential-id";
 
-    private readonly ConditionalWeakTable<X509Certificate2, Verdict> _known = [];
+    private readonly ConditionalWeakTable<X509Certificate2, Verification> _known = [];
 
     /// <summary>Null if the certificate is not valid here, or has expired.</summary>
     public UserInfo? Identify(X509Certificate2 certificate)
     {
-        Verdict verdict = _known.GetValue(certificate, Verify);
+        Verification verdict = _known.GetValue(certificate, Verify);
         return verdict.User is not null && time.GetUtcNow() < verdict.Expiry ? verdict.User : null;
     }
 
-    private Verdict Verify(X509Certificate2 certificate)
+    private Verification Verify(X509Certificate2 certificate)
     {
         try
         {
             return authority.HasSigned(certificate, Authority.ClientAuthentication, time.GetUtcNow())
-                ? new Verdict(ToUser(certificate), new DateTimeOffset(certificate.NotAfter))
-                : Verdict.Rejected;
+                ? new Verification(ToUser(certificate), new DateTimeOffset(certificate.NotAfter))
+                : Verification.Rejected;
         }
         catch (AsnContentException)
         {
-            return Verdict.Rejected;
+            return Verification.Rejected;
         }
     }
 
@@ -51,8 +51,8 @@ internal sealed class ClientCertificates(Authority authority, TimeProvider time)
         };
     }
 
-    private sealed record Verdict(UserInfo? User, DateTimeOffset Expiry)
+    private sealed record Verification(UserInfo? User, DateTimeOffset Expiry)
     {
-        public static readonly Verdict Rejected = new(null, default);
+        public static readonly Verification Rejected = new(null, default);
     }
 }

@@ -29,7 +29,7 @@ internal sealed class AddressRanges
     /// <summary>The IP families of the cluster, the primary one first.</summary>
     public IReadOnlyList<string> Families { get; }
 
-    /// <summary>Those of the default ServiceCIDR come first.</summary>
+    /// <summary>The ranges of an IP family, beginning with the default ServiceCIDR's.</summary>
     public IEnumerable<NetworkRange> Of(string family) =>
         _ready.Where(range => ServiceClaims.FamilyOf(range.First) == family);
 

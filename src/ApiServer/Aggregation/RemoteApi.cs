@@ -18,7 +18,7 @@ internal sealed class RemoteApi
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     /// <summary>The backoff between checks while the server does not answer.</summary>
-    private static readonly ExponentialBackoff RetryDelay = new(TimeSpan.FromMilliseconds(250), Interval);
+    private static readonly ExponentialBackoff RetryDelay = new(RetryDelays.UntilOthersAct, Interval);
 
     private readonly APIService _service;
     private readonly AggregationServices _services;

@@ -7,9 +7,6 @@ namespace Keelson.ApiServer.Definitions;
 /// <summary>Does a piece of work whenever it is woken, and retries with backoff until it is done.</summary>
 internal sealed class WakeLoop(TimeProvider time, ILogger logger)
 {
-    private static readonly ExponentialBackoff RetryDelay =
-        new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
-
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
 
     /// <summary>Returns at once. Several calls during the work repeat it once.</summary>
@@ -21,7 +18,7 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
     {
         await using ITimer timer =
             time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        TimeSpan delay = RetryDelay.First;
+        TimeSpan delay = RetryDelays.Growing.First;
         try
         {
             // ReadAllAsync would continue on the thread pool, outside the control of a simulation.
@@ -29,7 +26,7 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
             {
                 bool isDone = await TryAsync(work, stop);
                 timer.Change(isDone ? Timeout.InfiniteTimeSpan : delay, Timeout.InfiniteTimeSpan);
-                delay = isDone ? RetryDelay.First : RetryDelay.After(delay);
+                delay = isDone ? RetryDelays.Growing.First : RetryDelays.Growing.After(delay);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

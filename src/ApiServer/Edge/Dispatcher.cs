@@ -22,7 +22,7 @@ internal sealed class Dispatcher
     private readonly KindCatalog _kinds;
     private readonly VerbServices _services;
     private readonly DocumentCache _builtInCache = new();
-    private readonly Derived<Documents> _documents;
+    private readonly Derived<ServedDocuments> _documents;
     private readonly HealthHandler _health;
     private readonly ResourceVerbs _verbs;
     private readonly ReviewDispatcher _reviews;
@@ -38,7 +38,7 @@ internal sealed class Dispatcher
         _components = new ComponentStatuses(services.Storage);
         Negotiation = new Negotiation(services.Time);
         _tokens = new TokenDocuments(services.Tokens.Signer);
-        _documents = new Derived<Documents>(Describe);
+        _documents = new Derived<ServedDocuments>(Describe);
     }
 
     /// <summary>Selects the response format.</summary>
@@ -122,7 +122,7 @@ internal sealed class Dispatcher
 
     private ServedKind? Find(RequestInfo info) => _kinds.Current.Find(info.Group, info.Version, info.Resource);
 
-    private Documents Describe(ServedKinds kinds)
+    private ServedDocuments Describe(ServedKinds kinds)
     {
         ServedResource[] resources =
         [
@@ -130,7 +130,7 @@ internal sealed class Dispatcher
             .. ReviewDispatcher.Kinds.Select(kind => new ServedResource(kind, ["create"], static _ => false)),
             new ServedResource(ComponentStatus.Definition, ["get", "list"], static _ => false),
         ];
-        return new Documents(
+        return new ServedDocuments(
             new ServedGroups([.. resources, .. UsageApi.Resources]),
             new OpenApiDocuments(new ServedGroups(resources), _services.Storage, _builtInCache));
     }
@@ -148,7 +148,7 @@ internal sealed class Dispatcher
             return StatusErrors.MethodNotAllowed;
         }
 
-        Documents documents = _documents.From(_kinds.Current);
+        ServedDocuments documents = _documents.From(_kinds.Current);
         DiscoveryDocuments discovery = documents.With(Aggregator.Versions);
         OpenApiDocuments openApi = documents.OpenApi;
         return call.Info.Path.Trim('/') switch
@@ -163,7 +163,7 @@ internal sealed class Dispatcher
         };
     }
 
-    private sealed record Documents(ServedGroups Groups, OpenApiDocuments OpenApi)
+    private sealed record ServedDocuments(ServedGroups Groups, OpenApiDocuments OpenApi)
     {
         private volatile Merged? _latest;
 

@@ -47,7 +47,7 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
         "Encryptions and decryptions under each key of a KMS plugin.",
         ["transformation_type", "provider_name", "key_id_hash"]);
 
-    private readonly ConcurrentDictionary<Series, Instrument> _all = new();
+    private readonly ConcurrentDictionary<SeriesKey, Instrument> _all = new();
     private readonly Lock _adding = new();
 
     public void Transform(string resource, string direction, string provider, bool isOK, long started)
@@ -79,14 +79,14 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
     private static double[] ExponentialBuckets(double first, int count) =>
         [.. Enumerable.Range(0, count).Select(index => first * (1 << index))];
 
-    private void Count(Series series) => (Find(series) as Counter<long>)?.Add(1);
+    private void Count(SeriesKey series) => (Find(series) as Counter<long>)?.Add(1);
 
-    private void Record(Series series, long started) =>
+    private void Record(SeriesKey series, long started) =>
         (Find(series) as Histogram<double>)?.Record(Stopwatch.GetElapsedTime(started).TotalSeconds);
 
-    private Instrument? Find(Series series) => _all.TryGetValue(series, out Instrument? known) ? known : Add(series);
+    private Instrument? Find(SeriesKey series) => _all.TryGetValue(series, out Instrument? known) ? known : Add(series);
 
-    private Instrument? Add(Series series)
+    private Instrument? Add(SeriesKey series)
     {
         (string name, string help, string[] names, double[]? bounds) = series.Family;
         KeyValuePair<string, object?>[] labels =
@@ -106,6 +106,6 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
     /// <summary>A counter, or a histogram if it has bounds.</summary>
     private sealed record Family(string Name, string Help, string[] Labels, double[]? Bounds = null);
 
-    private readonly record struct Series(
+    private readonly record struct SeriesKey(
         Family Family, string First = "", string Second = "", string Third = "", string Fourth = "");
 }

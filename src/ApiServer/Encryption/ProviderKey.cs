@@ -17,7 +17,9 @@ internal sealed class ProviderKey(string provider, string key, IValueCipher ciph
 
     public IValueCipher Cipher => cipher;
 
-    /// <summary>The fault of a value that has the prefix of no key; null unless it has this provider's.</summary>
+    /// <summary>
+    /// The error for a value that this provider encrypted with an unknown key; null for other providers' values.
+    /// </summary>
     public string? ExplainMiss(ReadOnlySpan<byte> stored) =>
         key.Length == 0 || !stored.StartsWith(Prefix.AsSpan(0, provider.Length))
             ? null

@@ -16,8 +16,6 @@ namespace Keelson.ApiServer.Hub;
 internal sealed class LateObjects(
     ObjectStorage storage, Lock applyLock, Action<KindFeed, StoreEvent> apply, TimeProvider time)
 {
-    private static readonly ExponentialBackoff RetryDelay = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(5));
-
     private readonly Dictionary<string, (KindFeed Feed, Revision Revision)> _missing = [];
     private bool _isReading;
 
@@ -53,7 +51,7 @@ internal sealed class LateObjects(
         await Task.Yield();
         try
         {
-            for (TimeSpan delay = RetryDelay.First; List() is [_, ..] keys;)
+            for (TimeSpan delay = RetryDelays.Growing.First; List() is [_, ..] keys;)
             {
                 foreach (string key in keys)
                 {
@@ -61,7 +59,7 @@ internal sealed class LateObjects(
                 }
 
                 await Task.Delay(delay, time, stop);
-                delay = RetryDelay.After(delay);
+                delay = RetryDelays.Growing.After(delay);
             }
         }
         catch (OperationCanceledException)

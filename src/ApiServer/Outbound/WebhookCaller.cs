@@ -50,7 +50,8 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         int bytesMax,
         CancellationToken cancellation)
     {
-        var call = new Call(address, $"{address.Url}?timeout={Math.Ceiling(timeout.TotalSeconds)}s", review, bytesMax);
+        var call = new OutgoingReview(
+            address, $"{address.Url}?timeout={Math.Ceiling(timeout.TotalSeconds)}s", review, bytesMax);
         using var limit = new CancellationTokenSource(timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
         try
@@ -78,7 +79,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     }
 
     private static async Task<WebhookReply> ReadAsync(
-        Call call, HttpResponseMessage response, CancellationToken cancellation)
+        OutgoingReview call, HttpResponseMessage response, CancellationToken cancellation)
     {
         int code = (int)response.StatusCode;
         if (!response.IsSuccessStatusCode)
@@ -101,7 +102,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         }
     }
 
-    private async Task<WebhookReply> SendToServiceAsync(Call call, CancellationToken cancellation)
+    private async Task<WebhookReply> SendToServiceAsync(OutgoingReview call, CancellationToken cancellation)
     {
         var service = call.Address.Service!;
         var named = new Uri(call.Url);
@@ -131,7 +132,8 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         }
     }
 
-    private async Task<WebhookReply> SendAsync(Call call, Uri target, string? host, CancellationToken cancellation)
+    private async Task<WebhookReply> SendAsync(
+        OutgoingReview call, Uri target, string? host, CancellationToken cancellation)
     {
         var backend = new Backend(ClientFor(call.Address.CaBundle), target, host);
         using HttpRequestMessage request = backend.CreateRequest(HttpMethod.Post);
@@ -162,7 +164,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         return _clients.GetOrAdd(key, _ => Dialer.CreateClient(tls, connect: Connect));
     }
 
-    private sealed record Call(WebhookAddress Address, string Url, ReadOnlyMemory<byte> Review, int BytesMax)
+    private sealed record OutgoingReview(WebhookAddress Address, string Url, ReadOnlyMemory<byte> Review, int BytesMax)
     {
         public WebhookReply Failed(string why) => new(null, $"Post \"{Url}\": {why}");
     }

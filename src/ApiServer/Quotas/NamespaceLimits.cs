@@ -15,7 +15,7 @@ internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, 
 
     public IObjectFollower Follower => new ObjectFollowers(_ranges, _quotas);
 
-    /// <summary>They come early in the chain: other plugins see the defaults of containers.</summary>
+    /// <summary>These plugins come early in the chain, so that later ones see the containers' defaults.</summary>
     public IReadOnlyList<IAdmissionPlugin> Plugins => [new LimitRanger(_ranges), _ranges, _quotas];
 
     /// <summary>Quotas are checked last, when nothing changes the object any more.</summary>

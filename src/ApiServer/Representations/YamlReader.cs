@@ -25,7 +25,7 @@ internal sealed class YamlReader
     private const string MergeKey = "<<";
 
     private readonly EventReader _events;
-    private readonly Dictionary<string, Node> _anchors = [];
+    private readonly Dictionary<string, YamlTree> _anchors = [];
     private readonly List<string>? _duplicates;
     private int _steps;
 
@@ -105,23 +105,23 @@ internal sealed class YamlReader
             : throw new ObjectFormatException("yaml: invalid UTF-8");
     }
 
-    private Node ReadDocument()
+    private YamlTree ReadDocument()
     {
         _events.Expect<StreamStart>();
         if (_events.Allow<DocumentStart>() is null)
         {
-            return new Node(new YamlScalar("null", IsText: false));
+            return new YamlTree(new YamlScalar("null", IsText: false));
         }
 
         return Read(depth: 0);
     }
 
-    private Node Read(int depth)
+    private YamlTree Read(int depth)
     {
         Step(depth);
         if (_events.Allow<AnchorAlias>() is { } alias)
         {
-            return _anchors.TryGetValue(alias.Value, out Node? known)
+            return _anchors.TryGetValue(alias.Value, out YamlTree? known)
                 ? known
                 : throw new YamlException(alias.Start, alias.End, $"unknown anchor '{alias.Value}' referenced");
         }
@@ -131,11 +131,11 @@ internal sealed class YamlReader
             throw new ObjectFormatException("yaml: a value is missing");
         }
 
-        Node node = begin switch
+        YamlTree node = begin switch
         {
             MappingStart => ReadMapping(depth),
             SequenceStart => ReadSequence(depth),
-            _ => new Node(YamlScalar.Of(_events.Expect<Scalar>())),
+            _ => new YamlTree(YamlScalar.Of(_events.Expect<Scalar>())),
         };
         // The anchor is registered after its node, so that a node cannot contain itself.
         if (!string.IsNullOrEmpty(begin.Anchor))
@@ -146,31 +146,31 @@ internal sealed class YamlReader
         return node;
     }
 
-    private Node ReadSequence(int depth)
+    private YamlTree ReadSequence(int depth)
     {
-        var elements = new List<KeyValuePair<string, Node>>();
+        var elements = new List<KeyValuePair<string, YamlTree>>();
         _events.Expect<SequenceStart>();
         while (_events.Allow<SequenceEnd>() is null)
         {
             elements.Add(new("", Read(depth + 1)));
         }
 
-        return new Node(elements, IsMapping: false);
+        return new YamlTree(elements, IsMapping: false);
     }
 
-    private Node ReadMapping(int depth)
+    private YamlTree ReadMapping(int depth)
     {
-        var entries = new List<KeyValuePair<string, Node>>();
-        var merged = new List<Node>();
+        var entries = new List<KeyValuePair<string, YamlTree>>();
+        var merged = new List<YamlTree>();
         HashSet<string>? seen = _duplicates is null ? null : [];
         _events.Expect<MappingStart>();
         while (_events.Allow<MappingEnd>() is null)
         {
             bool isMerge = _events.Peek<Scalar>() is { Value: MergeKey, Style: ScalarStyle.Plain };
             Mark position = _events.Parser.Current?.Start ?? default;
-            Node name = Read(depth + 1);
+            YamlTree name = Read(depth + 1);
             int line = (_events.Parser.Current?.Start.Line ?? 0) + 1;
-            Node value = Read(depth + 1);
+            YamlTree value = Read(depth + 1);
             if (isMerge)
             {
                 merged.Add(value);
@@ -191,11 +191,11 @@ internal sealed class YamlReader
         }
 
         Merge(entries, merged);
-        return new Node(entries, IsMapping: true);
+        return new YamlTree(entries, IsMapping: true);
     }
 
     /// <summary>The mapping's own entries win, then those that were merged first.</summary>
-    private void Merge(List<KeyValuePair<string, Node>> entries, List<Node> merged)
+    private void Merge(List<KeyValuePair<string, YamlTree>> entries, List<YamlTree> merged)
     {
         if (merged.Count == 0)
         {
@@ -203,14 +203,14 @@ internal sealed class YamlReader
         }
 
         var names = entries.Select(static entry => entry.Key).ToHashSet();
-        foreach (Node source in merged.SelectMany(static node => node.IsMapping ? [node] : Elements(node)))
+        foreach (YamlTree source in merged.SelectMany(static node => node.IsMapping ? [node] : Elements(node)))
         {
             if (!source.IsMapping)
             {
                 throw new ObjectFormatException("yaml: map merge requires map or sequence of maps as the value");
             }
 
-            foreach (KeyValuePair<string, Node> entry in source.Children ?? [])
+            foreach (KeyValuePair<string, YamlTree> entry in source.Children ?? [])
             {
                 Step(depth: 0);
                 if (names.Add(entry.Key))
@@ -221,11 +221,11 @@ internal sealed class YamlReader
         }
     }
 
-    private static IEnumerable<Node> Elements(Node node) => node.Children is null
+    private static IEnumerable<YamlTree> Elements(YamlTree node) => node.Children is null
         ? [node]
         : node.Children.Select(static element => element.Value);
 
-    private void Write(JsonWriter json, Node node, int depth)
+    private void Write(JsonWriter json, YamlTree node, int depth)
     {
         Step(depth);
         if (json.Output.Length > BytesMax)
@@ -248,7 +248,7 @@ internal sealed class YamlReader
         }
 
         json.Raw(node.IsMapping ? "{"u8 : "["u8);
-        foreach ((string name, Node value) in node.Children)
+        foreach ((string name, YamlTree value) in node.Children)
         {
             if (node.IsMapping)
             {
@@ -279,9 +279,9 @@ internal sealed class YamlReader
     }
 
     /// <summary>A scalar has no children. The children of a sequence have empty names.</summary>
-    private sealed record Node(List<KeyValuePair<string, Node>>? Children, bool IsMapping)
+    private sealed record YamlTree(List<KeyValuePair<string, YamlTree>>? Children, bool IsMapping)
     {
-        public Node(YamlScalar scalar)
+        public YamlTree(YamlScalar scalar)
             : this(null, IsMapping: false)
         {
             Scalar = scalar;

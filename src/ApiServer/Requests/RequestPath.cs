@@ -60,7 +60,7 @@ internal static class RequestPath
         };
     }
 
-    /// <summary>Such a path names nothing.</summary>
+    /// <summary>A path with an empty segment names nothing.</summary>
     private static bool HasEmptySegment(string[] parts) => parts is ["", ..] or [_, "", ..] or [_, _, "", ..];
 
     /// <summary>These paths can only be watched.</summary>

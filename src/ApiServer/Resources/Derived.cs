@@ -7,7 +7,7 @@ internal sealed class Derived<T>(Func<ServedKinds, T> derive)
     where T : class
 {
     private readonly Lock _deriving = new();
-    private volatile Pair? _latest;
+    private volatile Derivation? _latest;
 
     public T From(ServedKinds kinds)
     {
@@ -20,12 +20,12 @@ internal sealed class Derived<T>(Func<ServedKinds, T> derive)
         {
             if (_latest?.Kinds != kinds)
             {
-                _latest = new Pair(kinds, derive(kinds));
+                _latest = new Derivation(kinds, derive(kinds));
             }
 
             return _latest!.Value;
         }
     }
 
-    private sealed record Pair(ServedKinds Kinds, T Value);
+    private sealed record Derivation(ServedKinds Kinds, T Value);
 }

@@ -29,7 +29,7 @@ internal sealed class NodeReadings(
     private static readonly TimeSpan FirstWindow = TimeSpan.FromMilliseconds(1100);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, Entry> _byNode = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CachedReading> _byNode = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim _slots = new(ConcurrencyMax);
     private long _swept;
 
@@ -39,7 +39,7 @@ internal sealed class NodeReadings(
         lock (_lock)
         {
             Sweep();
-            Entry? last = _byNode.GetValueOrDefault(node.Metadata.Name);
+            CachedReading? last = _byNode.GetValueOrDefault(node.Metadata.Name);
             if (last is not null && (!last.Reading.IsCompleted || time.GetElapsedTime(last.FetchedAt) < CacheTtl))
             {
                 return last.Reading;
@@ -48,7 +48,7 @@ internal sealed class NodeReadings(
             TimeSpan? since = last is { Reading.IsCompletedSuccessfully: true, HasAnswered: true }
                 ? time.GetElapsedTime(last.FetchedAt)
                 : null;
-            var entry = new Entry { FetchedAt = time.GetTimestamp() };
+            var entry = new CachedReading { FetchedAt = time.GetTimestamp() };
             _byNode[node.Metadata.Name] = entry;
             return entry.Reading = MeasureAsync(node, entry, since < WindowMax ? since : null);
         }
@@ -65,7 +65,7 @@ internal sealed class NodeReadings(
         }
 
         _swept = time.GetTimestamp();
-        foreach ((string name, Entry entry) in _byNode)
+        foreach ((string name, CachedReading entry) in _byNode)
         {
             if (entry.Reading.IsCompleted && time.GetElapsedTime(entry.FetchedAt) > WindowMax)
             {
@@ -74,7 +74,7 @@ internal sealed class NodeReadings(
         }
     }
 
-    private async Task<NodeReading?> MeasureAsync(Node node, Entry entry, TimeSpan? window)
+    private async Task<NodeReading?> MeasureAsync(Node node, CachedReading entry, TimeSpan? window)
     {
         // The caller holds the lock, so continue outside it.
         await Task.Yield();
@@ -112,7 +112,7 @@ internal sealed class NodeReadings(
         }
     }
 
-    private sealed class Entry
+    private sealed class CachedReading
     {
         public long FetchedAt { get; set; }
 

@@ -37,7 +37,7 @@ internal sealed class WebhookCalls(
         }
 
         string version = hook.UsesBeta ? WebhookVerdict.Beta : WebhookVerdict.Stable;
-        if (submission.Notes.Calls.GetValueOrDefault((hook, round)) is Call earlier
+        if (submission.Notes.Calls.GetValueOrDefault((hook, round)) is StartedReview earlier
             && earlier.Review.AsSpan().SequenceEqual(shown.WriteReview(version, earlier.Uid)))
         {
             return earlier.Verdict;
@@ -45,7 +45,7 @@ internal sealed class WebhookCalls(
 
         string uid = names.NewUid();
         byte[] review = shown.WriteReview(version, uid);
-        var call = new Call(uid, review, DecideAsync(hook, submission, uid, review));
+        var call = new StartedReview(uid, review, DecideAsync(hook, submission, uid, review));
         submission.Notes.Calls[(hook, round)] = call;
         return call.Verdict;
     }
@@ -135,5 +135,5 @@ internal sealed class WebhookCalls(
         }
     }
 
-    private sealed record Call(string Uid, byte[] Review, Task<WebhookVerdict> Verdict);
+    private sealed record StartedReview(string Uid, byte[] Review, Task<WebhookVerdict> Verdict);
 }

@@ -17,13 +17,13 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
     : IDisposable
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<ulong, OpenFile> _open = [];
-    private readonly LinkedList<OpenFile> _idle = [];
+    private readonly Dictionary<ulong, SharedHandle> _open = [];
+    private readonly LinkedList<SharedHandle> _idle = [];
 
     /// <summary>Reads until <paramref name="destination"/> is full or the file ends; returns the bytes read.</summary>
     public int Read(TSegment segment, long offset, Span<byte> destination)
     {
-        OpenFile file = Rent(segment);
+        SharedHandle file = Rent(segment);
         try
         {
             return file.Handle.Read(offset, destination);
@@ -37,7 +37,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
     /// <summary>The file's length in bytes.</summary>
     public long Length(TSegment segment)
     {
-        OpenFile file = Rent(segment);
+        SharedHandle file = Rent(segment);
         try
         {
             return file.Handle.Length;
@@ -53,7 +53,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
     {
         lock (_lock)
         {
-            if (_open.Remove(number, out OpenFile? file))
+            if (_open.Remove(number, out SharedHandle? file))
             {
                 file.IsForgotten = true;
                 CloseUnreadLocked(file);
@@ -64,7 +64,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
     /// <summary>Closes all files; no reader may be inside.</summary>
     public void Dispose()
     {
-        foreach (OpenFile file in _open.Values)
+        foreach (SharedHandle file in _open.Values)
         {
             Invariant.Require(file.Users == 0);
             file.Handle.Dispose();
@@ -74,12 +74,12 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
         _idle.Clear();
     }
 
-    private OpenFile Rent(TSegment segment)
+    private SharedHandle Rent(TSegment segment)
     {
         ulong number = numberOf(segment);
         lock (_lock)
         {
-            if (_open.TryGetValue(number, out OpenFile? file))
+            if (_open.TryGetValue(number, out SharedHandle? file))
             {
                 return TakeLocked(file);
             }
@@ -88,19 +88,19 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
         IDiskFile handle = open(segment);
         lock (_lock)
         {
-            if (_open.TryGetValue(number, out OpenFile? other))
+            if (_open.TryGetValue(number, out SharedHandle? other))
             {
                 handle.Dispose();
                 return TakeLocked(other);
             }
 
-            var file = new OpenFile(number, handle);
+            var file = new SharedHandle(number, handle);
             _open.Add(number, file);
             return TakeLocked(file);
         }
     }
 
-    private OpenFile TakeLocked(OpenFile file)
+    private SharedHandle TakeLocked(SharedHandle file)
     {
         if (file.Users++ == 0 && file.IdleNode.List is not null)
         {
@@ -110,7 +110,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
         return file;
     }
 
-    private void Return(OpenFile file)
+    private void Return(SharedHandle file)
     {
         lock (_lock)
         {
@@ -133,7 +133,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
         }
     }
 
-    private void CloseUnreadLocked(OpenFile file)
+    private void CloseUnreadLocked(SharedHandle file)
     {
         if (file.IdleNode.List is not null)
         {
@@ -142,13 +142,13 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
         }
     }
 
-    private sealed class OpenFile
+    private sealed class SharedHandle
     {
-        public OpenFile(ulong number, IDiskFile handle)
+        public SharedHandle(ulong number, IDiskFile handle)
         {
             Number = number;
             Handle = handle;
-            IdleNode = new LinkedListNode<OpenFile>(this);
+            IdleNode = new LinkedListNode<SharedHandle>(this);
         }
 
         public ulong Number { get; }
@@ -156,7 +156,7 @@ public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numbe
         public IDiskFile Handle { get; }
 
         /// <summary>Its node in the list of idle files while it is not being read.</summary>
-        public LinkedListNode<OpenFile> IdleNode { get; }
+        public LinkedListNode<SharedHandle> IdleNode { get; }
 
         public int Users { get; set; }
 

@@ -78,7 +78,7 @@ internal abstract class Expr
 
         public bool IsMember { get; private set; } = isMember;
 
-        /// <summary>Those that fit the types.</summary>
+        /// <summary>The overloads that fit the operands' types.</summary>
         public Overload[] Overloads { get; set; } = [];
 
         public CallForm Form { get; set; }

@@ -1,5 +1,6 @@
 using Keelson.Cli.Machines;
 using Keelson.Cli.Migration;
+using Keelson.Cli.Tools;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;

@@ -25,7 +25,7 @@ internal sealed record MachineFacts
     /// <summary>Null on a node.</summary>
     public StoreFacts? Store { get; init; }
 
-    /// <summary>Those that should have a holder.</summary>
+    /// <summary>The election leases that should have a holder.</summary>
     public IReadOnlyList<LeaseFacts> Leases { get; init; } = [];
 
     /// <summary>A node sees only itself.</summary>

@@ -13,13 +13,13 @@ internal sealed class LocalCloud : ICloudProvider, ICloudRoutes, IAsyncDisposabl
 {
     private readonly string _path;
     private readonly LocalBalancers? _balancers;
-    private volatile Reading _latest;
+    private volatile LoadedFile _latest;
 
     /// <exception cref="IOException">The file cannot be read, or has a mistake.</exception>
     public LocalCloud(string path, ILogger logger)
     {
         _path = path;
-        _latest = new Reading(File.GetLastWriteTimeUtc(path), CloudFile.Read(path));
+        _latest = new LoadedFile(File.GetLastWriteTimeUtc(path), CloudFile.Read(path));
         _balancers = _latest.Content.BalancerAddress is { } address ? new LocalBalancers(address, logger) : null;
         Routes = _latest.Content.HasRoutes ? this : null;
     }
@@ -37,7 +37,8 @@ internal sealed class LocalCloud : ICloudProvider, ICloudRoutes, IAsyncDisposabl
         }
 
         DateTime written = File.GetLastWriteTimeUtc(_path);
-        Reading reading = _latest = _latest.Written == written ? _latest : new Reading(written, CloudFile.Read(_path));
+        LoadedFile reading = _latest =
+            _latest.Written == written ? _latest : new LoadedFile(written, CloudFile.Read(_path));
         return Task.FromResult(reading.Content.Machines.GetValueOrDefault(id[CloudFile.IdPrefix.Length..]));
     }
 
@@ -51,5 +52,5 @@ internal sealed class LocalCloud : ICloudProvider, ICloudRoutes, IAsyncDisposabl
 
     public ValueTask DisposeAsync() => _balancers?.DisposeAsync() ?? default;
 
-    private sealed record Reading(DateTime Written, CloudFile Content);
+    private sealed record LoadedFile(DateTime Written, CloudFile Content);
 }

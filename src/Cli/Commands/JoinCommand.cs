@@ -99,7 +99,7 @@ internal static class JoinCommand
             bool isMaster = flags.GetValue(AsMaster);
             machine = await ReadJoining(flags, servers).RunAsync(
                 directory,
-                SharedFlags.Find(given, NameFlag) ?? NodeCommand.MachineName,
+                SharedFlags.Find(given, NameFlag) ?? RoleOptions.MachineName,
                 SharedFlags.Find(given, isMaster ? "--advertise-address" : "--node-ip"));
             await Console.Out.WriteLineAsync(
                 $"joining as the {(isMaster ? "master" : "node")} {machine.Name} at {machine.Address}");

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Keelson.Base;
+using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Machines;
 using Keelson.Cli.Tools;
 using Keelson.Etcd;
@@ -10,7 +12,6 @@ namespace Keelson.Cli.Commands;
 internal static class LeaveCommand
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     public static Command Create()
     {
@@ -88,7 +89,7 @@ internal static class LeaveCommand
 
     private static async Task WaitForEndAsync(string directory)
     {
-        for (TimeSpan waited = default; waited < StopTimeout; waited += PollInterval)
+        for (TimeSpan waited = default; waited < StopTimeout; waited += RetryDelays.UntilReady)
         {
             await using FileStream? held = MachineDirectory.TryHold(directory);
             if (held is not null)
@@ -96,7 +97,7 @@ internal static class LeaveCommand
                 return;
             }
 
-            await Task.Delay(PollInterval);
+            await Task.Delay(RetryDelays.UntilReady);
         }
     }
 

@@ -12,8 +12,6 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson node</c>: this machine as a node of any API server.</summary>
 internal static class NodeCommand
 {
-    public static string MachineName => Environment.MachineName.ToLowerInvariant();
-
     public static Command Create()
     {
         var options = new ClusterOptions(OwnPrograms.NodeAgent);
@@ -21,7 +19,7 @@ internal static class NodeCommand
         var pods = new NodePodFlags(hasKubeletDefaults: true);
         var network = new NetworkFlags(hasAll: true, hasPages: true);
         Option<string> runtime = RuntimeEndpoint(ContainerRuntimes.DefaultSockets[0]);
-        Option<string> name = NodeName();
+        Option<string> name = RoleOptions.NodeName();
         var address = new Option<string?>("--node-ip") { Description = "The address by which other nodes reach it." };
         Option<string> data = RoleOptions.Text(
             "--root-dir", "./node-data", "The directory for files of pods, such as their volumes.");
@@ -101,9 +99,6 @@ internal static class NodeCommand
     /// <summary>A node may not read the pods of others.</summary>
     public static SharedInformer<Pod> PodsOf(ClusterSession session, string node) =>
         session.Informers.For<Pod>("", new ListOptions { FieldSelector = $"spec.nodeName={node}" });
-
-    public static Option<string> NodeName() =>
-        RoleOptions.Text("--hostname-override", MachineName, "The name of the node.");
 
     public static Option<string> RuntimeEndpoint(string initial) => RoleOptions.Text(
         "--container-runtime-endpoint",

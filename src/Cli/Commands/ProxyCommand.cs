@@ -13,7 +13,7 @@ internal static class ProxyCommand
     {
         var options = new ClusterOptions(OwnPrograms.Proxy);
         var network = new NetworkFlags(hasAll: false, hasPages: true);
-        Option<string> name = NodeCommand.NodeName();
+        Option<string> name = RoleOptions.NodeName();
         Option<string> data = RoleOptions.Text(
             "--root-dir", "/var/lib/keelson", "The directory for the addresses of pods, with --pod-network.");
         Option<string> resolver = RoleOptions.Text(

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer;
 using Keelson.Cli.Cloud;
-using Keelson.Cli.Tools;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Connections;

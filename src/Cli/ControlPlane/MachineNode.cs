@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Keelson.ApiServer;
-using Keelson.Cli.Machines;
 using Keelson.Client;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;

@@ -10,7 +10,7 @@ namespace Keelson.Cli.ControlPlane;
 /// <param name="RuntimeEndpoint">The socket of its container runtime.</param>
 internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
 {
-    /// <summary>Those of the node, among others or not.</summary>
+    /// <summary>Contains this node's pods, and may contain others.</summary>
     public required SharedInformer<Pod> Pods { get; init; }
 
     public required SharedInformer<Service> Services { get; init; }

@@ -14,7 +14,7 @@ internal static class OwnPrograms
     public const string NodeAgent = "kubelet";
     public const string Proxy = "kube-proxy";
 
-    /// <summary>None of them reads managedFields.</summary>
+    /// <summary>Creates caches without managedFields, which no component reads.</summary>
     public static SharedInformers CreateCaches(ApiClient client, ILogger logger) =>
         new(client, TimeProvider.System, logger) { DropsManagedFields = true };
 }

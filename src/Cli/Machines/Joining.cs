@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using Keelson.Base;
+using Keelson.Cli.ControlPlane;
 using Keelson.Client;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Certificates;

@@ -25,7 +25,7 @@ internal sealed record MachineFile
     /// <summary>The store members that a joining master asks to add its own member, as ADDRESS:PORT.</summary>
     public required IReadOnlyList<string> Introducers { get; init; }
 
-    /// <summary>Those that all machines have in common, as NAME=VALUE.</summary>
+    /// <summary>The flags that all machines have in common, as NAME=VALUE.</summary>
     public required IReadOnlyList<string> Flags { get; init; }
 
     /// <summary>

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer.Certificates;
-using Keelson.Cli.Commands;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
 using Keelson.StoreServer.Options;
@@ -15,7 +14,7 @@ internal static class MasterFlags
 
     public const int DefaultPeerPort = 2380;
 
-    private static readonly Option<string> Name = NodeCommand.NodeName();
+    private static readonly Option<string> Name = RoleOptions.NodeName();
 
     private static readonly Option<int> PeerPort = new Option<int>("--peer-port")
     {

@@ -12,7 +12,7 @@ internal static class SharedFlags
     /// <summary>Their values are paths, and the files go with them.</summary>
     public static readonly string[] OfFiles = ["--etcd-cafile", "--etcd-certfile", "--etcd-keyfile"];
 
-    /// <summary>They say how an API server treats requests.</summary>
+    /// <summary>The flags that say how an API server treats requests.</summary>
     public static readonly string[] OfRequests =
     [
         .. RuleFlags.All, AuditLog, "--audit-log-maxsize", "--audit-log-maxage", "--audit-log-maxbackup",
@@ -34,7 +34,7 @@ internal static class SharedFlags
         .. OfRequests,
     ];
 
-    /// <summary>Those that were given, as NAME=VALUE; one that may be repeated, as often as it was.</summary>
+    /// <summary>The shared flags that were given, as NAME=VALUE; a repeated flag appears once for each value.</summary>
     public static IReadOnlyList<string> Read(ParseResult flags) =>
     [
         .. from given in flags.CommandResult.Children.OfType<OptionResult>()

@@ -1,3 +1,4 @@
+using Keelson.Cli.Tools;
 using Keelson.Etcd.Mirroring;
 using Keelson.Store;
 using Keelson.Store.Host.Snapshots;

@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Cli.Tools;
 using Keelson.Etcd.Mirroring;
 
 namespace Keelson.Cli.Migration;

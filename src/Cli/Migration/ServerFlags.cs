@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.Cli.Tools;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Migration;

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Keelson.Base.Seams;
+using Keelson.Cli.Tools;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Keelson.Cli.Tools;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Etcd.Mirroring;

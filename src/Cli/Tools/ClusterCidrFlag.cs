@@ -15,10 +15,6 @@ internal static class ClusterCidrFlag
         CustomParser = Read,
     };
 
-    public static IPNetwork? Primary(this IReadOnlyList<IPNetwork>? ranges) => ranges is [var one, ..] ? one : null;
-
-    public static IPNetwork? Secondary(this IReadOnlyList<IPNetwork>? ranges) => ranges is [_, var one] ? one : null;
-
     private static List<IPNetwork>? Read(ArgumentResult given)
     {
         List<IPNetwork> ranges = [];

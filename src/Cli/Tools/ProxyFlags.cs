@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
-using Keelson.Cli.Migration;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Proxies;
 using Microsoft.Extensions.Logging;
@@ -38,7 +37,7 @@ internal sealed class ProxyFlags
             static text => GoDuration.TryParse(text, out TimeSpan duration) && duration >= TimeSpan.Zero,
             "a time such as 500ms, 30s or 1m");
 
-    /// <summary>As etcd has it: <c>NAME start</c>.</summary>
+    /// <summary>Creates the command with the subcommand "start", as in etcd.</summary>
     public Command Create(string name, string description, Command start)
     {
         Array.ForEach<Option>([_listen, _endpoints, _domain, _name, _isInsecure], start.Add);

@@ -9,6 +9,10 @@ namespace Keelson.Cli.Tools;
 /// <summary>Options that several commands share.</summary>
 internal static class RoleOptions
 {
+    public static string MachineName => Environment.MachineName.ToLowerInvariant();
+
+    public static Option<string> NodeName() => Text("--hostname-override", MachineName, "The name of the node.");
+
     public static Option<string?> TokenFile() => new("--token-auth-file")
     {
         Description = "Users who are known by a token: token,user,uid,\"group1,group2\", a line each.",

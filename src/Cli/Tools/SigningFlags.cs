@@ -9,11 +9,11 @@ namespace Keelson.Cli.Tools;
 /// <summary>The keys with which the controllers sign, by the flags of kube-controller-manager.</summary>
 internal sealed class SigningFlags
 {
-    private readonly Pair _all = new("", "approved requests, unless their signer has its own");
-    private readonly Pair _clients = new("kube-apiserver-client-", "for kubernetes.io/kube-apiserver-client");
-    private readonly Pair _nodes = new("kubelet-client-", "for kubernetes.io/kube-apiserver-client-kubelet");
-    private readonly Pair _servers = new("kubelet-serving-", "for kubernetes.io/kubelet-serving");
-    private readonly Pair _legacy = new("legacy-unknown-", "for kubernetes.io/legacy-unknown");
+    private readonly KeyPairFlags _all = new("", "approved requests, unless their signer has its own");
+    private readonly KeyPairFlags _clients = new("kube-apiserver-client-", "for kubernetes.io/kube-apiserver-client");
+    private readonly KeyPairFlags _nodes = new("kubelet-client-", "for kubernetes.io/kube-apiserver-client-kubelet");
+    private readonly KeyPairFlags _servers = new("kubelet-serving-", "for kubernetes.io/kubelet-serving");
+    private readonly KeyPairFlags _legacy = new("legacy-unknown-", "for kubernetes.io/legacy-unknown");
 
     private readonly Option<string> _lifetime = Period(
         "--cluster-signing-duration", "How long signed certificates are valid unless their requests ask for less.");
@@ -30,7 +30,7 @@ internal sealed class SigningFlags
 
     public void AddTo(Command command)
     {
-        foreach (Pair pair in (Pair[])[_all, _clients, _nodes, _servers, _legacy])
+        foreach (KeyPairFlags pair in (KeyPairFlags[])[_all, _clients, _nodes, _servers, _legacy])
         {
             command.Add(pair.Certificate);
             command.Add(pair.Key);
@@ -88,7 +88,7 @@ internal sealed class SigningFlags
             static text => GoDuration.TryParse(text, out TimeSpan period) && period >= TimeSpan.FromSeconds(1),
             "a time from one second on, such as 90m or 720h");
 
-    private sealed class Pair(string signer, string what)
+    private sealed class KeyPairFlags(string signer, string what)
     {
         public Option<string?> Certificate { get; } = new($"--cluster-signing-{signer}cert-file")
         {

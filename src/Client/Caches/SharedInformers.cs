@@ -8,7 +8,7 @@ namespace Keelson.Client.Caches;
 public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<Selection, Entry> _informers = [];
+    private readonly Dictionary<InformerKey, StartedInformer> _informers = [];
     private readonly CancellationTokenSource _stop = new();
 
     /// <summary>
@@ -32,14 +32,14 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     /// <param name="selection">Label and field selectors; the rest is not used.</param>
     public SharedInformer<T> For<T>(string space, ListOptions selection)
         where T : KubernetesObject, IDescribedKind =>
-        For<T>(new Selection(T.Definition, space, selection.LabelSelector, selection.FieldSelector));
+        For<T>(new InformerKey(T.Definition, space, selection.LabelSelector, selection.FieldSelector));
 
     /// <summary>
     /// The informer of the metadata of all objects of a kind; the same for everybody. The kind may be one that
     /// <see cref="ApiClient.DiscoverAsync"/> found.
     /// </summary>
     public SharedInformer<PartialObjectMetadata> ForMetadata(KindDescription kind) =>
-        For<PartialObjectMetadata>(new Selection(PartialObjectMetadata.Describe(kind), "", "", ""));
+        For<PartialObjectMetadata>(new InformerKey(PartialObjectMetadata.Describe(kind), "", "", ""));
 
     /// <summary>
     /// Ends the informer of <see cref="ForMetadata"/>, for a kind that the server no longer has. Its lister stays as it
@@ -47,8 +47,8 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     /// </summary>
     public async Task EndMetadataAsync(KindDescription kind)
     {
-        var key = new Selection(PartialObjectMetadata.Describe(kind), "", "", "");
-        Entry? ended;
+        var key = new InformerKey(PartialObjectMetadata.Describe(kind), "", "", "");
+        StartedInformer? ended;
         lock (_lock)
         {
             _informers.Remove(key, out ended);
@@ -64,7 +64,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     /// <summary>Starts the informers that are not running yet; may be called again.</summary>
     public void Start()
     {
-        foreach (Entry entry in List())
+        foreach (StartedInformer entry in List())
         {
             entry.Informer.Start();
         }
@@ -82,9 +82,9 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     public Task WaitForBuiltInAsync(CancellationToken cancellation) =>
         WaitForSyncAsync(List().Where(static entry => entry.IsBuiltIn), cancellation);
 
-    private async Task WaitForSyncAsync(IEnumerable<Entry> entries, CancellationToken cancellation)
+    private async Task WaitForSyncAsync(IEnumerable<StartedInformer> entries, CancellationToken cancellation)
     {
-        foreach (Entry entry in entries)
+        foreach (StartedInformer entry in entries)
         {
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, entry.Ended);
             try
@@ -105,7 +105,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
         return EndAllAsync();
     }
 
-    private static async Task EndAsync(Entry entry)
+    private static async Task EndAsync(StartedInformer entry)
     {
         await entry.Informer.WaitForEndAsync();
         entry.Stop.Dispose();
@@ -113,7 +113,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
 
     private async ValueTask EndAllAsync()
     {
-        foreach (Entry entry in List())
+        foreach (StartedInformer entry in List())
         {
             await EndAsync(entry);
         }
@@ -121,21 +121,22 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
         _stop.Dispose();
     }
 
-    private bool IsEndedAlone(Entry entry) => entry.Ended.IsCancellationRequested && !_stop.IsCancellationRequested;
+    private bool IsEndedAlone(StartedInformer entry) =>
+        entry.Ended.IsCancellationRequested && !_stop.IsCancellationRequested;
 
-    private SharedInformer<T> For<T>(Selection key)
+    private SharedInformer<T> For<T>(InformerKey key)
         where T : KubernetesObject
     {
         lock (_lock)
         {
-            if (!_informers.TryGetValue(key, out Entry? entry))
+            if (!_informers.TryGetValue(key, out StartedInformer? entry))
             {
                 var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
                 var services = new InformerServices(client.Connection, time, logger, DetectsChanges, stop.Token)
                 {
                     DropsManagedFields = DropsManagedFields,
                 };
-                entry = new Entry(new SharedInformer<T>(key.ToRequest(), services), stop, stop.Token)
+                entry = new StartedInformer(new SharedInformer<T>(key.ToRequest(), services), stop, stop.Token)
                 {
                     IsBuiltIn =
                         Scheme.Kinds.Any(kind => kind.Group == key.Kind.Group && kind.Plural == key.Kind.Plural),
@@ -147,7 +148,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
         }
     }
 
-    private Entry[] List()
+    private StartedInformer[] List()
     {
         lock (_lock)
         {
@@ -158,15 +159,15 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     /// <param name="Informer">Of one kind.</param>
     /// <param name="Stop">Stops only this informer.</param>
     /// <param name="Ended">Its token, which stays usable after the source is disposed.</param>
-    private sealed record Entry(IInformer Informer, CancellationTokenSource Stop, CancellationToken Ended)
+    private sealed record StartedInformer(IInformer Informer, CancellationTokenSource Stop, CancellationToken Ended)
     {
         public required bool IsBuiltIn { get; init; }
     }
 
-    private sealed record Selection(KindDescription Kind, string Namespace, string Labels, string Fields)
+    private sealed record InformerKey(KindDescription Kind, string Namespace, string Labels, string Fields)
     {
         /// <summary>Compared by names, because each discovery creates new descriptions of its kinds.</summary>
-        public bool Equals(Selection? other) => other is not null && Names == other.Names;
+        public bool Equals(InformerKey? other) => other is not null && Names == other.Names;
 
         public override int GetHashCode() => Names.GetHashCode();
 

@@ -13,13 +13,13 @@ internal sealed class RotatingToken(string path, TimeProvider time, string fallb
 {
     private static readonly TimeSpan Age = TimeSpan.FromMinutes(1);
 
-    private volatile Reading? _last =
-        fallback.Length == 0 ? null : new Reading(FixedCredentials.Bearer(fallback), At: null);
+    private volatile LoadedToken? _last =
+        fallback.Length == 0 ? null : new LoadedToken(FixedCredentials.Bearer(fallback), At: null);
 
     /// <exception cref="IOException">The file has no token, and never had.</exception>
     public async ValueTask<AuthenticationHeaderValue?> GetAsync(CancellationToken cancellation)
     {
-        Reading? last = _last;
+        LoadedToken? last = _last;
         if (last?.At is { } at && time.GetElapsedTime(at) <= Age)
         {
             return last.Value;
@@ -28,7 +28,7 @@ internal sealed class RotatingToken(string path, TimeProvider time, string fallb
         try
         {
             AuthenticationHeaderValue value = FixedCredentials.Bearer(await File.ReadAllTextAsync(path, cancellation));
-            _last = new Reading(value, time.GetTimestamp());
+            _last = new LoadedToken(value, time.GetTimestamp());
             return value;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException)
@@ -44,5 +44,5 @@ internal sealed class RotatingToken(string path, TimeProvider time, string fallb
 
     /// <param name="Value">The token.</param>
     /// <param name="At">Null if the file is to be read at the next request.</param>
-    private sealed record Reading(AuthenticationHeaderValue Value, long? At);
+    private sealed record LoadedToken(AuthenticationHeaderValue Value, long? At);
 }

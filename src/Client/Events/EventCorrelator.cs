@@ -18,12 +18,12 @@ internal sealed class EventCorrelator(TimeProvider time)
 
     private readonly RecentMap<Similarity, SimilarEvents> _similar = new(RememberedMax);
     private readonly RecentMap<(Similarity Of, string Message), Event> _written = new(RememberedMax);
-    private readonly RecentMap<Subject, TokenBucket> _limiters = new(RememberedMax);
+    private readonly RecentMap<EventSubject, TokenBucket> _limiters = new(RememberedMax);
 
     /// <returns>What to write: an event whose count is above 1 is there already. Null for nothing.</returns>
     public Event? Correlate(Event next)
     {
-        var similarity = new Similarity(Subject.Of(next.InvolvedObject), next.Type, next.Reason);
+        var similarity = new Similarity(EventSubject.Of(next.InvolvedObject), next.Type, next.Reason);
         bool isCombined = ShouldAggregate(similarity, next.Message);
         // All combined events of a kind are the same event; its text is that of the last one.
         (Similarity, string) key = (similarity, isCombined ? "" : $"{next.InvolvedObject.FieldPath}\n{next.Message}");
@@ -73,7 +73,7 @@ internal sealed class EventCorrelator(TimeProvider time)
         return shouldAggregate;
     }
 
-    private bool MayWrite(Subject subject)
+    private bool MayWrite(EventSubject subject)
     {
         TokenBucket? limiter = _limiters.Find(subject);
         if (limiter is null)
@@ -85,13 +85,13 @@ internal sealed class EventCorrelator(TimeProvider time)
         return limiter.TryTake();
     }
 
-    private readonly record struct Subject(string Kind, string Namespace, string Name, string Uid)
+    private readonly record struct EventSubject(string Kind, string Namespace, string Name, string Uid)
     {
-        public static Subject Of(ObjectReference reference) =>
+        public static EventSubject Of(ObjectReference reference) =>
             new(reference.Kind, reference.Namespace, reference.Name, reference.Uid);
     }
 
-    private readonly record struct Similarity(Subject Subject, string Type, string Reason);
+    private readonly record struct Similarity(EventSubject Subject, string Type, string Reason);
 
     private sealed class SimilarEvents
     {

@@ -23,7 +23,7 @@ public sealed class ApiServers
         Named = addresses.Length == 0 ? [] : [.. addresses.Split(',', StringSplitOptions.TrimEntries).Select(Parse)];
     }
 
-    /// <summary>Those that were seen last come first.</summary>
+    /// <summary>The discovered servers, the most recently seen first.</summary>
     public IReadOnlyList<IPEndPoint> Learned => Volatile.Read(ref _learned);
 
     internal IReadOnlyList<Uri> Named { get; }

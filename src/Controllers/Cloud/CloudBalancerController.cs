@@ -14,13 +14,14 @@ namespace Keelson.Controllers.Cloud;
 /// </summary>
 internal sealed class CloudBalancerController : IController
 {
+    /// <summary>As upstream (cloud-provider, controllers/service/controller.go).</summary>
     private static readonly ExponentialBackoff Backoff = new(RetryDelays.AfterLastingFailure, TimeSpan.FromMinutes(5));
 
     private readonly ICloudBalancers? _cloud;
     private readonly TimeProvider _time;
     private readonly ILister<Service> _services;
     private readonly ILister<Node> _nodes;
-    private readonly ConcurrentDictionary<ObjectKey, Call> _calls = [];
+    private readonly ConcurrentDictionary<ObjectKey, BalancerCall> _calls = [];
 
     public CloudBalancerController(Watches watches, ICloudBalancers? cloud, TimeProvider time)
     {
@@ -35,7 +36,7 @@ internal sealed class CloudBalancerController : IController
     public async ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation)
     {
         Service? service = _services.Find(key.Namespace, key.Name);
-        Call? last = _calls.GetValueOrDefault(key);
+        BalancerCall? last = _calls.GetValueOrDefault(key);
         if (last is { Result.Value: not [] } && service?.Metadata.Uid != last.Service.Metadata.Uid)
         {
             // Somebody removed the finalizer.
@@ -49,20 +50,21 @@ internal sealed class CloudBalancerController : IController
         }
 
         // From here on, a change of the nodes requeues this key.
-        last = _calls[key] = last?.Service.Metadata.Uid == service.Metadata.Uid ? last : new Call(service, [], null);
+        last = _calls[key] =
+            last?.Service.Metadata.Uid == service.Metadata.Uid ? last : new BalancerCall(service, [], null);
         Node[] nodes =
         [
             .. _nodes.List().Where(CloudBalancerPlan.IsBackend)
                 .OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal),
         ];
-        var next = new Call(service, [.. nodes.Select(Describe)], null);
+        var next = new BalancerCall(service, [.. nodes.Select(Describe)], null);
         _calls[key] = !CloudBalancerPlan.MayHave(service) ? next
             : last.Result is { } known && last.IsLike(next) && (known.Fault is null || Wait(last) > TimeSpan.Zero)
                 ? last with { Service = service }
             : await CallAsync(next with { Failures = last.Failures }, nodes, cancellation);
     }
 
-    public Plan PlanFor(ObjectKey key, Moment now) => !_calls.TryGetValue(key, out Call? call) ? Plan.Nothing
+    public Plan PlanFor(ObjectKey key, Moment now) => !_calls.TryGetValue(key, out BalancerCall? call) ? Plan.Nothing
         : CloudBalancerPlan.Of(call.Service, call.Result) with { RequeueAfter = call.Failures > 0 ? Wait(call) : null };
 
     /// <summary>What a balancer knows of a node.</summary>
@@ -70,7 +72,7 @@ internal sealed class CloudBalancerController : IController
         ' ',
         [node.Metadata.Name, node.Spec.ProviderID, .. (node.Status.Addresses ?? []).Select(static one => one.Address)]);
 
-    private async Task<Call> CallAsync(Call call, Node[] nodes, CancellationToken cancellation)
+    private async Task<BalancerCall> CallAsync(BalancerCall call, Node[] nodes, CancellationToken cancellation)
     {
         CloudResult<IReadOnlyList<LoadBalancerIngress>> result = await CloudCalls.CallAsync(
             stop => CloudBalancerPlan.Wants(call.Service)
@@ -93,7 +95,7 @@ internal sealed class CloudBalancerController : IController
     }
 
     /// <summary>The time until a failed call is retried, with exponential backoff.</summary>
-    private TimeSpan Wait(Call failed)
+    private TimeSpan Wait(BalancerCall failed)
     {
         double delay = Backoff.AfterFailures(failed.Failures).TotalSeconds;
         return TimeSpan.FromSeconds(Math.Max(0, delay - _time.GetElapsedTime(failed.At).TotalSeconds));
@@ -102,7 +104,8 @@ internal sealed class CloudBalancerController : IController
     /// <summary>
     /// The last call to the cloud for a service, and its result; the result is null if no call was made.
     /// </summary>
-    private sealed record Call(Service Service, string[] Nodes, CloudResult<IReadOnlyList<LoadBalancerIngress>>? Result)
+    private sealed record BalancerCall(
+        Service Service, string[] Nodes, CloudResult<IReadOnlyList<LoadBalancerIngress>>? Result)
     {
         public long At { get; init; }
 
@@ -110,7 +113,7 @@ internal sealed class CloudBalancerController : IController
         public int Failures { get; init; }
 
         /// <summary>Clouds take their settings from annotations.</summary>
-        public bool IsLike(Call other) =>
+        public bool IsLike(BalancerCall other) =>
             Nodes.SequenceEqual(other.Nodes) && Service.Spec.DeepEquals(other.Service.Spec)
             && CloudBalancerPlan.Wants(Service) == CloudBalancerPlan.Wants(other.Service)
             && new ObjectMeta { Annotations = Service.Metadata.Annotations }

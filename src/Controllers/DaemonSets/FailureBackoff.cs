@@ -9,6 +9,7 @@ namespace Keelson.Controllers.DaemonSets;
 /// </summary>
 internal sealed class FailureBackoff
 {
+    /// <summary>As upstream (kubernetes, cmd/kube-controller-manager/app/apps.go).</summary>
     private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(15));
 
     private readonly Dictionary<string, (TimeSpan At, TimeSpan Pause)> _byNode = new(StringComparer.Ordinal);

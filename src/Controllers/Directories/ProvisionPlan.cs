@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Storage;
 using Keelson.Objects.CoreV1;
@@ -13,9 +14,6 @@ namespace Keelson.Controllers.Directories;
 internal static class ProvisionPlan
 {
     private const string HostLabel = "kubernetes.io/hostname";
-
-    /// <summary>No event requeues a claim that waits for a node, so it is polled.</summary>
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>Manifests written for minikube have storage classes that name its equivalent provisioner.</summary>
     public static bool Serves(string? provisioner) =>
@@ -59,7 +57,7 @@ internal static class ProvisionPlan
             : new Plan
             {
                 Reports = [Failure(claim, "no node that keeps directories is open to pods")],
-                RequeueAfter = PollInterval,
+                RequeueAfter = RetryDelays.WithoutEvent,
             };
     }
 

@@ -55,7 +55,10 @@ internal static class RemovalPlan
         return new Plan { Writes = [.. RequestRemoval(node, requests, due), .. kept, .. ended] };
     }
 
-    /// <summary>The phase is a moment behind when somebody gives the volume to another claim.</summary>
+    /// <summary>
+    /// Whether to delete the directory. The claim is checked too, because the phase still says Released just after a
+    /// rebinding.
+    /// </summary>
     private static bool IsDue(PersistentVolume volume, Func<ObjectReference, PersistentVolumeClaim?> claimOf) =>
         volume is { Status.Phase: "Released", Spec.PersistentVolumeReclaimPolicy: "Delete" }
         && volume.Spec.ClaimRef is { Uid.Length: > 0 } named

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Controllers.Kinds;
 using Keelson.Controllers.Ownership;
 using Keelson.Controllers.Plans;
@@ -17,9 +18,6 @@ internal sealed class OwnerScales(
 {
     private static readonly KindDescription[] Cached =
         [Deployment.Definition, ReplicaSet.Definition, ReplicationController.Definition, StatefulSet.Definition];
-
-    /// <summary>No event signals that a retry would succeed.</summary>
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(30);
 
     /// <param name="pods">Those without an owner add nothing.</param>
     /// <param name="then">The plan for the sum.</param>
@@ -96,6 +94,6 @@ internal sealed class OwnerScales(
             WhenRefused = refusal => Retry(refusal.Message),
         };
 
-        Plan Retry(string why) => fail(why) with { RequeueAfter = RetryDelay };
+        Plan Retry(string why) => fail(why) with { RequeueAfter = RetryDelays.WithoutEvent };
     }
 }

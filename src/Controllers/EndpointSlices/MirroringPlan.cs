@@ -18,7 +18,7 @@ internal static class MirroringPlan
     private const string Manager = "endpointslicemirroring-controller.k8s.io";
     private const string SkipLabel = "endpointslice.kubernetes.io/skip-mirror";
 
-    /// <summary>Such Endpoints are leader election locks, and change all the time.</summary>
+    /// <summary>Endpoints with this annotation are leader election locks, and change all the time.</summary>
     private const string LeaderAnnotation = "control-plane.alpha.kubernetes.io/leader";
 
     /// <summary>What one slice may have.</summary>

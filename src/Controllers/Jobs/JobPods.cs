@@ -61,7 +61,7 @@ internal sealed class JobPods
     /// <summary>Pods that are neither terminated nor terminating.</summary>
     public IReadOnlyList<Pod> Active { get; }
 
-    /// <summary>Those that are being deleted, and still run.</summary>
+    /// <summary>The pods that are being deleted, and still run.</summary>
     public IReadOnlyList<Pod> Terminating { get; }
 
     /// <summary>The uids that the status has to list next.</summary>

@@ -31,13 +31,13 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         Write[] writes = [.. plan.Writes.Take(WritesMax)];
         foreach (ArraySegment<Write> batch in Batches.Of(writes))
         {
-            Answer[] answers = await Task.WhenAll(batch.Select(write => SendAsync(write, cancellation)));
-            foreach ((Write write, Answer answer) in batch.Zip(answers))
+            WriteReply[] answers = await Task.WhenAll(batch.Select(write => SendAsync(write, cancellation)));
+            foreach ((Write write, WriteReply answer) in batch.Zip(answers))
             {
                 TrackWrite(write, answer, written);
             }
 
-            Answer worst = answers.MaxBy(static answer => answer.Outcome);
+            WriteReply worst = answers.MaxBy(static answer => answer.Outcome);
             if (worst is { Outcome: Outcome.Refused, Refusal: { } refusal } && plan.WhenRefused is { } onRefusal)
             {
                 await RunAsync(onRefusal(refusal), written, cancellation);
@@ -62,7 +62,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         return long.Parse(list.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
     }
 
-    private void TrackWrite(Write write, Answer answer, ICollection<(Write Write, long Version)> written)
+    private void TrackWrite(Write write, WriteReply answer, ICollection<(Write Write, long Version)> written)
     {
         if (answer.Outcome == Outcome.Lost)
         {
@@ -92,19 +92,19 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     private void RecordEvent(Report report) => recorder.Record(
         EventRecorder.ReferenceTo(report.Subject), report.Type, report.Reason, report.Message);
 
-    private async Task<Answer> SendAsync(Write write, CancellationToken cancellation)
+    private async Task<WriteReply> SendAsync(Write write, CancellationToken cancellation)
     {
         try
         {
             return write switch
             {
-                Write.Create => Answer.Of(await client.CreateAsync(write.Target, cancellation)),
-                Write.Update => Answer.Of(await client.UpdateAsync(write.Target, cancellation)),
-                Write.UpdateStatus => Answer.Of(await client.UpdateStatusAsync(write.Target, cancellation)),
-                Write.UpdateFinalizers => Answer.Of(await UpdatePartAsync(write.Target, "finalize", cancellation)),
-                Write.UpdateApproval => Answer.Of(await UpdatePartAsync(write.Target, "approval", cancellation)),
-                Write.Scale scale => Answer.Of(await client.ScaleAsync(write.Target, scale.Replicas, cancellation)),
-                Write.Patch patch => Answer.Of(await PatchAsync(patch, cancellation)),
+                Write.Create => WriteReply.Of(await client.CreateAsync(write.Target, cancellation)),
+                Write.Update => WriteReply.Of(await client.UpdateAsync(write.Target, cancellation)),
+                Write.UpdateStatus => WriteReply.Of(await client.UpdateStatusAsync(write.Target, cancellation)),
+                Write.UpdateFinalizers => WriteReply.Of(await UpdatePartAsync(write.Target, "finalize", cancellation)),
+                Write.UpdateApproval => WriteReply.Of(await UpdatePartAsync(write.Target, "approval", cancellation)),
+                Write.Scale scale => WriteReply.Of(await client.ScaleAsync(write.Target, scale.Replicas, cancellation)),
+                Write.Patch patch => WriteReply.Of(await PatchAsync(patch, cancellation)),
                 Write.Delete delete => await DeleteAsync(delete, cancellation),
                 Write.DeleteCollection => await DeleteAllAsync(write.Target, cancellation),
                 Write.ConfirmKinds known => await ConfirmKindsAsync(known, cancellation),
@@ -115,16 +115,16 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         }
         catch (ApiException refusal)
         {
-            return new Answer(OutcomeOf(write, refusal), null, refusal);
+            return new WriteReply(OutcomeOf(write, refusal), null, refusal);
         }
         catch (Exception exception) when (
             exception is HttpRequestException or IOException or OperationCanceledException)
         {
-            return new Answer(Outcome.Lost, null, null);
+            return new WriteReply(Outcome.Lost, null, null);
         }
     }
 
-    private async Task<Answer> DeleteAsync(Write.Delete write, CancellationToken cancellation)
+    private async Task<WriteReply> DeleteAsync(Write.Delete write, CancellationToken cancellation)
     {
         var options = new DeleteOptions
         {
@@ -137,7 +137,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
             },
         };
         await client.DeleteAsync(write.Target, options, cancellation);
-        return Answer.Of(null);
+        return WriteReply.Of(null);
     }
 
     private async Task<KubernetesObject> PatchAsync(Write.Patch write, CancellationToken cancellation)
@@ -156,20 +156,20 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         (KubernetesObject)await client.Connection.SendAsync(
             At(ApiVerb.Update, value) with { Subresource = part, Body = value }, cancellation);
 
-    private async Task<Answer> DeleteAllAsync(KubernetesObject target, CancellationToken cancellation)
+    private async Task<WriteReply> DeleteAllAsync(KubernetesObject target, CancellationToken cancellation)
     {
         await client.Connection.SendAsync(At(ApiVerb.DeleteCollection, target) with { Name = "" }, cancellation);
-        return Answer.Of(null);
+        return WriteReply.Of(null);
     }
 
-    private async Task<Answer> ConfirmNoneAsync(KubernetesObject target, CancellationToken cancellation)
+    private async Task<WriteReply> ConfirmNoneAsync(KubernetesObject target, CancellationToken cancellation)
     {
         ObjectList<KubernetesObject> found =
             await ListOneAsync(target.Kind, target.Metadata.Namespace, cancellation);
-        return new Answer(found.Items.Count == 0 ? Outcome.Done : Outcome.Outdated, null, null);
+        return new WriteReply(found.Items.Count == 0 ? Outcome.Done : Outcome.Outdated, null, null);
     }
 
-    private async Task<Answer> SearchAsync(
+    private async Task<WriteReply> SearchAsync(
         KubernetesObject target, Func<KubernetesObject, bool> counts, CancellationToken cancellation)
     {
         string next = "";
@@ -181,34 +181,34 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
                 cancellation);
             if (page.Items.Any(counts))
             {
-                return new Answer(Outcome.Outdated, null, null);
+                return new WriteReply(Outcome.Outdated, null, null);
             }
 
             next = page.Metadata.Continue;
         }
         while (next.Length > 0);
 
-        return Answer.Of(null);
+        return WriteReply.Of(null);
     }
 
-    private async Task<Answer> ConfirmKindsAsync(Write.ConfirmKinds write, CancellationToken cancellation)
+    private async Task<WriteReply> ConfirmKindsAsync(Write.ConfirmKinds write, CancellationToken cancellation)
     {
         IReadOnlyList<KindDescription> kinds = await client.DiscoverAsync(cancellation);
-        return new Answer(kinds.All(write.IsKnown) ? Outcome.Done : Outcome.Outdated, null, null);
+        return new WriteReply(kinds.All(write.IsKnown) ? Outcome.Done : Outcome.Outdated, null, null);
     }
 
     private Task<ObjectList<KubernetesObject>> ListOneAsync(
         KindDescription kind, string ns, CancellationToken cancellation) => client.Connection.ListAsync(
         new ListRequest(kind) { Namespace = ns, Options = new ListOptions { Limit = 1 } }, cancellation);
 
-    private async Task<Answer> ConfirmAsync(Write write, CancellationToken cancellation)
+    private async Task<WriteReply> ConfirmAsync(Write write, CancellationToken cancellation)
     {
         var current = (KubernetesObject)await client.Connection.SendAsync(At(ApiVerb.Get, write.Target), cancellation);
         string uid = write.Target.Metadata.Uid;
         bool isExpected = write is Write.Confirm
             ? current.Metadata.Uid == uid && current.Metadata.DeletionTimestamp is null
             : uid.Length > 0 && current.Metadata.Uid != uid;
-        return new Answer(isExpected ? Outcome.Done : Outcome.Void, null, null);
+        return new WriteReply(isExpected ? Outcome.Done : Outcome.Void, null, null);
     }
 
     private static bool IsReadOnly(Write write) =>
@@ -230,8 +230,8 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         _ => refusal.IsNamespaceTerminating ? Outcome.Void : Outcome.Refused,
     };
 
-    private readonly record struct Answer(Outcome Outcome, KubernetesObject? Value, ApiException? Refusal)
+    private readonly record struct WriteReply(Outcome Outcome, KubernetesObject? Value, ApiException? Refusal)
     {
-        public static Answer Of(KubernetesObject? value) => new(Outcome.Done, value, null);
+        public static WriteReply Of(KubernetesObject? value) => new(Outcome.Done, value, null);
     }
 }

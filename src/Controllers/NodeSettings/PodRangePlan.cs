@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Numerics;
+using Keelson.Base;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
 
@@ -12,11 +13,8 @@ namespace Keelson.Controllers.NodeSettings;
 /// </summary>
 internal static class PodRangePlan
 {
-    /// <summary>Such nodes choose the addresses of their pods themselves, and may be thousands.</summary>
+    /// <summary>Simulated nodes choose the addresses of their pods themselves, and may be thousands.</summary>
     private const string SimulatedLabel = "simulated.keelson/node";
-
-    /// <summary>How often to check whether a range has become free for a waiting node.</summary>
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(30);
 
     public static bool NeedsRange(Node node) => node.Spec.PodCIDR.Length == 0
         && node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(SimulatedLabel) != true;
@@ -40,7 +38,7 @@ internal static class PodRangePlan
                 .. waiting.Skip(writes.Length).Select(static node => Report.Normal(
                     node, "CIDRNotAvailable", $"Node {node.Metadata.Name} status is now: CIDRNotAvailable")),
             ],
-            RequeueAfter = writes.Length < waiting.Length ? PollInterval : null,
+            RequeueAfter = writes.Length < waiting.Length ? RetryDelays.WithoutEvent : null,
         };
     }
 

@@ -22,16 +22,17 @@ internal static class EndpointSubsets
             Ports = [.. ports.Select(static port => port[0].Port).OfType<EndpointPort>()],
         });
 
-    private static IEnumerable<Entry> Flatten(EndpointSubset subset) =>
+    private static IEnumerable<AddressOnPort> Flatten(EndpointSubset subset) =>
         from port in (subset.Ports ?? []).DefaultIfEmpty()
-        from entry in (subset.Addresses ?? []).Select(address => new Entry(port, address, IsReady: true))
-            .Concat((subset.NotReadyAddresses ?? []).Select(address => new Entry(port, address, IsReady: false)))
+        from entry in (subset.Addresses ?? []).Select(address => new AddressOnPort(port, address, IsReady: true))
+            .Concat((subset.NotReadyAddresses ?? [])
+                .Select(address => new AddressOnPort(port, address, IsReady: false)))
         select entry;
 
     private static string KeyOf(EndpointPort? port) =>
         port is null ? "" : $"{port.Name}:{port.Port}/{port.Protocol}/{port.AppProtocol}";
 
-    private sealed record Entry(EndpointPort? Port, EndpointAddress Address, bool IsReady)
+    private sealed record AddressOnPort(EndpointPort? Port, EndpointAddress Address, bool IsReady)
     {
         /// <summary>Host network pods on one node share its address.</summary>
         public string Key { get; } = $"{Address.Ip} {Address.TargetRef?.Uid}";

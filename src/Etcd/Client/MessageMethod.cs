@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Keelson.Etcd.Messages;
 
 namespace Keelson.Etcd.Client;
 
@@ -23,12 +24,5 @@ public static class MessageMethod
 
     internal static Marshaller<TRequest> CreateWriter<TRequest>()
         where TRequest : class, IMessage =>
-        new(Write, static _ => throw new NotSupportedException());
-
-    internal static void Write(IMessage message, SerializationContext context)
-    {
-        context.SetPayloadLength(message.CalculateSize());
-        message.WriteTo(context.GetBufferWriter());
-        context.Complete();
-    }
+        new(MessagePayload.Write, static _ => throw new NotSupportedException());
 }

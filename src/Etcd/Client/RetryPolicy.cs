@@ -9,6 +9,7 @@ internal static class RetryPolicy
     public const int TriesMax = 100;
     public const double JitterShare = 0.1;
 
+    /// <summary>As etcd's client (client/v3/options.go: defaultBackoffWaitBetween).</summary>
     public static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(25);
 
     public static bool MayRetry(RetryRule rule, RpcStatus status, bool wasSent, int tries) =>

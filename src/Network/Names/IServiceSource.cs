@@ -15,6 +15,6 @@ internal interface IServiceSource
 
     IReadOnlyList<EndpointSlice> SlicesOf(Service service);
 
-    /// <summary>Those that have the address by <see cref="ServiceKeys"/>, as their own or in a slice.</summary>
+    /// <summary>The services that have this address as a cluster IP, or as an endpoint with a reverse name.</summary>
     IEnumerable<Service> ServicesAt(IPAddress address);
 }

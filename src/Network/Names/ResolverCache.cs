@@ -12,8 +12,8 @@ internal sealed class ResolverCache(long bytesMax)
     private const int EntryBytes = 400;
     private const int RecordBytes = 200;
 
-    private readonly Dictionary<OutsideQuestion, LinkedListNode<Entry>> _entries = [];
-    private readonly LinkedList<Entry> _byUse = [];
+    private readonly Dictionary<OutsideQuestion, LinkedListNode<CachedResponse>> _entries = [];
+    private readonly LinkedList<CachedResponse> _byUse = [];
 
     /// <summary>An estimate of the memory that the answers take.</summary>
     public long Bytes { get; private set; }
@@ -21,7 +21,7 @@ internal sealed class ResolverCache(long bytesMax)
     /// <returns>The answer with the time that it has left; null if there is none.</returns>
     public DnsMessage? Find(OutsideQuestion question, TimeSpan now)
     {
-        if (!_entries.TryGetValue(question, out LinkedListNode<Entry>? node))
+        if (!_entries.TryGetValue(question, out LinkedListNode<CachedResponse>? node))
         {
             return null;
         }
@@ -42,7 +42,7 @@ internal sealed class ResolverCache(long bytesMax)
     /// <returns>The answer as clients get it.</returns>
     public DnsMessage Add(OutsideQuestion question, DnsMessage answer, TimeSpan now)
     {
-        if (_entries.TryGetValue(question, out LinkedListNode<Entry>? old))
+        if (_entries.TryGetValue(question, out LinkedListNode<CachedResponse>? old))
         {
             Remove(old);
         }
@@ -51,7 +51,7 @@ internal sealed class ResolverCache(long bytesMax)
         int bytes = EntryBytes + (question.Name.Length * 5) + RecordsOf(answer).Sum(BytesOf);
         if (ttl > 0 && bytes <= bytesMax / 16)
         {
-            _entries[question] = _byUse.AddLast(new Entry(question, answer, now, ttl, bytes));
+            _entries[question] = _byUse.AddLast(new CachedResponse(question, answer, now, ttl, bytes));
             Bytes += bytes;
             while (Bytes > bytesMax)
             {
@@ -92,12 +92,13 @@ internal sealed class ResolverCache(long bytesMax)
     private static ResourceRecord[] WithTtl(IReadOnlyList<ResourceRecord> records, uint ttl) =>
         records.Count == 0 ? [] : [.. records.Select(record => record with { Ttl = ttl })];
 
-    private void Remove(LinkedListNode<Entry> node)
+    private void Remove(LinkedListNode<CachedResponse> node)
     {
         _entries.Remove(node.Value.Question);
         _byUse.Remove(node);
         Bytes -= node.Value.Bytes;
     }
 
-    private sealed record Entry(OutsideQuestion Question, DnsMessage Answer, TimeSpan Since, uint Ttl, int Bytes);
+    private sealed record CachedResponse(
+        OutsideQuestion Question, DnsMessage Answer, TimeSpan Since, uint Ttl, int Bytes);
 }

@@ -14,7 +14,7 @@ internal static class ServiceKeys
     public static IEnumerable<IPAddress> AddressesOf(Service service) =>
         Addresses.ParseAll(service.Spec.ClusterIPs is { Count: > 0 } all ? all : [service.Spec.ClusterIP]);
 
-    /// <summary>Those with a reverse name. Most pods have none, and cost no memory here.</summary>
+    /// <summary>The addresses that have a reverse name. Most pods have none, and cost no memory here.</summary>
     public static IEnumerable<IPAddress> AddressesOf(EndpointSlice slice) =>
         (slice.Endpoints ?? []).Where(endpoint => HasReverseName(slice, endpoint))
         .SelectMany(endpoint => AddressesOf(slice, endpoint));

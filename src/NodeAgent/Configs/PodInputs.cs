@@ -5,7 +5,7 @@ namespace Keelson.NodeAgent.Configs;
 /// <summary>What the configuration of containers depends on, beside the pod's spec.</summary>
 internal sealed record PodInputs
 {
-    /// <summary>Those that the pod's spec names and that exist.</summary>
+    /// <summary>The ConfigMaps that the pod's spec names and that exist.</summary>
     public IReadOnlyDictionary<string, ConfigMap> ConfigMaps { get; init; } = new Dictionary<string, ConfigMap>();
 
     /// <inheritdoc cref="ConfigMaps"/>
@@ -29,7 +29,7 @@ internal sealed record PodInputs
 
     public MachineSupport Machine { get; init; } = new();
 
-    /// <summary>Those of the pod's sandbox, and the container whose processes a debugger sees.</summary>
+    /// <summary>The sandbox's Linux namespaces, and a debug container's target.</summary>
     public PodNamespaces Namespaces { get; init; } = new();
 
     /// <summary>What runs the pod's containers.</summary>

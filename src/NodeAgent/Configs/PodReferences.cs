@@ -3,7 +3,7 @@ namespace Keelson.NodeAgent.Configs;
 /// <summary>The ConfigMaps and Secrets that a pod's spec names.</summary>
 internal static class PodReferences
 {
-    /// <summary>Those that its environment variables come from.</summary>
+    /// <summary>The ConfigMaps that the container's environment variables come from.</summary>
     public static IEnumerable<string> ConfigMapsOf(Container container) =>
         (container.EnvFrom ?? []).Select(static one => one.ConfigMapRef?.Name)
             .Concat((container.Env ?? []).Select(static one => one.ValueFrom?.ConfigMapKeyRef?.Name))

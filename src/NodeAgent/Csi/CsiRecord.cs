@@ -51,7 +51,7 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
     public static IEnumerable<CsiRecord> AllOf(PodFolder folder) =>
         folder.VolumesOf(Type).Select(recordFolder => Read(folder, recordFolder)).OfType<CsiRecord>();
 
-    /// <summary>Those of all pods of a node.</summary>
+    /// <summary>The records of all pods of a node.</summary>
     public static IEnumerable<CsiRecord> AllOf(string data) => PodFolder.All(data).SelectMany(AllOf);
 
     /// <summary>For the node's status; null for none.</summary>

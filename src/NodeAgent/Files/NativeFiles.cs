@@ -32,7 +32,7 @@ internal static class NativeFiles
     public static void Rename(string from, string to) =>
         Check(Rename(ref Text(from)[0], ref Text(to)[0]), $"rename {from} to {to}");
 
-    /// <summary>What is null stays.</summary>
+    /// <summary>A null user or group is left unchanged.</summary>
     public static void SetOwner(string path, uint? user, uint? group) =>
         Check(ChangeOwner(ref Text(path)[0], user ?? Unchanged, group ?? Unchanged), $"chown {path}");
 

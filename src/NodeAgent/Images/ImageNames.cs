@@ -5,7 +5,7 @@ namespace Keelson.NodeAgent.Images;
 /// <summary>Checks names of images by the grammar of references (github.com/distribution/reference).</summary>
 internal static partial class ImageNames
 {
-    /// <summary>In the words of the kubelet; null for a name that can be.</summary>
+    /// <summary>Why the image name is invalid, in the kubelet's words; null if it is valid.</summary>
     public static string? FaultOf(string image)
     {
         string[] parts = image.Split('/', 2);

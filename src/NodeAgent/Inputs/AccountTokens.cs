@@ -11,7 +11,7 @@ namespace Keelson.NodeAgent.Inputs;
 /// </summary>
 internal sealed class AccountTokens(AgentContext agent)
 {
-    private readonly Dictionary<TokenPurpose, Token> _tokens = [];
+    private readonly Dictionary<TokenPurpose, CachedToken> _tokens = [];
 
     /// <returns>At least those that are wanted.</returns>
     /// <exception cref="ConfigException">The API server gives none.</exception>
@@ -22,12 +22,12 @@ internal sealed class AccountTokens(AgentContext agent)
         {
             DateTimeOffset now = agent.Time.GetUtcNow();
             // A token expires by the wall clock, which goes on while the machine sleeps, but may also be set back.
-            if (!_tokens.TryGetValue(one, out Token? known)
+            if (!_tokens.TryGetValue(one, out CachedToken? known)
                 || known.RenewAt <= now || known.SteadyRenewAt <= agent.Clock.Now)
             {
                 TokenRequest answer = await RequestAsync(pod, one, cancellation);
                 TimeSpan use = ((answer.Status.ExpirationTimestamp ?? now) - now) * 0.8;
-                _tokens[one] = new Token(answer.Status.Token, now + use, agent.Clock.Now + use)
+                _tokens[one] = new CachedToken(answer.Status.Token, now + use, agent.Clock.Now + use)
                 {
                     End = answer.Status.ExpirationTimestamp ?? now,
                 };
@@ -75,7 +75,7 @@ internal sealed class AccountTokens(AgentContext agent)
         }
     }
 
-    private sealed record Token(string Text, DateTimeOffset RenewAt, DateTimeOffset SteadyRenewAt)
+    private sealed record CachedToken(string Text, DateTimeOffset RenewAt, DateTimeOffset SteadyRenewAt)
     {
         public DateTimeOffset End { get; init; }
     }

@@ -18,7 +18,9 @@ public sealed record NodeNetworkOptions
     /// <summary>"auto", "routes", "vxlan" or "none": how pods reach those of other nodes.</summary>
     public string PodNetwork { get; init; } = "none";
 
-    /// <summary>Those of the node, among others or not, for their host ports; null without a pod network.</summary>
+    /// <summary>
+    /// Contains this node's pods, for their host ports, and may contain others; null without a pod network.
+    /// </summary>
     public SharedInformer<Pod>? OwnPods { get; init; }
 
     public CniFolders CniFolders { get; init; } = CniFolders.Default;

@@ -20,7 +20,7 @@ internal sealed class ServiceSlices
         _slices = slices.Lister;
     }
 
-    /// <summary>That of the slice's service; without a name if it has none.</summary>
+    /// <summary>The key of the slice's service; without a name if it has none.</summary>
     public static ObjectKey KeyOf(EndpointSlice slice) =>
         new(slice.Metadata.Namespace, ServiceKeys.ServiceOf(slice) ?? "");
 

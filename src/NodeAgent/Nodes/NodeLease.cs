@@ -14,7 +14,7 @@ internal sealed class NodeLease(AgentContext agent)
 
     private Lease? _lease;
 
-    /// <param name="owner">With it the lease is deleted; null if the lease exists.</param>
+    /// <param name="owner">The node that owns a newly created lease; if null, it is fetched when needed.</param>
     /// <param name="cancellation">Cancels the request.</param>
     public async Task RenewAsync(Node? owner, CancellationToken cancellation)
     {

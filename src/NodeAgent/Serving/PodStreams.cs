@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Runtime;
@@ -18,8 +19,6 @@ internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisp
     /// client reads the log instead. The kubelet takes as long to notice that a container runs.
     /// </summary>
     private static readonly TimeSpan AttachDelay = TimeSpan.FromSeconds(1);
-
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {
@@ -81,9 +80,9 @@ internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisp
     {
         // The age is a difference of dates, and negative after the clock was set back.
         TimeSpan age = agent.Time.GetUtcNow() - (container.StartedAt ?? container.CreatedAt);
-        for (age = age < TimeSpan.Zero ? TimeSpan.Zero : age; age < AttachDelay; age += PollInterval)
+        for (age = age < TimeSpan.Zero ? TimeSpan.Zero : age; age < AttachDelay; age += RetryDelays.UntilReady)
         {
-            await Task.Delay(PollInterval, agent.Time, cancellation);
+            await Task.Delay(RetryDelays.UntilReady, agent.Time, cancellation);
             RuntimePod runtime = await RuntimePod.ReadAsync(agent.Runtime, container.PodUid, cancellation);
             container = Running(runtime, container.Name);
         }

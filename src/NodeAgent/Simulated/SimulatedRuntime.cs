@@ -272,7 +272,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
     /// <inheritdoc cref="ListImagesAsync"/>
     public Task<string> ImageFolderAsync(CancellationToken cancellation) => Task.FromResult("");
 
-    /// <summary>Nor do simulated containers.</summary>
+    /// <summary>Simulated containers take no disk space.</summary>
     public Task<IReadOnlyList<ContainerUsage>> ListUsageAsync(CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyList<ContainerUsage>>([]);
 

@@ -22,8 +22,8 @@ internal static class ReportedConditions
         List<PodCondition> before = status.Conditions ?? [];
         List<PodCondition> others = before.FindAll(static one =>
             !Own.Contains(one.Type) && one.Type is not (ResizePending or ResizeInProgress));
-        Verdict containers = ContainersReady(now.Spec, status);
-        Verdict[] verdicts =
+        ConditionState containers = ContainersReady(now.Spec, status);
+        ConditionState[] verdicts =
         [
             new(now.Runtime.ReadySandbox is not null),
             Initialized(now.Spec, status),
@@ -42,7 +42,7 @@ internal static class ReportedConditions
         if (now.Termination is { Disruption.Length: > 0 } termination
             && !others.Exists(static one => one.Type == Disruption))
         {
-            var disrupted = new Verdict(true, "TerminationByKubelet", termination.Disruption);
+            var disrupted = new ConditionState(true, "TerminationByKubelet", termination.Disruption);
             status.Conditions.Add(Condition(Disruption, disrupted, before: null, now));
         }
     }
@@ -55,21 +55,22 @@ internal static class ReportedConditions
         status.Conditions?.Exists(static one => one.Type == Own[0] && one.Status == False) == true;
 
     /// <summary>The resize conditions are present only while they are true.</summary>
-    private static IEnumerable<(string Type, Verdict Verdict)> OfResize(PodSituation now)
+    private static IEnumerable<(string Type, ConditionState Verdict)> OfResize(PodSituation now)
     {
         ResizeMemory resize = now.Memory.Resize;
         if (resize.Delay is { } delay && !now.IsTerminating)
         {
-            yield return (ResizePending, new Verdict(true, delay.Reason, delay.Message));
+            yield return (ResizePending, new ConditionState(true, delay.Reason, delay.Message));
         }
 
         if (Allocation.Outdated(now).Any())
         {
-            yield return (ResizeInProgress, new Verdict(true, resize.Fault?.Reason ?? "", resize.Fault?.Message ?? ""));
+            yield return (
+                ResizeInProgress, new ConditionState(true, resize.Fault?.Reason ?? "", resize.Fault?.Message ?? ""));
         }
     }
 
-    private static PodCondition Condition(string type, Verdict verdict, PodCondition? before, PodSituation now)
+    private static PodCondition Condition(string type, ConditionState verdict, PodCondition? before, PodSituation now)
     {
         string status = verdict.IsTrue ? True : False;
         return new PodCondition
@@ -84,11 +85,11 @@ internal static class ReportedConditions
         };
     }
 
-    private static Verdict ContainersReady(PodSpec spec, PodStatus status)
+    private static ConditionState ContainersReady(PodSpec spec, PodStatus status)
     {
         if (status.Phase is PodPhases.Succeeded or PodPhases.Failed)
         {
-            return new Verdict(false, status.Phase == PodPhases.Failed ? "PodFailed" : "PodCompleted");
+            return new ConditionState(false, status.Phase == PodPhases.Failed ? "PodFailed" : "PodCompleted");
         }
 
         IEnumerable<ContainerStatus> sidecars = (spec.InitContainers ?? []).Zip(status.InitContainerStatuses ?? [])
@@ -98,16 +99,16 @@ internal static class ReportedConditions
             .Select(one => status.ContainerStatuses?.Find(other => other.Name == one.Name)).OfType<ContainerStatus>();
         string[] unready = [.. sidecars.Concat(main).Where(static one => !one.Ready).Select(static one => one.Name)];
         return unready.Length == 0
-            ? new Verdict(true)
-            : new Verdict(
+            ? new ConditionState(true)
+            : new ConditionState(
                 false, "ContainersNotReady", $"containers with unready status: [{string.Join(' ', unready)}]");
     }
 
-    private static Verdict Initialized(PodSpec spec, PodStatus status)
+    private static ConditionState Initialized(PodSpec spec, PodStatus status)
     {
         if (status.Phase == PodPhases.Succeeded)
         {
-            return new Verdict(true, "PodCompleted");
+            return new ConditionState(true, "PodCompleted");
         }
 
         // Once a main container has started, a sidecar that restarts changes nothing.
@@ -121,12 +122,12 @@ internal static class ReportedConditions
                 .Select(static one => one.First.Name),
         ];
         return hasStarted || missing.Length == 0
-            ? new Verdict(true)
-            : new Verdict(
+            ? new ConditionState(true)
+            : new ConditionState(
                 false, "ContainersNotInitialized", $"containers with incomplete status: [{string.Join(' ', missing)}]");
     }
 
-    private static Verdict GatesReady(PodSpec spec, List<PodCondition> conditions)
+    private static ConditionState GatesReady(PodSpec spec, List<PodCondition> conditions)
     {
         string[] faults =
         [
@@ -135,8 +136,8 @@ internal static class ReportedConditions
                 .OfType<string>(),
         ];
         return faults.Length == 0
-            ? new Verdict(true)
-            : new Verdict(false, "ReadinessGatesNotReady", string.Join(", ", faults));
+            ? new ConditionState(true)
+            : new ConditionState(false, "ReadinessGatesNotReady", string.Join(", ", faults));
     }
 
     private static string? FaultOf(string gate, PodCondition? condition) =>
@@ -144,5 +145,5 @@ internal static class ReportedConditions
         : condition.Status == True ? null
         : $"the status of pod readiness gate \"{gate}\" is not \"True\", but {condition.Status}";
 
-    private readonly record struct Verdict(bool IsTrue, string Reason = "", string Message = "");
+    private readonly record struct ConditionState(bool IsTrue, string Reason = "", string Message = "");
 }

@@ -19,7 +19,9 @@ internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodIn
     /// <summary>Containers of the pod run.</summary>
     public bool IsInUse { get; init; }
 
-    /// <summary>That of the persistent volume, which a pod may name twice; else that in the pod.</summary>
+    /// <summary>
+    /// The persistent volume's name, since a pod may list it twice; otherwise the name in the pod's spec.
+    /// </summary>
     public string Name => Persistent?.Metadata.Name ?? Source.Name;
 
     public bool IsReadOnly => Source.PersistentVolumeClaim?.ReadOnly == true;

@@ -18,8 +18,6 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
 {
     private const string Failed = "FailedMount";
 
-    private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(5));
-
     private readonly IVolumeType[] _types = agent.Settings.KeepsFiles ? VolumeTypes.For(agent) : [];
 
     /// <summary>False if a volume cannot be made yet.</summary>
@@ -114,7 +112,8 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
 
     private PodFolder FolderOf(Pod pod) => new(agent.Settings.DataDirectory, pod.Metadata.Uid);
 
-    private DateTimeOffset RetryTimeAfter(int failures) => agent.Clock.Now + Backoff.AfterFailures(failures);
+    private DateTimeOffset RetryTimeAfter(int failures) =>
+        agent.Clock.Now + RetryDelays.Growing.AfterFailures(failures);
 
     private async Task ReleaseAsync(PodFolder folder, CancellationToken cancellation)
     {

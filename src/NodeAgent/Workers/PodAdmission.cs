@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.NodeAgent.Admission;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Resources;
@@ -11,8 +12,6 @@ namespace Keelson.NodeAgent.Workers;
 /// </summary>
 internal sealed class PodAdmission(AgentContext agent)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
-
     private readonly Lock _gate = new();
     private readonly Dictionary<string, PodWorker> _taken = new(StringComparer.Ordinal);
 
@@ -136,7 +135,7 @@ internal sealed class PodAdmission(AgentContext agent)
 
         while (victims.Exists(IsRunning))
         {
-            await Task.Delay(PollInterval, agent.Time, cancellation);
+            await Task.Delay(RetryDelays.UntilReady, agent.Time, cancellation);
         }
 
         return null;

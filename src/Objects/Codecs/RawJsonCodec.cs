@@ -10,19 +10,7 @@ internal static class RawJsonCodec
 {
     private const int RawField = 1;
 
-    public static RawJson? ReadJson(ref JsonObjectReader json)
-    {
-        if (json.IsNull)
-        {
-            return null;
-        }
-
-        var output = new PooledBuffer();
-        json.CopyTo(new JsonWriter(output));
-        var value = new RawJson(output.Written.ToArray());
-        output.Release();
-        return value;
-    }
+    public static RawJson? ReadJson(ref JsonObjectReader json) => RawJson.Read(ref json);
 
     public static void WriteJson(JsonWriter json, RawJson? value) =>
         json.Raw(value is null ? "null"u8 : value.Utf8.Span);

@@ -49,10 +49,9 @@ internal sealed class CustomColumns
         }),
     ];
 
-    public void WriteCells(CustomObject value, TableRow row)
+    public void WriteCells(string name, DocumentObject whole, TableRow row)
     {
-        row.Add(value.Metadata.Name);
-        DocumentObject whole = value.ToDocument();
+        row.Add(name);
         foreach ((CustomResourceColumnDefinition column, JsonPath path) in _columns)
         {
             row.Add(CellOf(path.Find(whole) is [var first, ..] ? first : null, column.Type, row.Now));

@@ -15,7 +15,7 @@ internal readonly record struct OwnerName(string Manager, string Subresource, st
     public static OwnerName Of(ManagedFieldsEntry entry) =>
         new(entry.Manager, entry.Subresource, entry.Operation == "Apply" ? null : entry.ApiVersion);
 
-    /// <summary>As conflicts name it.</summary>
+    /// <summary>The manager's name as it appears in apply conflicts.</summary>
     public override string ToString() => GoStrings.Quote(Manager)
         + (Subresource.Length > 0 ? $" with subresource {GoStrings.Quote(Subresource)}" : "")
         + (Applies ? "" : $" using {UpdatedVersion}");

@@ -8,7 +8,7 @@ internal static class RecentFields
 {
     private const int TextBytesMax = 8 << 10;
 
-    private static readonly Entry?[] Slots = new Entry?[64];
+    private static readonly ParsedFields?[] Slots = new ParsedFields?[64];
 
     /// <inheritdoc cref="FieldsV1.Read(ReadOnlySpan{byte})" path="/exception"/>
     public static FieldSet Read(RawJson text)
@@ -18,11 +18,11 @@ internal static class RecentFields
             return FieldsV1.Read(text.Utf8.Span);
         }
 
-        ref Entry? slot = ref Slots[text.GetHashCode() & (Slots.Length - 1)];
+        ref ParsedFields? slot = ref Slots[text.GetHashCode() & (Slots.Length - 1)];
         return (slot is { } recent && recent.Text.Equals(text)
             ? recent
-            : slot = new Entry(text, FieldsV1.Read(text.Utf8.Span))).Fields;
+            : slot = new ParsedFields(text, FieldsV1.Read(text.Utf8.Span))).Fields;
     }
 
-    private sealed record Entry(RawJson Text, FieldSet Fields);
+    private sealed record ParsedFields(RawJson Text, FieldSet Fields);
 }

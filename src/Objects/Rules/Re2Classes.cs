@@ -8,7 +8,7 @@ internal static class Re2Classes
         "Lu Ll Lt Lm Lo Mn Mc Me Nd Nl No Zs Zl Zp Cc Cf Cs Co Pc Pd Ps Pe Pi Pf Po Sm Sc Sk So".Split(' ');
 
     /// <summary>\d, \s and \w; in capitals, their opposites.</summary>
-    public static Re2Set.Part? OfPerl(char letter) => Part(char.IsAsciiLetterUpper(letter), letter switch
+    public static Re2Set.Subset? OfPerl(char letter) => Part(char.IsAsciiLetterUpper(letter), letter switch
     {
         'd' or 'D' => "09",
         's' or 'S' => "\t\n\f\r  ",
@@ -16,7 +16,7 @@ internal static class Re2Classes
         _ => null,
     });
 
-    public static Re2Set.Part? OfPosix(string name, bool isNegated) => Part(isNegated, name switch
+    public static Re2Set.Subset? OfPosix(string name, bool isNegated) => Part(isNegated, name switch
     {
         "alnum" => "09AZaz",
         "alpha" => "AZaz",
@@ -36,7 +36,7 @@ internal static class Re2Classes
     });
 
     /// <summary>A general category, such as L or Nd, or a script.</summary>
-    public static Re2Set.Part? OfUnicode(string name, bool isNegated)
+    public static Re2Set.Subset? OfUnicode(string name, bool isNegated)
     {
         int categories = 0;
         for (int index = 0; index < Categories.Length && name.Length > 0; index++)
@@ -44,12 +44,12 @@ internal static class Re2Classes
             categories |= Categories[index].StartsWith(name, StringComparison.Ordinal) ? 1 << index : 0;
         }
 
-        return categories != 0 ? new Re2Set.Part([], categories, isNegated)
-            : name == "Any" ? new Re2Set.Part([0, 0x10ffff], 0, isNegated)
-            : UnicodeScripts.Find(name) is { } bounds ? new Re2Set.Part(bounds, 0, isNegated)
+        return categories != 0 ? new Re2Set.Subset([], categories, isNegated)
+            : name == "Any" ? new Re2Set.Subset([0, 0x10ffff], 0, isNegated)
+            : UnicodeScripts.Find(name) is { } bounds ? new Re2Set.Subset(bounds, 0, isNegated)
             : null;
     }
 
-    private static Re2Set.Part? Part(bool isNegated, string? bounds) =>
-        bounds is null ? null : new Re2Set.Part([.. bounds.Select(static bound => (int)bound)], 0, isNegated);
+    private static Re2Set.Subset? Part(bool isNegated, string? bounds) =>
+        bounds is null ? null : new Re2Set.Subset([.. bounds.Select(static bound => (int)bound)], 0, isNegated);
 }

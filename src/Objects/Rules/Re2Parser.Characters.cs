@@ -20,7 +20,7 @@ internal sealed partial class Re2Parser
     {
         int start = _offset - 1;
         bool isNegated = Take("^");
-        Dictionary<string, Re2Set.Part> named = [];
+        Dictionary<string, Re2Set.Subset> named = [];
         List<(int First, int Last)> ranges = [];
         do
         {
@@ -42,10 +42,10 @@ internal sealed partial class Re2Parser
         }
         while (!Take("]"));
 
-        return new Re2Set([Re2Set.Part.Of(ranges), .. named.Values], isNegated, IgnoresCase);
+        return new Re2Set([Re2Set.Subset.Of(ranges), .. named.Values], isNegated, IgnoresCase);
     }
 
-    private Re2Set.Part? ReadPosixClass()
+    private Re2Set.Subset? ReadPosixClass()
     {
         int length = Rest is ['[', ':', _, ..] ? Rest[2..Math.Min(Rest.Length, PosixNameLengthMax)].IndexOf(":]") : -1;
         if (length < 0)
@@ -60,7 +60,7 @@ internal sealed partial class Re2Parser
         return Re2Classes.OfPosix(isNegated ? name[1..] : name, isNegated) ?? throw FaultFrom(start, WrongRange);
     }
 
-    private Re2Set.Part? ReadNamedClass()
+    private Re2Set.Subset? ReadNamedClass()
     {
         int start = _offset;
         if (Rest is ['\\', var letter, ..] && Re2Classes.OfPerl(letter) is { } part)

@@ -12,7 +12,7 @@ internal sealed partial class Re2Parser
     private const int SizeMax = 200_000;
 
     private static readonly Re2Set Anything = new([], isNegated: true, ignoresCase: false);
-    private static readonly Re2Set NoNewline = new([new Re2Set.Part(['\n', '\n'])], true, false);
+    private static readonly Re2Set NoNewline = new([new Re2Set.Subset(['\n', '\n'])], true, false);
 
     private readonly string _text;
     private int _offset;

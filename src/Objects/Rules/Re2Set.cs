@@ -17,17 +17,17 @@ internal sealed class Re2Set
     private static readonly Re2Set[] Ascii = OfEachInAscii(ignoresCase: false);
     private static readonly Re2Set[] AsciiInAnyCase = OfEachInAscii(ignoresCase: true);
 
-    private readonly Part[] _parts;
+    private readonly Subset[] _parts;
     private readonly bool _isNegated;
     private readonly bool _ignoresCase;
     private readonly UInt128 _ascii;
 
-    public Re2Set(Part[] parts, bool isNegated, bool ignoresCase)
+    public Re2Set(Subset[] parts, bool isNegated, bool ignoresCase)
     {
         _parts = parts;
         _isNegated = isNegated;
         _ignoresCase = ignoresCase;
-        foreach (Part part in parts)
+        foreach (Subset part in parts)
         {
             _ascii |= part.AsciiBits(ignoresCase);
         }
@@ -42,7 +42,7 @@ internal sealed class Re2Set
     public bool Contains(int character) => character < AsciiCount ? (_ascii >> character & 1) != 0 : Search(character);
 
     private static Re2Set Single(int character, bool ignoresCase) =>
-        new([new Part([character, character])], false, ignoresCase);
+        new([new Subset([character, character])], false, ignoresCase);
 
     private static Re2Set[] OfEachInAscii(bool ignoresCase) =>
         [.. Enumerable.Range(0, AsciiCount).Select(code => Single(code, ignoresCase))];
@@ -65,7 +65,7 @@ internal sealed class Re2Set
             upper = Rune.ToUpperInvariant(new Rune(lower)).Value;
         }
 
-        foreach (Part part in _parts)
+        foreach (Subset part in _parts)
         {
             bool has = part.Has(character)
                 || (_ignoresCase && (part.Has(lower) || part.Has(upper) || part.Has(ThirdCase(lower))));
@@ -81,10 +81,10 @@ internal sealed class Re2Set
     /// <param name="Bounds">The first and the last code point of each range, ascending.</param>
     /// <param name="Categories">A bit for each <see cref="UnicodeCategory"/>.</param>
     /// <param name="IsNegated">All other characters are meant.</param>
-    public sealed record Part(int[] Bounds, int Categories = 0, bool IsNegated = false)
+    public sealed record Subset(int[] Bounds, int Categories = 0, bool IsNegated = false)
     {
         /// <param name="ranges">In any order; they may overlap.</param>
-        public static Part Of(List<(int First, int Last)> ranges)
+        public static Subset Of(List<(int First, int Last)> ranges)
         {
             var bounds = new List<int>();
             foreach ((int first, int last) in ranges.Order())
@@ -99,7 +99,7 @@ internal sealed class Re2Set
                 }
             }
 
-            return new Part([.. bounds]);
+            return new Subset([.. bounds]);
         }
 
         /// <summary>A bit for each character of ASCII. By ranges, since a pattern can have very many classes.</summary>

@@ -23,7 +23,7 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
 
     private static readonly string[] Days = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
-    private static readonly Part[] Parts =
+    private static readonly FieldBounds[] Bounds =
         [new(0, 59, []), new(0, 23, []), new(1, 31, []), new(1, 12, Months), new(0, 6, Days)];
 
     private static readonly SearchValues<char> Decimals = SearchValues.Create("0123456789.");
@@ -61,10 +61,10 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
         }
 
         string[] fields = Expand(text).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        return fields.Length == Parts.Length
-            ? new ScheduleText([.. fields.Zip(Parts, ReadField)], 0, zone)
+        return fields.Length == Bounds.Length
+            ? new ScheduleText([.. fields.Zip(Bounds, ReadField)], 0, zone)
             : throw new FormatException(
-                $"expected exactly {Parts.Length} fields, found {fields.Length}: [{string.Join(' ', fields)}]");
+                $"expected exactly {Bounds.Length} fields, found {fields.Length}: [{string.Join(' ', fields)}]");
     }
 
     private static string Expand(string text) => text switch
@@ -117,22 +117,23 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
         _ => null,
     };
 
-    private static ulong ReadField(string field, Part part) => field.Split(',', StringSplitOptions.RemoveEmptyEntries)
-        .Aggregate(0UL, (bits, range) => bits | ReadRange(range, part));
+    private static ulong ReadField(string field, FieldBounds bounds) => field
+        .Split(',', StringSplitOptions.RemoveEmptyEntries)
+        .Aggregate(0UL, (bits, range) => bits | ReadRange(range, bounds));
 
-    private static ulong ReadRange(string range, Part part)
+    private static ulong ReadRange(string range, FieldBounds bounds)
     {
         string[] steps = range.Split('/');
         string[] ends = steps[0].Split('-');
         bool isAll = ends[0] is "*" or "?";
-        int first = isAll ? part.Lowest : ReadNumber(ends[0], part);
-        int last = isAll || (ends.Length == 1 && steps.Length == 2) ? part.Highest
-            : ends.Length <= 2 ? ReadNumber(ends[^1], part)
+        int first = isAll ? bounds.Lowest : ReadNumber(ends[0], bounds);
+        int last = isAll || (ends.Length == 1 && steps.Length == 2) ? bounds.Highest
+            : ends.Length <= 2 ? ReadNumber(ends[^1], bounds)
             : throw new FormatException($"too many hyphens: {range}");
-        int step = steps.Length == 2 ? ReadNumber(steps[1], part with { Names = [] }) : 1;
+        int step = steps.Length == 2 ? ReadNumber(steps[1], bounds with { Names = [] }) : 1;
         string? fault = steps.Length > 2 ? "too many slashes"
-            : first < part.Lowest ? $"beginning of range ({first}) below minimum ({part.Lowest})"
-            : last > part.Highest ? $"end of range ({last}) above maximum ({part.Highest})"
+            : first < bounds.Lowest ? $"beginning of range ({first}) below minimum ({bounds.Lowest})"
+            : last > bounds.Highest ? $"end of range ({last}) above maximum ({bounds.Highest})"
             : first > last ? $"beginning of range ({first}) beyond end of range ({last})"
             : step == 0 ? "step of range should be a positive number"
             : null;
@@ -150,8 +151,8 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
         return bits;
     }
 
-    private static int ReadNumber(string text, Part part) =>
-        Array.IndexOf(part.Names, text.ToLowerInvariant()) is >= 0 and int index ? part.Lowest + index
+    private static int ReadNumber(string text, FieldBounds bounds) =>
+        Array.IndexOf(bounds.Names, text.ToLowerInvariant()) is >= 0 and int index ? bounds.Lowest + index
         : !int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number)
             ? throw new FormatException(
                 $"failed to parse int from {text}: strconv.Atoi: parsing {GoStrings.Quote(text)}: invalid syntax")
@@ -159,5 +160,5 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
         : number;
 
     /// <summary>Range and names of a field.</summary>
-    private readonly record struct Part(int Lowest, int Highest, string[] Names);
+    private readonly record struct FieldBounds(int Lowest, int Highest, string[] Names);
 }

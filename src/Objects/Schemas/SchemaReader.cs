@@ -1,3 +1,4 @@
+using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Patches;
@@ -16,8 +17,8 @@ internal static class SchemaReader
     /// <param name="problems">Receives unknown and duplicate fields; may be null.</param>
     /// <exception cref="ObjectFormatException">The text is not JSON, or embedded metadata is wrong.</exception>
     public static DocumentNode Read(
-        ReadOnlySpan<byte> json, Schema schema, ICollection<FieldProblem>? problems = null) =>
-        ObjectJson.Read(json, (ref JsonObjectReader reader) => Read(ref reader, schema, keeps: false), problems);
+        ReadOnlySpan<byte> json, Schema schema, ICollection<FieldProblem>? problems = null) => JsonDocumentReader.Read(
+        json, (ref JsonObjectReader reader) => Read(ref reader, schema, keeps: false), problems);
 
     /// <summary>Reads the value of the property that the reader is at into its object.</summary>
     /// <param name="json">At the value.</param>

@@ -66,7 +66,7 @@ public sealed class CertificateFile<T>
         }
         catch (IOException exception) when (exception.Message == _fault)
         {
-            // It was reported.
+            // The same error was already reported.
         }
         catch (IOException exception)
         {

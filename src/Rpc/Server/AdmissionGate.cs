@@ -12,7 +12,7 @@ namespace Keelson.Rpc.Server;
 public sealed class AdmissionGate
 {
     private readonly Lock _lock = new();
-    private readonly LinkedList<Waiter> _waiting = new();
+    private readonly LinkedList<AdmissionTicket> _waiting = new();
     private readonly long _capacity;
     private readonly int _waitingMax;
     private long _free;
@@ -50,8 +50,8 @@ public sealed class AdmissionGate
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     public async ValueTask<IDisposable?> EnterAsync(long share, CancellationToken cancellation)
     {
-        var waiter = new Waiter(this, Math.Min(share, _capacity));
-        LinkedListNode<Waiter> node;
+        var waiter = new AdmissionTicket(this, Math.Min(share, _capacity));
+        LinkedListNode<AdmissionTicket> node;
         lock (_lock)
         {
             if (_waiting.Count == 0 && waiter.Share <= _free)
@@ -92,7 +92,7 @@ public sealed class AdmissionGate
         }
     }
 
-    private void CancelWaiting(LinkedListNode<Waiter> node)
+    private void CancelWaiting(LinkedListNode<AdmissionTicket> node)
     {
         lock (_lock)
         {
@@ -121,7 +121,7 @@ public sealed class AdmissionGate
     }
 
     /// <summary>A waiting request, and its admission afterwards.</summary>
-    private sealed class Waiter(AdmissionGate gate, long share) : IDisposable
+    private sealed class AdmissionTicket(AdmissionGate gate, long share) : IDisposable
     {
         private int _left;
 

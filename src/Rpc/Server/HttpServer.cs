@@ -21,6 +21,7 @@ public sealed class HttpServer : IAsyncDisposable
     /// </summary>
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>A tenth of the grace period.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly HttpServerOptions _options;

@@ -7,7 +7,7 @@ namespace Keelson.Scheduler.Filters;
 /// <summary>The rules that concern a pod, in upstream's order.</summary>
 internal static class NodeFilters
 {
-    /// <summary>Those about volumes, which differ between pods with the same needs.</summary>
+    /// <summary>The filters about volumes, which differ between pods with the same needs.</summary>
     /// <param name="pod">The pod.</param>
     /// <param name="claims">Null if it has none.</param>
     /// <param name="cluster">The nodes and their pods.</param>

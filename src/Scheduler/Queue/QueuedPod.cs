@@ -6,6 +6,7 @@ namespace Keelson.Scheduler.Queue;
 /// <summary>A pod that waits for a node.</summary>
 internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
 {
+    /// <summary>kube-scheduler's podInitialBackoffSeconds and podMaxBackoffSeconds.</summary>
     private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
 
     public Pod Pod { get; set; } = pod;

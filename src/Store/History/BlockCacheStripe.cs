@@ -9,7 +9,7 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
     private readonly Lock _lock = new();
     private readonly Dictionary<BlockKey, int> _slots = new(BlockKey.Comparer);
     private readonly Stack<int> _free = [];
-    private Entry[] _entries = new Entry[16];
+    private CachedBlock[] _entries = new CachedBlock[16];
     private int _count;
     private int _hand;
     private long _bytes;
@@ -125,7 +125,7 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
             slot = _count++;
         }
 
-        _entries[slot] = new Entry { Key = key, Block = block, Index = index };
+        _entries[slot] = new CachedBlock { Key = key, Block = block, Index = index };
         _slots.Add(key, slot);
         Volatile.Write(ref _bytes, _bytes + block.Length);
     }
@@ -135,7 +135,7 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
         while (true)
         {
             _hand = (_hand + 1) % _count;
-            ref Entry entry = ref _entries[_hand];
+            ref CachedBlock entry = ref _entries[_hand];
             if (!entry.Block.IsNull && !entry.IsUsed)
             {
                 Remove(_hand);
@@ -148,7 +148,7 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
 
     private void Remove(int slot)
     {
-        Entry entry = _entries[slot];
+        CachedBlock entry = _entries[slot];
         _entries[slot] = default;
         _slots.Remove(entry.Key);
         _free.Push(slot);
@@ -158,7 +158,7 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
     }
 
     [StructLayout(LayoutKind.Auto)]
-    private struct Entry
+    private struct CachedBlock
     {
         public BlockKey Key { get; set; }
 

@@ -109,7 +109,7 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
         while (reader.Next())
         {
             var kind = (OperationKind)reader.Field;
-            TxnResponse.Mark mark = TxnResponse.Begin(response, kind);
+            TxnResponse.OpenMessages mark = TxnResponse.Begin(response, kind);
             Copy(reader.ReadBytes(), kind, response);
             TxnResponse.End(response, mark);
         }

@@ -13,7 +13,7 @@ namespace Keelson.Store.Mvcc;
 internal sealed class RevisionSlice
 {
     private readonly int _entriesMax;
-    private Entry[] _entries;
+    private HashedChange[] _entries;
     private long _from;
     private int _count;
 
@@ -23,14 +23,14 @@ internal sealed class RevisionSlice
     public RevisionSlice(int entriesMax)
     {
         _entriesMax = entriesMax;
-        _entries = new Entry[2 * entriesMax];
+        _entries = new HashedChange[2 * entriesMax];
     }
 
     /// <summary>The slice has all entries from its start to this main revision, exclusive.</summary>
     public long To { get; private set; }
 
     /// <summary>The entries in order of revision; valid after <see cref="Seal"/>.</summary>
-    public ReadOnlySpan<Entry> Entries => _entries.AsSpan(0, _count);
+    public ReadOnlySpan<HashedChange> Entries => _entries.AsSpan(0, _count);
 
     /// <summary>Begins a new slice, without entries before main revision <paramref name="from"/>.</summary>
     public void Begin(long from)
@@ -40,7 +40,7 @@ internal sealed class RevisionSlice
         _count = 0;
     }
 
-    public void Add(Entry entry)
+    public void Add(HashedChange entry)
     {
         if (entry.Revision.Main < _from || entry.Revision.Main >= To)
         {
@@ -97,5 +97,5 @@ internal sealed class RevisionSlice
     /// <summary>A version in the tree.</summary>
     /// <param name="Revision">The revision of its change.</param>
     /// <param name="Hash">The hash of key and payload.</param>
-    internal readonly record struct Entry(ChangeRevision Revision, ulong Hash);
+    internal readonly record struct HashedChange(ChangeRevision Revision, ulong Hash);
 }

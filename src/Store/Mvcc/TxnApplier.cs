@@ -114,7 +114,7 @@ internal sealed class TxnApplier(
                 continue;
             }
 
-            TxnResponse.Mark mark = TxnResponse.Begin(response, operation.Kind);
+            TxnResponse.OpenMessages mark = TxnResponse.Begin(response, operation.Kind);
             Execute(operation, response);
             TxnResponse.End(response, mark);
         }

@@ -55,7 +55,7 @@ internal sealed class TxnReader(PageStore pages, HistoryStore history)
         {
             var operation = RequestOperation.Parse(message);
             var range = RangeRequest.Parse(operation.Request);
-            TxnResponse.Mark mark = TxnResponse.Begin(output, operation.Kind);
+            TxnResponse.OpenMessages mark = TxnResponse.Begin(output, operation.Kind);
             TxnResponse.Header(output, view.Current);
             _ranges.Execute(view, range, output);
             Ranges++;

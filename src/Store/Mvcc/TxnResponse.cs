@@ -16,10 +16,10 @@ internal static class TxnResponse
     private const int HeaderRevisionField = 3;
 
     /// <summary>Begins the response of one operation; the result is for <see cref="End"/>.</summary>
-    public static Mark Begin(ProtoBuffer output, OperationKind kind)
+    public static OpenMessages Begin(ProtoBuffer output, OperationKind kind)
     {
         int outer = output.BeginMessage(ResponsesField);
-        return new Mark(outer, output.BeginMessage((int)kind));
+        return new OpenMessages(outer, output.BeginMessage((int)kind));
     }
 
     /// <summary>
@@ -33,11 +33,11 @@ internal static class TxnResponse
         output.EndMessage(header);
     }
 
-    public static void End(ProtoBuffer output, Mark mark)
+    public static void End(ProtoBuffer output, OpenMessages mark)
     {
         output.EndMessage(mark.Inner);
         output.EndMessage(mark.Outer);
     }
 
-    internal readonly record struct Mark(int Outer, int Inner);
+    internal readonly record struct OpenMessages(int Outer, int Inner);
 }

@@ -8,7 +8,7 @@ internal sealed partial class EditableTree
 {
     private readonly List<int> _ends = [];
     // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
-    private readonly List<Part> _parts = new(4);
+    private readonly List<BuiltPage> _parts = new(4);
     private readonly SeparatorBuffer[] _separators = [new(), new()];
 
     // Inserts at a slot of the leaf that the last descent reached, and updates the counts on the path.
@@ -40,7 +40,7 @@ internal sealed partial class EditableTree
 
     private void InsertFirst(TreeEntry entry)
     {
-        Part part = BuildLeaf(LeafSequence.Only(entry), 0..1);
+        BuiltPage part = BuildLeaf(LeafSequence.Only(entry), 0..1);
         _root = new TreeRoot(_pages.Create(part.Page), part.LiveCount, 1);
     }
 
@@ -68,7 +68,7 @@ internal sealed partial class EditableTree
     {
         long live = 0;
         long all = 0;
-        foreach (Part part in _parts)
+        foreach (BuiltPage part in _parts)
         {
             live += part.LiveCount;
             all += part.EntryCount;
@@ -138,15 +138,15 @@ internal sealed partial class EditableTree
         int pageLevel = PageLayout.Level(page);
         if (fits || entries.Count < splitChildrenMin)
         {
-            Part whole = BuildInner(entries, 0..entries.Count, pageLevel);
+            BuiltPage whole = BuildInner(entries, 0..entries.Count, pageLevel);
             _pages.Exchange(frame, whole.Page);
             return;
         }
 
         bool appends = entries.AddedAt == entries.Count - 1 && PageLayout.ContinuesRun(page, entries.AddedAt);
         int cut = appends ? entries.Count - 1 : InnerBuilder.Middle(entries);
-        Part left = BuildInner(entries, ..cut, pageLevel);
-        Part right = BuildInner(entries, cut..entries.Count, pageLevel);
+        BuiltPage left = BuildInner(entries, ..cut, pageLevel);
+        BuiltPage right = BuildInner(entries, cut..entries.Count, pageLevel);
         int other = 1 - buffer;
         InnerEntry promoted = entries[cut];
         _separators[other].Set(promoted.Key, promoted.Revision);
@@ -166,23 +166,23 @@ internal sealed partial class EditableTree
         _root = _root with { Frame = _pages.Create(page) };
     }
 
-    private Part BuildLeaf(LeafSequence entries, Range range)
+    private BuiltPage BuildLeaf(LeafSequence entries, Range range)
     {
         PageShape shape = LeafBuilder.Measure(entries, range.Start.Value, range.End.Value);
         NativeBlock page = _pages.Allocate(shape.PageBytes);
         int live = LeafBuilder.Build(entries, range, shape, page.Span);
-        return new Part(page, live, range.End.Value - range.Start.Value);
+        return new BuiltPage(page, live, range.End.Value - range.Start.Value);
     }
 
-    private Part BuildInner(InnerSequence entries, Range range, int level)
+    private BuiltPage BuildInner(InnerSequence entries, Range range, int level)
     {
         PageShape shape = InnerBuilder.Measure(entries, range.Start.Value, range.End.Value);
         NativeBlock page = _pages.Allocate(shape.PageBytes);
         InnerChild sum = InnerBuilder.Build(entries, range, level, shape.PrefixLength, page.Span);
-        return new Part(page, sum.LiveCount, sum.EntryCount);
+        return new BuiltPage(page, sum.LiveCount, sum.EntryCount);
     }
 
     private int SplitBytesOf(ReadOnlySpan<byte> page) => _pages.Options.SplitBytesOf(PageLayout.Level(page));
 
-    private readonly record struct Part(NativeBlock Page, long LiveCount, long EntryCount);
+    private readonly record struct BuiltPage(NativeBlock Page, long LiveCount, long EntryCount);
 }

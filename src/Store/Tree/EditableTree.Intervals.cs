@@ -90,11 +90,11 @@ internal sealed partial class EditableTree
         ReplaceLeaf();
     }
 
-    private Part CopyPart(LeafPage leaf, int from, int to, int freeBytes)
+    private BuiltPage CopyPart(LeafPage leaf, int from, int to, int freeBytes)
     {
         NativeBlock page = _pages.Allocate(LeafPart.Measure(leaf, from, to) + freeBytes);
         LeafPart.Copy(leaf, from, to, page.Span);
-        return new Part(page, CountLive(leaf, from, to), to - from);
+        return new BuiltPage(page, CountLive(leaf, from, to), to - from);
     }
 
     // Sets the position to the start of the next leaf to the right of the path that may have live entries.

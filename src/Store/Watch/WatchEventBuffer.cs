@@ -11,7 +11,7 @@ internal sealed class WatchEventBuffer
     /// </summary>
     private const int SharedDivisor = 4;
 
-    private readonly List<Mark> _marks = [];
+    private readonly List<RevisionOffset> _marks = [];
     private byte[] _bytes = [];
     private int _used;
 
@@ -29,7 +29,7 @@ internal sealed class WatchEventBuffer
         }
 
         WatchEventCodec.Write(_bytes.AsSpan(_used, size), isDelete, keyValue, previous);
-        _marks.Add(new Mark(revision, _used));
+        _marks.Add(new RevisionOffset(revision, _used));
         _used += size;
     }
 
@@ -99,5 +99,5 @@ internal sealed class WatchEventBuffer
     private int OffsetOf(int mark) => mark == _marks.Count ? _used : _marks[mark].Offset;
 
     [StructLayout(LayoutKind.Auto)]
-    private readonly record struct Mark(long Revision, int Offset);
+    private readonly record struct RevisionOffset(long Revision, int Offset);
 }

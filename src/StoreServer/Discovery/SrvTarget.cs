@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Discovery;
 /// <param name="Addresses">What the host resolves to.</param>
 internal sealed record SrvTarget(string Scheme, string Host, int Port, IReadOnlyList<IPAddress> Addresses)
 {
-    /// <summary>Those with a lower one are used first (RFC 2782).</summary>
+    /// <summary>Targets with a lower number are used first (RFC 2782).</summary>
     public int Priority { get; init; }
 
     /// <summary>Its share among those of the same priority.</summary>

@@ -14,8 +14,6 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Sends a stream's items in order. A slow client delays only its own stream.</summary>
 internal sealed class WatchSender(ServedStore store, WatchSubscription subscription, WatchBackpressure backpressure)
 {
-    private static readonly TimeSpan RefusalDelay = TimeSpan.FromMilliseconds(100);
-
     public required ReadGates Gates { get; init; }
 
     public required WatchPermits Permits { get; init; }
@@ -70,7 +68,7 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
                 return turn;
             }
 
-            await Task.Delay(RefusalDelay, cancellationToken);
+            await Task.Delay(RetryDelays.UntilReady, cancellationToken);
         }
     }
 

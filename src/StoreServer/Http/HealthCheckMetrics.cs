@@ -8,7 +8,7 @@ internal sealed class HealthCheckMetrics
 {
     private readonly Counter<long> _successes;
     private readonly Counter<long> _failures;
-    private readonly Dictionary<(string Type, HealthCheck Check), Entry> _entries = [];
+    private readonly Dictionary<(string Type, HealthCheck Check), CheckCounters> _entries = [];
 
     public HealthCheckMetrics(Meter meter, params ReadOnlySpan<(string Type, HealthCheck[] Checks)> groups)
     {
@@ -20,7 +20,7 @@ internal sealed class HealthCheckMetrics
         {
             foreach (HealthCheck check in checks)
             {
-                _entries[(type, check)] = new Entry(meter, type, check.Name);
+                _entries[(type, check)] = new CheckCounters(meter, type, check.Name);
             }
         }
     }
@@ -30,13 +30,13 @@ internal sealed class HealthCheckMetrics
     public void CheckAnswered(string type, HealthCheck check, bool isHealthy) =>
         _entries[(type, check)].Answered(isHealthy);
 
-    private sealed class Entry
+    private sealed class CheckCounters
     {
         private readonly Counter<long> _successes;
         private readonly Counter<long> _errors;
         private long _last;
 
-        public Entry(Meter meter, string type, string name)
+        public CheckCounters(Meter meter, string type, string name)
         {
             KeyValuePair<string, object?>[] labels = [new("name", name), new("type", type)];
             meter.CreateObservableGauge(

@@ -67,7 +67,7 @@ public sealed class JsonLineLogger : ILogger, IDisposable
         Func<TState, Exception?, string> formatter) => Write(_caller, logLevel, state, exception, formatter);
 
     /// <summary>For another part of the program, whose lines go into the same log.</summary>
-    public ILogger For(string caller) => new Part(this, caller);
+    public ILogger For(string caller) => new CallerLogger(this, caller);
 
     public void Dispose() => _json.Dispose();
 
@@ -199,7 +199,7 @@ public sealed class JsonLineLogger : ILogger, IDisposable
         return kebab.ToString();
     }
 
-    private sealed class Part(JsonLineLogger whole, string caller) : ILogger
+    private sealed class CallerLogger(JsonLineLogger whole, string caller) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;

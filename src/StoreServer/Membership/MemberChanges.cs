@@ -14,8 +14,6 @@ namespace Keelson.StoreServer.Membership;
 internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreServerOptions options)
     : IDisposable
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
-
     private readonly SemaphoreSlim _turn = new(1);
 
     /// <summary>See <see cref="MembershipView.ConnectedFor"/>.</summary>
@@ -38,7 +36,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
                     return result;
                 }
 
-                await Task.Delay(PollInterval, cancellationToken);
+                await Task.Delay(RetryDelays.UntilThreadActs, cancellationToken);
             }
         }
         finally
@@ -94,7 +92,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
         // Polling is simple, and this is short and rare.
         while (member.Engine.State.AppliedIndex < index)
         {
-            await Task.Delay(PollInterval, cancellationToken);
+            await Task.Delay(RetryDelays.UntilThreadActs, cancellationToken);
         }
 
         return MemberRoster.Read(member.Engine);

@@ -12,6 +12,7 @@ namespace Keelson.StoreServer.Membership;
 /// <summary>Publishes the member's name, client URLs and version to the cluster when it starts.</summary>
 internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity, StoreServerOptions options)
 {
+    /// <summary>Short, because it adds to every server's start.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
     /// <summary>

@@ -20,12 +20,12 @@ internal sealed class ClientRequests(Meter meter)
     /// <summary>Clients can send any version, so those beyond this number share one series.</summary>
     private const int VersionsMax = 32;
 
-    private readonly ConcurrentDictionary<string, Series> _series = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, VersionCounters> _series = new(StringComparer.Ordinal);
 
     public void Count(RpcRoute route, RpcCall call)
     {
         string version = call.GetMetadata(VersionKey) ?? Unknown;
-        if (!_series.TryGetValue(version, out Series? series))
+        if (!_series.TryGetValue(version, out VersionCounters? series))
         {
             series = Add(_series.Count < VersionsMax ? version : Unknown);
         }
@@ -33,13 +33,14 @@ internal sealed class ClientRequests(Meter meter)
         (route.Unary is null ? series.Streams : series.Unary).Add(1);
     }
 
-    private Series Add(string version) => _series.GetOrAdd(
-        version, static (version, meter) => new Series(Make(meter, version, "unary"), Make(meter, version, "stream")),
+    private VersionCounters Add(string version) => _series.GetOrAdd(
+        version,
+        static (version, meter) => new VersionCounters(Make(meter, version, "unary"), Make(meter, version, "stream")),
         meter);
 
     private static Counter<long> Make(Meter meter, string version, string type) => meter.CreateCounter<long>(
         "etcd_server_client_requests_total", null, "The total number of client requests per client version.",
         Labels.Of(new("client_api_version", version), new("type", type)));
 
-    private sealed record Series(Counter<long> Unary, Counter<long> Streams);
+    private sealed record VersionCounters(Counter<long> Unary, Counter<long> Streams);
 }

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Options;
 /// <summary>--cipher-suites: the suites that Go has, by name (crypto/tls, cipher_suites.go).</summary>
 internal static class CipherSuiteNames
 {
-    /// <summary>They cannot be chosen in Go, which always offers them with TLS 1.3.</summary>
+    /// <summary>Go always offers these suites with TLS 1.3; they cannot be chosen.</summary>
     public static readonly TlsCipherSuite[] OfTls13 =
     [
         TlsCipherSuite.TLS_AES_128_GCM_SHA256,

@@ -93,7 +93,7 @@ internal sealed class PeerTransport : IPeerTransport, IAsyncDisposable
         long started = _context.Options.Time.GetTimestamp();
         while (QueuedBytes > 0 && _context.Options.Time.GetElapsedTime(started) < _context.Options.DrainTimeout)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(5), _context.Options.Time);
+            await Task.Delay(RetryDelays.UntilThreadActs, _context.Options.Time);
         }
 
         List<Task> ending;

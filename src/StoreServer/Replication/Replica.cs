@@ -15,8 +15,6 @@ namespace Keelson.StoreServer.Replication;
 /// </summary>
 internal sealed class Replica
 {
-    private const int PollMilliseconds = 5;
-
     private readonly ReplicaOptions _options;
     private readonly ClusterClock _clock;
     private readonly Action _wake;
@@ -152,10 +150,10 @@ internal sealed class Replica
         }
 
         // Polling is simple, and this is short and rare.
-        long polls = _options.ElectionMilliseconds / PollMilliseconds;
+        long polls = _options.ElectionMilliseconds / RetryDelays.UntilThreadActs.Milliseconds;
         while (IsLedBySelf && polls-- > 0)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(PollMilliseconds), time);
+            await Task.Delay(RetryDelays.UntilThreadActs, time);
         }
 
         return !IsLedBySelf;
@@ -240,7 +238,7 @@ internal sealed class Replica
         CloseAgainIfClosed();
     }
 
-    /// <summary>No loop is left to fail a request that came after the close.</summary>
+    /// <summary>Fails requests that arrived after the close, since the loop has ended.</summary>
     private void CloseAgainIfClosed()
     {
         if (_isClosed)

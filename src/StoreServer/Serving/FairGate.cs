@@ -12,7 +12,7 @@ namespace Keelson.StoreServer.Serving;
 internal sealed class FairGate(int capacity, int waitingMax)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, Queue<Waiter>> _waiters = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Queue<SlotTicket>> _waiters = new(StringComparer.Ordinal);
 
     /// <summary>The clients with waiting requests; the first is next.</summary>
     private readonly Queue<string> _clients = new();
@@ -37,7 +37,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     public async ValueTask<IDisposable?> EnterAsync(string client, CancellationToken cancellation)
     {
-        var waiter = new Waiter(this);
+        var waiter = new SlotTicket(this);
         lock (_lock)
         {
             if (_free > 0)
@@ -58,9 +58,9 @@ internal sealed class FairGate(int capacity, int waitingMax)
         return waiter;
     }
 
-    private bool TryAddLocked(string client, Waiter waiter)
+    private bool TryAddLocked(string client, SlotTicket waiter)
     {
-        int own = _waiters.TryGetValue(client, out Queue<Waiter>? queue) ? queue.Count : 0;
+        int own = _waiters.TryGetValue(client, out Queue<SlotTicket>? queue) ? queue.Count : 0;
         if (own >= waitingMax - _waiting)
         {
             return false;
@@ -68,7 +68,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
 
         if (queue is null)
         {
-            queue = new Queue<Waiter>();
+            queue = new Queue<SlotTicket>();
             _waiters.Add(client, queue);
             _clients.Enqueue(client);
         }
@@ -95,11 +95,11 @@ internal sealed class FairGate(int capacity, int waitingMax)
     }
 
     /// <summary>Takes the next request, and moves its client to the end of the queue.</summary>
-    private Waiter TakeNextLocked()
+    private SlotTicket TakeNextLocked()
     {
         string client = _clients.Dequeue();
-        Queue<Waiter> queue = _waiters[client];
-        Waiter next = queue.Dequeue();
+        Queue<SlotTicket> queue = _waiters[client];
+        SlotTicket next = queue.Dequeue();
         _waiting--;
         if (queue.Count == 0)
         {
@@ -114,7 +114,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
     }
 
     /// <summary>A waiting request, and its slot once it is admitted.</summary>
-    private sealed class Waiter(FairGate gate) : IDisposable
+    private sealed class SlotTicket(FairGate gate) : IDisposable
     {
         private int _left;
 

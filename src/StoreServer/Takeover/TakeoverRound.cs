@@ -44,7 +44,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
         Member[] others = [.. members.Where(member => member.ID != identity.Member.Value)];
         for (string? logged = null; ; await Task.Delay(RetryDelays.UntilOthersAct, stopping))
         {
-            Answer[] answers = await Task.WhenAll(others.Select(other => AskAsync(caller, other, stopping)));
+            MemberReport[] answers = await Task.WhenAll(others.Select(other => AskAsync(caller, other, stopping)));
             if (Decide(answers) is { } isSource)
             {
                 return isSource;
@@ -90,7 +90,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
     }
 
     /// <summary>Null while undecided.</summary>
-    private bool? Decide(Answer[] answers)
+    private bool? Decide(MemberReport[] answers)
     {
         if (answers.FirstOrDefault(static answer => answer.Cluster is not null)?.Cluster is { } begun)
         {
@@ -102,24 +102,24 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
         return isVoter && answers.All(answer => answer.Member.IsLearner || IsBehind(answer)) ? true : null;
     }
 
-    private bool IsBehind(Answer other) => other.End is { } end
+    private bool IsBehind(MemberReport other) => other.End is { } end
         && (own.IsAfter(end) || (own == end && identity.Member.Value < other.Member.ID));
 
-    private static string Describe(Answer answer) =>
+    private static string Describe(MemberReport answer) =>
         $"{answer.Member.Name} ({string.Join(' ', answer.Member.PeerURLs)})".TrimStart();
 
-    private static async Task<Answer> AskAsync(PeerCaller caller, Member member, CancellationToken stopping)
+    private static async Task<MemberReport> AskAsync(PeerCaller caller, Member member, CancellationToken stopping)
     {
         if (await AskAsync(caller, member, PeerRequestKind.EtcdPosition, stopping) is { } position)
         {
             ulong term = ResponseHeader.Parser.ParseFrom(position.Message.Span).RaftTerm;
-            return new Answer(member, new EtcdPosition(term, (ulong)position.Index.Value), null);
+            return new MemberReport(member, new EtcdPosition(term, (ulong)position.Index.Value), null);
         }
 
         MemberListResponse? list = await AskAsync(caller, member, PeerRequestKind.MemberList, stopping) is { } running
             ? MemberListResponse.Parser.ParseFrom(running.Message.Span)
             : null;
-        return new Answer(member, null, list?.Members.Count > 0 ? list : null);
+        return new MemberReport(member, null, list?.Members.Count > 0 ? list : null);
     }
 
     private static async Task<PeerResponse?> AskAsync(
@@ -148,7 +148,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
     /// <param name="Member">Who was asked.</param>
     /// <param name="End">Where its log ends, if it waits too.</param>
     /// <param name="Cluster">Its members, if it has begun.</param>
-    private sealed record Answer(Member Member, EtcdPosition? End, MemberListResponse? Cluster)
+    private sealed record MemberReport(Member Member, EtcdPosition? End, MemberListResponse? Cluster)
     {
         public bool IsMissing => End is null && !Member.IsLearner;
     }

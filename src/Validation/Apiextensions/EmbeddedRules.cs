@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Patches;
@@ -58,7 +59,7 @@ internal static class EmbeddedRules
         try
         {
             byte[] json = Encoding.UTF8.GetBytes(Documents.TextOf(value));
-            ObjectMeta metadata = ObjectJson.Read(json, ObjectMeta.ReadJson, problems: null);
+            ObjectMeta metadata = JsonDocumentReader.Read(json, ObjectMeta.ReadJson, problems: null);
             // Templates need no name.
             metadata.Name = metadata.Name.Length == 0 ? "unnamed" : metadata.Name;
             ObjectMetaRules.Check(metadata, Names.FaultsOfPathSegment, own);

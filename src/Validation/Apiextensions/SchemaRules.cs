@@ -51,7 +51,7 @@ internal static class SchemaRules
             DefaultRules.Check(compiled, field, faults);
         }
 
-        Check(root, new Location(field) { IsRoot = true }, faults);
+        Check(root, new SchemaLocation(field) { IsRoot = true }, faults);
         if (!isSupported && faults.Count == start)
         {
             faults.Invalid(field, "", "OpenAPIV3Schema 'schema' is not supported");
@@ -81,7 +81,7 @@ internal static class SchemaRules
             : $"{part.Name} is not supported"));
     }
 
-    private static void Check(JSONSchemaProps schema, Location location, FieldFaults faults)
+    private static void Check(JSONSchemaProps schema, SchemaLocation location, FieldFaults faults)
     {
         FieldPath field = location.Field;
         CheckOwn(schema, location, faults);
@@ -94,7 +94,7 @@ internal static class SchemaRules
         foreach ((string name, JSONSchemaProps property) in schema.Properties ?? [])
         {
             bool isMeta = (location.IsRoot || schema.XKubernetesEmbeddedResource) && Schema.IsImplicit(name);
-            Location below = location.At(
+            SchemaLocation below = location.At(
                 field.Child("properties").Key(name), isMeta && location.IsRoot ? $"in top-level {name}" : null);
             Check(property, below with { IsInMetadata = location.IsInMetadata || isMeta }, faults);
         }
@@ -112,7 +112,7 @@ internal static class SchemaRules
         MergeMarkerRules.Check(schema, field, faults);
     }
 
-    private static void CheckOwn(JSONSchemaProps schema, Location location, FieldFaults faults)
+    private static void CheckOwn(JSONSchemaProps schema, SchemaLocation location, FieldFaults faults)
     {
         FieldPath field = location.Field;
         if (schema.Type.Length > 0 && !Types.Contains(schema.Type))
@@ -147,7 +147,7 @@ internal static class SchemaRules
         }
     }
 
-    private sealed record Location(FieldPath Field)
+    private sealed record SchemaLocation(FieldPath Field)
     {
         public bool IsRoot { get; init; }
 
@@ -157,7 +157,7 @@ internal static class SchemaRules
         /// <summary>Why there may be no defaults here; null if there may be.</summary>
         public string? NoDefaults { get; init; }
 
-        public Location At(FieldPath field, string? noDefaults = null) =>
+        public SchemaLocation At(FieldPath field, string? noDefaults = null) =>
             this with { Field = field, IsRoot = false, NoDefaults = noDefaults ?? NoDefaults };
     }
 }

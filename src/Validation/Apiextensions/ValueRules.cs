@@ -30,11 +30,11 @@ internal sealed class ValueRules
     {
         var rules = new ValueRules();
         var found = new ValueFaults(field);
-        rules.Check(new Subject(value, Before: null, Path: null), schema, found);
+        rules.Check(new CheckedValue(value, Before: null, Path: null), schema, found);
         if (found.Count > 0 && before is not null)
         {
             found = found.Fork();
-            rules.Check(new Subject(value, before, Path: null), schema, found);
+            rules.Check(new CheckedValue(value, before, Path: null), schema, found);
         }
 
         if (rules._steps > StepsMax || rules._patternSteps < 0)
@@ -49,7 +49,7 @@ internal sealed class ValueRules
         found.CopyTo(faults);
     }
 
-    private void Check(Subject subject, Schema schema, ValueFaults found)
+    private void Check(CheckedValue subject, Schema schema, ValueFaults found)
     {
         (DocumentNode value, DocumentNode? before, FieldPath? path) = subject;
         SchemaLimits limits = schema.Limits;
@@ -78,7 +78,7 @@ internal sealed class ValueRules
         }
     }
 
-    private void CheckList(Subject subject, Schema schema, ValueFaults found)
+    private void CheckList(CheckedValue subject, Schema schema, ValueFaults found)
     {
         if (subject.Value is not DocumentList { Elements: var items })
         {
@@ -93,14 +93,14 @@ internal sealed class ValueRules
         for (int index = 0; schema.Items is not null && index < items.Count && _steps <= StepsMax; index++)
         {
             DocumentNode? same = old?[Documents.TextOf(ListKeys.Of(items[index], schema))].FirstOrDefault();
-            Check(new Subject(items[index], same, path.At(index)), schema.Items, found);
+            Check(new CheckedValue(items[index], same, path.At(index)), schema.Items, found);
         }
 
         ScalarRules.CheckCount(
             items.Count, (schema.Limits.MinItems, schema.Limits.MaxItems), "items", subject.Path, found);
     }
 
-    private void CheckObject(Subject subject, Schema schema, ValueFaults found)
+    private void CheckObject(CheckedValue subject, Schema schema, ValueFaults found)
     {
         if (subject.Value is not DocumentObject value)
         {
@@ -116,7 +116,7 @@ internal sealed class ValueRules
             if (schema.Member(name) is { } own)
             {
                 DocumentNode? before = (subject.Before as DocumentObject)?.Find(name);
-                Check(new Subject(member, before, ValueWalker.Below(subject.Path, name)), own, found);
+                Check(new CheckedValue(member, before, ValueWalker.Below(subject.Path, name)), own, found);
             }
             else if (schema.AllowsOthers == false)
             {
@@ -137,7 +137,7 @@ internal sealed class ValueRules
         path, (faults, field, name) => faults.Invalid(
             field, member, $"{name}.{member} in body is a forbidden property"));
 
-    private void CheckAlternatives(Subject subject, SchemaLimits limits, ValueFaults found)
+    private void CheckAlternatives(CheckedValue subject, SchemaLimits limits, ValueFaults found)
     {
         if (ReferenceEquals(limits, SchemaLimits.None))
         {
@@ -164,7 +164,7 @@ internal sealed class ValueRules
         }
     }
 
-    private void CheckAll(Subject subject, IReadOnlyList<Schema> all, ValueFaults found)
+    private void CheckAll(CheckedValue subject, IReadOnlyList<Schema> all, ValueFaults found)
     {
         int failed = 0;
         foreach (Schema schema in all)
@@ -182,7 +182,7 @@ internal sealed class ValueRules
     }
 
     /// <summary>How many alternatives hold, and the errors of the one that came closest among the others.</summary>
-    private (int Valid, ValueFaults? Closest) Try(Subject subject, IReadOnlyList<Schema> all, ValueFaults found)
+    private (int Valid, ValueFaults? Closest) Try(CheckedValue subject, IReadOnlyList<Schema> all, ValueFaults found)
     {
         (int valid, ValueFaults? closest) = (0, null);
         foreach (Schema schema in all.TakeWhile(_ => _steps <= StepsMax))
@@ -199,5 +199,5 @@ internal sealed class ValueRules
     /// <param name="Value">To be checked.</param>
     /// <param name="Before">The stored value at the same path, if there is one.</param>
     /// <param name="Path">From the value at which the check began.</param>
-    private readonly record struct Subject(DocumentNode Value, DocumentNode? Before, FieldPath? Path);
+    private readonly record struct CheckedValue(DocumentNode Value, DocumentNode? Before, FieldPath? Path);
 }

@@ -24,8 +24,14 @@ internal static class FloorLaw
             ["Addresses", "Audit", "Discovery", "Encryption", "Fairness", "Quotas", "Verbs"],
             ["Access", "Aggregation", "Definitions", "OpenApi", "Usage"], ["Matching"], ["Policies", "Webhooks"],
             ["Metrics"], ["Edge"], [Floors.Top]),
+        new("Keelson.Base", [Floors.Top], ["Identity"], ["Codec", "Memory", "Seams"]),
         new("Keelson.Cel",
             ["Types"], ["Values"], ["Costs"], ["Functions"], ["Syntax"], ["Checking", "Evaluation"], [Floors.Top]),
+        new("Keelson.Cli",
+            ["CAllocator.cs", "ExitCode.cs", "HeapTrimmer.cs", "NodeRunner.cs", "RuntimeMemory.cs", "StopSignals.cs",
+                "Systemd.cs"],
+            ["Cloud"], ["ControlPlane"], ["Tools"], ["Migration", "RemoteStoreRunner.cs"], ["Machines"],
+            ["Backups", "Checkup", "Units"], ["Commands"], [Floors.Top]),
         new("Keelson.Controllers",
             ["Plans"], ["Ownership"], ["Loop", "Pods"], ["History", "Kinds", "Services", "Storage"],
             ["Attachments", "Autoscalers", "Cloud", "Directories", "EphemeralVolumes", "VolumeBinding",
@@ -35,6 +41,12 @@ internal static class FloorLaw
                 "RoleAggregation", "RootCertificates", "ServiceAccounts", "ServiceRanges", "StatefulSets",
                 "Certificates", "Disruptions", "Quotas", "TaintEviction", "Tokens"],
             [Floors.Top]),
+        new("Keelson.Etcd",
+            [Floors.Top], ["Json", "Messages"], ["EtcdMethod.cs", "EtcdMethods.cs", "KeyValueCalls.cs"],
+            ["Client", "Mirroring"]),
+        new("Keelson.Network",
+            ["Addresses.cs", "IPFamily.cs", "PodAddresses.cs"], ["Rules"], ["Names", "Routes"],
+            ["Balancers", "Services"], ["Policies"], [Floors.Top]),
         new("Keelson.NodeAgent",
             ["CloudMembership.cs", "MachineSupport.cs", "NodeCaller.cs", "NodeDescription.cs",
                 "NodeServerOptions.cs", "NodeSettings.cs"],
@@ -42,17 +54,18 @@ internal static class FloorLaw
             ["Configs", "Probes", "Status"], ["Admission", "Planning"], ["Context"], ["Inputs", "Logs", "Resources"],
             ["Cri", "Images", "Nodes", "Volumes"], ["Workers"], ["Eviction", "Static"], ["Stats"], ["Serving"],
             [Floors.Top], ["Simulated"]),
+        new("Keelson.NodeAgent.Network",
+            ["ServiceSlices.cs"], ["Names", "Netlink"], ["Cni"], ["NodeNetworkOptions.cs"], ["Proxy"],
+            ["Balancers", "Routes"], [Floors.Top]),
         new("Keelson.Objects",
-            ["CsiNames.cs", "GoStrings.cs", "IntOrString.cs", "Names.cs", "NetworkAddress.cs", "NodeDirectories.cs",
-                "Quantity.cs", "QuantityFormat.cs", "QuantityText.cs", "Seconds.cs"],
-            ["Json"], ["Protobuf"], ["Codecs"], ["ApiextensionsV1", "MetricsV1beta1", "Rules", "Tables"], ["Patches"],
-            ["Columns", "Defaults", "Schemas"], ["Custom"], [Floors.Top],
-            ["AppliedJson.cs", "Credentials", "Owners", "PodResources.cs", "QosClass.cs", "Schedules", "Selection"],
-            ["Quotas"])
-        {
-            // The public base classes of all kinds, which the folders read, show and check.
-            SharesTop = true,
-        },
+            ["CsiNames.cs", "CustomFieldAttribute.cs", "CustomKindAttribute.cs", "GoStrings.cs", "IntOrString.cs",
+                "Names.cs", "NetworkAddress.cs", "NodeDirectories.cs", "Quantity.cs", "QuantityFormat.cs",
+                "QuantityText.cs", "Seconds.cs"],
+            ["Json"], ["Protobuf", "RawJson.cs"], ["Codecs"], ["ApiextensionsV1", "MetricsV1beta1", "Rules", "Tables"],
+            ["Patches"], ["Columns", "Defaults", "Schemas"], ["Custom"], [Floors.Top],
+            ["AppliedJson.cs", "Credentials", "Owners", "PodResources.cs", "QosClass.cs", "Rules/IKindRules.cs",
+                "Schedules", "Selection"],
+            ["Quotas"]),
         new("Keelson.Raft",
             ["ForwardedProposal.cs"], ["Log", "Membership", "Replication"], ["Forwarding", "Messages"], [Floors.Top]),
         new("Keelson.Rpc",
@@ -62,6 +75,9 @@ internal static class FloorLaw
             ["AdmissionGate.cs", "AnswerMemory.cs", "HostHeaderEncoding.cs", "Http2Error.cs", "Http2Exception.cs",
                 "HttpServerOptions.cs", "IConnectionObserver.cs", "ListenAddress.cs", "UnixSocket.cs"],
             ["Connections", "Headers"], ["Http2"], [Floors.Top]),
+        new("Keelson.Scheduler",
+            ["SchedulerLogMessages.cs", "SchedulerOptions.cs", "Siblings.cs"], ["Pods", "Volumes"], ["Cluster"],
+            ["Filters", "Queue"], ["Scores"], ["Decisions"], ["Writes"], [Floors.Top]),
         new("Keelson.StoreServer",
             ["Logging"], ["Options", "Replication"], ["CatchUp", "Certificates", "Metrics"], ["Peers"],
             ["Membership"], ["Access", "Discovery"], ["Serving", "Takeover"], ["Gateway"], ["KeysV2"],
@@ -80,6 +96,10 @@ internal static class FloorLaw
         new("Keelson.Store.Host",
             ["SystemClock.cs", "SystemRandom.cs"], ["Checks", "Disk"], ["Threads"], ["Proposals"], ["Order"],
             ["Maintenance"], ["Snapshots"], ["Engine"], ["Diagnostics"]),
+        new("Keelson.Validation",
+            [Floors.Top], ["Admissionregistration", "Autoscaling", "Cluster", "Rbac"],
+            ["Apiextensions", "Devices", "Networking", "Storage"], ["Core"], ["Pods"], ["Apps"], ["Batch", "Warnings"],
+            ["KindRules.cs", "KindWarnings.cs", "PodWarnings.cs"]),
     ];
 
     /// <param name="files">All of a project, or of several.</param>
@@ -111,8 +131,10 @@ internal static class FloorLaw
 
         string? Used(NameSyntax name) => name switch
         {
-            QualifiedNameSyntax { Left: var left, Right: var right } when left.ToString() == floors.Namespace =>
-                floors.EntryOf(right.Identifier.Text),
+            // Generated namespaces have no files here, and so no floor.
+            QualifiedNameSyntax { Left: var left, Right.Identifier.Text: var text }
+                when left.ToString() == floors.Namespace && (floors.IsListed(text) || names.Contains(text)) =>
+                floors.EntryOf(text),
             IdentifierNameSyntax { Identifier.Text: var text } identifier
                 when names.Contains(text) && IsTypeOrNamespace(identifier, members) => floors.EntryOf(text),
             _ => null,

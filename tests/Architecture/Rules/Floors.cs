@@ -5,13 +5,10 @@ namespace Keelson.Architecture.Rules;
 /// </summary>
 internal sealed class Floors(string name, params string[][] levels)
 {
-    /// <summary>The floor of root files that no floor lists, where everything is wired together.</summary>
+    /// <summary>The floor of root files that no floor lists; in most projects they wire everything together.</summary>
     public const string Top = "";
 
     public string Namespace => name;
-
-    /// <summary>Whether every folder may use the files on <see cref="Top"/>.</summary>
-    public bool SharesTop { get; init; }
 
     public bool Contains(SourceFile file) =>
         file.Path.StartsWith("src/", StringComparison.Ordinal)
@@ -24,8 +21,16 @@ internal sealed class Floors(string name, params string[][] levels)
         return below.Length == 0 ? null : below[0];
     }
 
-    /// <summary>What a file is listed as. A partial type has one entry for all of its files.</summary>
-    public string EntryOf(SourceFile file) => FolderOf(file) ?? FileOf(file.Name.Split('.')[0]);
+    /// <summary>
+    /// What a file is listed as. A partial type has one entry for all of its files. A public type that must keep its
+    /// namespace may be listed apart from its folder.
+    /// </summary>
+    public string EntryOf(SourceFile file) => FolderOf(file) switch
+    {
+        null => FileOf(file.Name.Split('.')[0]),
+        var folder when IsListed($"{folder}/{file.Name}.cs") => $"{folder}/{file.Name}.cs",
+        var folder => folder,
+    };
 
     /// <summary>The entry under which a folder or a root type is listed.</summary>
     public string EntryOf(string folderOrType) => IsListed(folderOrType) ? folderOrType : FileOf(folderOrType);
@@ -35,8 +40,7 @@ internal sealed class Floors(string name, params string[][] levels)
     public bool MayUse(string user, string used) =>
         user == used
         || FloorOf(used) < FloorOf(user)
-        || (FloorOf(used) == FloorOf(user) && IsFile(user) && IsFile(used))
-        || (SharesTop && used is Top && !IsFile(user));
+        || (FloorOf(used) == FloorOf(user) && IsFile(user) && IsFile(used));
 
     private static bool IsFile(string place) => place.Length == 0 || place.EndsWith(".cs", StringComparison.Ordinal);
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Codecs;
 using Keelson.Objects.Custom;
 using Keelson.Objects.Patches;
 using Keelson.Objects.Rules;
@@ -133,7 +134,7 @@ public sealed class SchemaTests
     private static byte[] Json(string text) => Encoding.UTF8.GetBytes(text.Replace('\'', '"'));
 
     private static Schema Compile(string schema, SchemaCompiler? compiler = null) =>
-        (compiler ?? new()).Compile(ObjectJson.Read(Json(schema), JSONSchemaProps.ReadJson, problems: null));
+        (compiler ?? new()).Compile(JsonDocumentReader.Read(Json(schema), JSONSchemaProps.ReadJson, problems: null));
 
     private static string[] Check(string schema, string value, string? before = null)
     {

@@ -26,10 +26,10 @@ public sealed class RevisionSliceTests
         for (long from = 0; from < long.MaxValue; from = slice.To)
         {
             slice.Begin(from);
-            shuffled.ForEach(revision => slice.Add(new RevisionSlice.Entry(revision, 0)));
+            shuffled.ForEach(revision => slice.Add(new RevisionSlice.HashedChange(revision, 0)));
             slice.Seal();
             Assert.That(slice.Entries.Length, Is.GreaterThan(0).Or.EqualTo(all.Count - found.Count));
-            foreach (RevisionSlice.Entry entry in slice.Entries)
+            foreach (RevisionSlice.HashedChange entry in slice.Entries)
             {
                 Assert.That(entry.Revision.Main, Is.InRange(from, slice.To - 1));
                 found.Add(entry.Revision);

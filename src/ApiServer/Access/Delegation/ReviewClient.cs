@@ -27,6 +27,7 @@ internal sealed class ReviewClient(
     /// <summary>Upstream's number of attempts; the retry delays are upstream's too.</summary>
     private const int TriesMax = 5;
 
+    /// <summary>As upstream (apiserver, pkg/server/options: DefaultAuthWebhookRetryBackoff).</summary>
     private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(10);
 

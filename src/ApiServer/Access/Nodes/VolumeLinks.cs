@@ -13,7 +13,9 @@ internal sealed record VolumeLinks(
     public static VolumeLinks? Of(PersistentVolume volume) => volume.Spec.ClaimRef is { } claim
         ? new VolumeLinks(claim.Namespace, claim.Name, [.. SecretsOf(volume.Spec, claim.Namespace)]) : null;
 
-    /// <summary>Those that nodes see (kubernetes, pkg/api/v1/persistentvolume/util.go: VisitPVSecretNames).</summary>
+    /// <summary>
+    /// The volume's Secrets that nodes may read (kubernetes, pkg/api/v1/persistentvolume/util.go: VisitPVSecretNames).
+    /// </summary>
     private static IEnumerable<(string Namespace, string Name)> SecretsOf(PersistentVolumeSpec spec, string ns)
     {
         SecretReference?[] references =

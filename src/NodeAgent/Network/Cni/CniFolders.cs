@@ -5,6 +5,6 @@ namespace Keelson.NodeAgent.Network.Cni;
 /// <param name="Programs">The plugins that those files name.</param>
 public sealed record CniFolders(string Configuration, string Programs)
 {
-    /// <summary>Those of containerd and cri-o, unless they are told otherwise.</summary>
+    /// <summary>The default folders of containerd and CRI-O.</summary>
     public static CniFolders Default { get; } = new("/etc/cni/net.d", "/opt/cni/bin");
 }

@@ -16,7 +16,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private const string ZoneLabel = "topology.kubernetes.io/zone";
 
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan BatchTimeMax = TimeSpan.FromSeconds(1);
 
     private readonly NodeNetworkOptions _options;
     private readonly ProxyInputs _inputs;
@@ -76,7 +76,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
             {
                 // Batch changes for as long as the last write took, so that writing uses at most half a core.
                 TimeSpan took = Time.GetElapsedTime(start);
-                await Task.Delay(took < RetryDelayMax ? took : RetryDelayMax, Time, cancellation);
+                await Task.Delay(took < BatchTimeMax ? took : BatchTimeMax, Time, cancellation);
                 await _inputs.WaitAsync(CheckPeriod, cancellation);
             }
             else

@@ -15,7 +15,7 @@ internal sealed class NodeAttachments(AgentContext agent)
 {
     private const string Step = "WaitForAttach";
 
-    private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+    private static readonly ExponentialBackoff Backoff = new(RetryDelays.UntilReady, RetryDelays.AfterFailure);
 
     /// <returns>What the driver said when it attached the volume.</returns>
     /// <exception cref="VolumeException">It is not attached in time.</exception>

@@ -19,7 +19,7 @@ internal sealed class BlockPool : MemoryPool<byte>
     /// <summary>The maximum fraction of the memory that is kept.</summary>
     private const int MemoryDivisor = 64;
 
-    private readonly ConcurrentQueue<Block> _kept = new();
+    private readonly ConcurrentQueue<PooledBlock> _kept = new();
     private readonly int _keptMax;
     private int _count;
     private int _allocated;
@@ -42,7 +42,7 @@ internal sealed class BlockPool : MemoryPool<byte>
     public IMemoryOwner<byte> Rent(int minBufferSize, ConnectionMemory? holder)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
-        if (_kept.TryDequeue(out Block? block))
+        if (_kept.TryDequeue(out PooledBlock? block))
         {
             Interlocked.Decrement(ref _count);
         }
@@ -83,7 +83,7 @@ internal sealed class BlockPool : MemoryPool<byte>
 
     private static int BlocksOf(int bytes) => (bytes + BlockBytes - 1) / BlockBytes;
 
-    private void Return(Block block)
+    private void Return(PooledBlock block)
     {
         if (Interlocked.Increment(ref _count) <= _keptMax)
         {
@@ -96,14 +96,14 @@ internal sealed class BlockPool : MemoryPool<byte>
         }
     }
 
-    private Block Create()
+    private PooledBlock Create()
     {
         if (Interlocked.Increment(ref _allocated) > _keptMax)
         {
             Answers.Take(BlockBytes);
         }
 
-        return new Block(this);
+        return new PooledBlock(this);
     }
 
     private void Forget()
@@ -114,7 +114,7 @@ internal sealed class BlockPool : MemoryPool<byte>
         }
     }
 
-    private sealed class Block(BlockPool pool) : IMemoryOwner<byte>
+    private sealed class PooledBlock(BlockPool pool) : IMemoryOwner<byte>
     {
         private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(BlockBytes);
         private ConnectionMemory? _holder;

@@ -14,7 +14,7 @@ internal sealed class ResponseBlocks(ConnectionMemory memory)
     /// </summary>
     private const int OwnBytes = 1024;
 
-    private readonly List<Block> _blocks = [];
+    private readonly List<ResponseBlock> _blocks = [];
     private byte[]? _own;
     private int _sent;
 
@@ -24,14 +24,14 @@ internal sealed class ResponseBlocks(ConnectionMemory memory)
     {
         if (_blocks.Count > 0)
         {
-            Block last = _blocks[^1];
+            ResponseBlock last = _blocks[^1];
             if (last.Memory.Length - last.Written >= Math.Max(sizeHint, 1))
             {
                 return last.Memory[last.Written..];
             }
         }
 
-        Block next = Next(sizeHint);
+        ResponseBlock next = Next(sizeHint);
         _blocks.Add(next);
         return next.Memory;
     }
@@ -49,7 +49,7 @@ internal sealed class ResponseBlocks(ConnectionMemory memory)
         int block = 0;
         while (!target.IsEmpty)
         {
-            Block first = _blocks[block];
+            ResponseBlock first = _blocks[block];
             int count = Math.Min(target.Length, first.Written - _sent);
             first.Memory.Span.Slice(_sent, count).CopyTo(target);
             target = target[count..];
@@ -71,7 +71,7 @@ internal sealed class ResponseBlocks(ConnectionMemory memory)
 
     public void Clear()
     {
-        foreach (Block block in _blocks)
+        foreach (ResponseBlock block in _blocks)
         {
             block.Owner?.Dispose();
         }
@@ -81,20 +81,20 @@ internal sealed class ResponseBlocks(ConnectionMemory memory)
         Length = 0;
     }
 
-    private Block Next(int sizeHint)
+    private ResponseBlock Next(int sizeHint)
     {
         if (_blocks.Count == 0 && sizeHint <= OwnBytes)
         {
-            return new Block { Memory = _own ??= new byte[OwnBytes] };
+            return new ResponseBlock { Memory = _own ??= new byte[OwnBytes] };
         }
 
         IMemoryOwner<byte> owner = sizeHint <= memory.MaxBufferSize
             ? memory.Rent()
             : new LargeBlock(sizeHint, memory);
-        return new Block { Memory = owner.Memory, Owner = owner };
+        return new ResponseBlock { Memory = owner.Memory, Owner = owner };
     }
 
-    private struct Block
+    private struct ResponseBlock
     {
         public Memory<byte> Memory { get; init; }
 

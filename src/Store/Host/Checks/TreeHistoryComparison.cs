@@ -60,7 +60,7 @@ internal sealed class TreeHistoryComparison
         while (from < long.MaxValue && _faults < FaultsMax)
         {
             _slice.Begin(from);
-            WalkTree((cursor, revision) => _slice.Add(new RevisionSlice.Entry(revision, HashOf(cursor))));
+            WalkTree((cursor, revision) => _slice.Add(new RevisionSlice.HashedChange(revision, HashOf(cursor))));
             _slice.Seal();
             CompareSlice();
             ReportOrphans();
@@ -131,7 +131,7 @@ internal sealed class TreeHistoryComparison
 
     private int CompareFrame(HistoryFrame frame, int at)
     {
-        ReadOnlySpan<RevisionSlice.Entry> entries = _slice.Entries;
+        ReadOnlySpan<RevisionSlice.HashedChange> entries = _slice.Entries;
         for (; at < entries.Length && entries[at].Revision < frame.Revision; at++)
         {
             _orphans.Add(entries[at].Revision);

@@ -27,6 +27,7 @@ internal sealed class RealDisk : IOwnedDisk
     private const int FileMode = 0b110_000_000;
     private const int DirectoryMode = 0b111_000_000;
 
+    /// <summary>Short, because it blocks a thread of the engine while descriptors run out.</summary>
     private static readonly TimeSpan OpenRetryDelay = TimeSpan.FromMilliseconds(10);
 
     private readonly string _directory;

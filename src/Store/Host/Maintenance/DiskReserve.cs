@@ -22,12 +22,12 @@ internal sealed class DiskReserve
     private const long RootBytes = 64 << 10;
 
     private readonly StoreParts _parts;
-    private volatile Measurement _measured;
+    private volatile SpaceReading _measured;
 
     public DiskReserve(StoreParts parts)
     {
         _parts = parts;
-        _measured = new Measurement(0, 0, 0, 0, 0);
+        _measured = new SpaceReading(0, 0, 0, 0, 0);
         Measure(checkpointBytes: 0);
     }
 
@@ -36,7 +36,7 @@ internal sealed class DiskReserve
     {
         get
         {
-            Measurement last = _measured;
+            SpaceReading last = _measured;
             long recorded = last.HistoryBytes + _parts.Machine.RecordedBytes - last.RecordedBytes;
             // During a checkpoint, pages become clean before the disk is measured again.
             long pages = Math.Max(last.DirtyBytes, _parts.Pages.DirtyBytes);
@@ -58,7 +58,7 @@ internal sealed class DiskReserve
     {
         get
         {
-            Measurement last = _measured;
+            SpaceReading last = _measured;
             return last.FreeBytes - last.ReserveBytes - CheckpointBytes;
         }
     }
@@ -77,7 +77,7 @@ internal sealed class DiskReserve
         long reserve = (SegmentsKept * (long)tuning.HistorySegmentBytes) + (CheckpointsKept * checkpointBytes);
         // The recorded bytes are read first, so that they are not newer than the measurement.
         long recorded = _parts.Machine.RecordedBytes;
-        _measured = new Measurement(
+        _measured = new SpaceReading(
             _parts.Disk.FreeBytes,
             Math.Max(reserve, tuning.DiskReserveBytesMin),
             recorded,
@@ -85,6 +85,6 @@ internal sealed class DiskReserve
             _parts.Pages.DirtyBytes);
     }
 
-    private sealed record Measurement(
+    private sealed record SpaceReading(
         long FreeBytes, long ReserveBytes, long RecordedBytes, long HistoryBytes, long DirtyBytes);
 }

@@ -12,7 +12,7 @@ namespace Keelson.Store.Host.Order;
 internal sealed class TrimProgress(IEngineThreads threads)
 {
     private readonly Lock _lock = new();
-    private readonly List<Waiter> _waiting = [];
+    private readonly List<TrimWaiter> _waiting = [];
     private long _trimmedTo = StoreState.NothingCompacted;
     private Exception? _closed;
 
@@ -25,7 +25,7 @@ internal sealed class TrimProgress(IEngineThreads threads)
     /// <exception cref="StoreException">Stopped.</exception>
     public async Task WaitAsync(long revision, CancellationToken cancellationToken)
     {
-        var waiter = new Waiter(revision);
+        var waiter = new TrimWaiter(revision);
         lock (_lock)
         {
             if (_closed is not null)
@@ -82,7 +82,7 @@ internal sealed class TrimProgress(IEngineThreads threads)
         lock (_lock)
         {
             _closed = reason;
-            foreach (Waiter waiter in _waiting)
+            foreach (TrimWaiter waiter in _waiting)
             {
                 waiter.Reason = reason;
                 threads.QueueNext(waiter);
@@ -92,7 +92,7 @@ internal sealed class TrimProgress(IEngineThreads threads)
         }
     }
 
-    private sealed record Waiter(long Revision) : IThreadPoolWorkItem
+    private sealed record TrimWaiter(long Revision) : IThreadPoolWorkItem
     {
         public TaskCompletionSource Done { get; } = new();
 

@@ -17,7 +17,7 @@ namespace Keelson.Store.Host.Snapshots;
 internal sealed class LateResponder(
     IEngineThreads threads, StoreReaders readers, RevisionPins revisionPins, int bytesMax)
 {
-    private readonly ConcurrentQueue<Answer> _waiting = new();
+    private readonly ConcurrentQueue<PendingResponse> _waiting = new();
     private ILoop? _thread;
 
     /// <summary>Which thread to wake when there is work.</summary>
@@ -26,14 +26,14 @@ internal sealed class LateResponder(
     /// <summary>On the apply thread, before it trims.</summary>
     public void Begin(Proposal proposal, LateResponse late)
     {
-        _waiting.Enqueue(new Answer(proposal, late, revisionPins.Pin()));
+        _waiting.Enqueue(new PendingResponse(proposal, late, revisionPins.Pin()));
         _thread?.Wake();
     }
 
     /// <summary>Completes a caller. Returns how long to sleep unless woken.</summary>
     public TimeSpan Step()
     {
-        if (!_waiting.TryDequeue(out Answer? answer))
+        if (!_waiting.TryDequeue(out PendingResponse? answer))
         {
             return Timeout.InfiniteTimeSpan;
         }
@@ -59,7 +59,7 @@ internal sealed class LateResponder(
     /// <summary>Fails all waiting callers after the loop has ended.</summary>
     public void Abandon(Exception failure)
     {
-        while (_waiting.TryDequeue(out Answer? answer))
+        while (_waiting.TryDequeue(out PendingResponse? answer))
         {
             answer.Proposal.Fail(failure);
         }
@@ -78,7 +78,7 @@ internal sealed class LateResponder(
         }
     }
 
-    private void Read(Answer answer)
+    private void Read(PendingResponse answer)
     {
         Proposal proposal = answer.Proposal;
         // A caller that timed out or cancelled will not read the response.
@@ -93,5 +93,5 @@ internal sealed class LateResponder(
         answer.Versions.Renew();
     }
 
-    private sealed record Answer(Proposal Proposal, LateResponse Late, RevisionPin Versions);
+    private sealed record PendingResponse(Proposal Proposal, LateResponse Late, RevisionPin Versions);
 }

@@ -21,7 +21,7 @@ internal sealed record StoredEvent(KeysAction Action, string Path, Node Node, No
     /// <summary>The seconds that the node had left then.</summary>
     public long Ttl { get; init; }
 
-    /// <summary>Those that it had left before.</summary>
+    /// <summary>The seconds that the node had left before the change.</summary>
     public long PreviousTtl { get; init; }
 
     public bool IsRefresh { get; init; }

@@ -12,10 +12,10 @@ internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IRea
     /// <summary>How many nodes expire at once, and how many below deleted directories are freed.</summary>
     private const int SweptMax = 200;
 
-    /// <summary>How many nodes expire by it.</summary>
+    /// <summary>The number of expired nodes that this plan removes.</summary>
     public int Expired { get; init; }
 
-    /// <summary>Computes what requests do one after the other.</summary>
+    /// <summary>Computes the changes and results of the requests, applied in order.</summary>
     public static WritePlan Make(ISettings settings, IEnumerable<KeysRequest> requests, KeysTime now)
     {
         var changes = new PendingSettings(settings);

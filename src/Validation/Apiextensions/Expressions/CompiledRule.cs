@@ -17,7 +17,7 @@ internal sealed class CompiledRule
     /// <summary>For parsing, that of regular expressions too.</summary>
     private const int CharactersPerStep = 4;
 
-    /// <summary>They live as long as their schema, and kinds that share a schema share them.</summary>
+    /// <summary>Compiled rules live as long as their schema, and kinds that share a schema share them.</summary>
     private static readonly ConditionalWeakTable<Schema, CompiledRule[]> ResourceRuleCache = [];
     private static readonly ConditionalWeakTable<Schema, CompiledRule[]> FieldRuleCache = [];
 

@@ -49,12 +49,12 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
 
         var ratcheted = new FieldFaults();
         new ExpressionCheck(new CelBudget(CelBudget.ForRules), faults, ratcheted)
-            .Visit(new Location(value, before, new SchemaView(schema, IsResource: true), null));
+            .Visit(new ValueLocation(value, before, new SchemaView(schema, IsResource: true), null));
         return [.. ratcheted.All.Select(static fault => $"{fault.Field}: {fault.Message}")];
     }
 
     public bool CheckDefault(DocumentNode value, DocumentNode? before, SchemaView view, FieldPath field) =>
-        Visit(new Location(value, before, view, field));
+        Visit(new ValueLocation(value, before, view, field));
 
     private static void Report(CompiledRule rule, FieldPath field, string type, string message, FieldFaults faults)
     {
@@ -75,7 +75,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         }
     }
 
-    private bool Visit(Location location)
+    private bool Visit(ValueLocation location)
     {
         Schema schema = location.View.Schema;
         if (!schema.HasRules || location.Value.IsNull)
@@ -99,7 +99,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
             || members.Members.All(member => VisitMember(location, member.Key, member.Value));
     }
 
-    private bool VisitMember(Location location, string name, DocumentNode value)
+    private bool VisitMember(ValueLocation location, string name, DocumentNode value)
     {
         if (location.View.Schema.Member(name) is not { HasRules: true } schema)
         {
@@ -107,13 +107,13 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         }
 
         FieldPath field = ValueWalker.Below(location.Field, location.View.HasFields ? name : $"[{name}]");
-        Location below = location.Below(value, (location.Before as DocumentObject)?.Find(name), schema, field);
+        ValueLocation below = location.Below(value, (location.Before as DocumentObject)?.Find(name), schema, field);
 
         // The stored object was converted to the version of the request, so these two always look unchanged.
         return Visit(location.Field is null && name is "apiVersion" or "kind" ? below with { Nearest = null } : below);
     }
 
-    private bool Evaluate(Location location)
+    private bool Evaluate(ValueLocation location)
     {
         CelValue? old = location.Before is { IsNull: false } before ? SchemaValues.Wrap(before, location.View) : null;
         CelBindings bindings =
@@ -161,7 +161,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         var error => $"{error} evaluating rule: {rule.Title}",
     };
 
-    private bool Fail(CompiledRule rule, Location location, CelBindings bindings)
+    private bool Fail(CompiledRule rule, ValueLocation location, CelBindings bindings)
     {
         FieldFaults target = ratcheted is not null && !rule.UsesOldSelf && location.Nearest?.IsUnchanged == true
             ? ratcheted
@@ -198,12 +198,12 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
     /// <param name="Nearest">
     /// This part, or its nearest ancestor that has an old value. Never the whole object, whose metadata changes.
     /// </param>
-    private sealed record Location(
+    private sealed record ValueLocation(
         DocumentNode Value, DocumentNode? Before, SchemaView View, FieldPath? Field, Correlation? Nearest = null)
     {
         public FieldPath ErrorPath => Field ?? ValueWalker.Root;
 
-        public Location Below(DocumentNode value, DocumentNode? before, Schema schema, FieldPath field) => new(
+        public ValueLocation Below(DocumentNode value, DocumentNode? before, Schema schema, FieldPath field) => new(
             value, before, SchemaView.Of(schema), field,
             before is null ? Nearest : new Correlation(value, before, schema));
     }

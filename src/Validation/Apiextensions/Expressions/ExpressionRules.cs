@@ -36,7 +36,7 @@ internal sealed class ExpressionRules
     /// <param name="faults">Receives the errors.</param>
     public static void Check(Schema root, FieldPath field, bool isSound, FieldFaults faults)
     {
-        var top = new Location(new SchemaView(root, IsResource: true), field, CountMax: 1);
+        var top = new RuleLocation(new SchemaView(root, IsResource: true), field, CountMax: 1);
         int start = faults.Count;
         if (isSound)
         {
@@ -44,7 +44,7 @@ internal sealed class ExpressionRules
         }
 
         isSound &= faults.Count == start;
-        List<Location> wellFormed = [];
+        List<RuleLocation> wellFormed = [];
         CheckWellFormed(top, wellFormed, faults);
         if (isSound)
         {
@@ -59,7 +59,7 @@ internal sealed class ExpressionRules
     private static ulong Times(ulong cost, ulong count) => ulong.CreateSaturating((UInt128)cost * count);
 
     /// <summary>A default must be valid both as a new value and as an unchanged one.</summary>
-    private static void CheckDefaults(Location location, CelBudget budget, FieldFaults faults)
+    private static void CheckDefaults(RuleLocation location, CelBudget budget, FieldFaults faults)
     {
         if (location.View.Schema.Default is { } value)
         {
@@ -72,7 +72,7 @@ internal sealed class ExpressionRules
             }
         }
 
-        foreach (Location below in location.View.HasFields ? location.Below() : [])
+        foreach (RuleLocation below in location.View.HasFields ? location.Below() : [])
         {
             if (!budget.IsExceeded)
             {
@@ -84,10 +84,10 @@ internal sealed class ExpressionRules
     /// <param name="location">Checked with its descendants, which come first.</param>
     /// <param name="wellFormed">Receives the locations with rules at and below which nothing is wrong.</param>
     /// <param name="faults">Receives the errors.</param>
-    private static void CheckWellFormed(Location location, List<Location> wellFormed, FieldFaults faults)
+    private static void CheckWellFormed(RuleLocation location, List<RuleLocation> wellFormed, FieldFaults faults)
     {
         int start = faults.Count;
-        foreach (Location below in location.Below())
+        foreach (RuleLocation below in location.Below())
         {
             CheckWellFormed(below, wellFormed, faults);
         }
@@ -187,7 +187,7 @@ internal sealed class ExpressionRules
             + "maxProperties, and maxLength where arrays, maps, and strings are declared)";
     }
 
-    private void Compile(Location location)
+    private void Compile(RuleLocation location)
     {
         FieldPath field = location.Field.Child(Name);
         if (!location.View.HasType)
@@ -207,7 +207,7 @@ internal sealed class ExpressionRules
         }
     }
 
-    private void CheckCompiled(CompiledRule rule, Location location, FieldPath field)
+    private void CheckCompiled(CompiledRule rule, RuleLocation location, FieldPath field)
     {
         CheckExpression(rule.Program, rule.Fault, "rule", location.CountMax ?? (ulong)_sizes.CountMax(location.View));
         CheckExpression(rule.Message, rule.MessageFault, "messageExpression", 1);
@@ -268,10 +268,11 @@ internal sealed class ExpressionRules
     /// How many of its values an object can have; null if a list or a map above has no limit.
     /// </param>
     /// <param name="Uncorrelated">The outermost list above whose items have no keys, and so no old values.</param>
-    private sealed record Location(SchemaView View, FieldPath Field, ulong? CountMax, FieldPath? Uncorrelated = null)
+    private sealed record RuleLocation(
+        SchemaView View, FieldPath Field, ulong? CountMax, FieldPath? Uncorrelated = null)
     {
-        /// <summary>Those with rules at or below them.</summary>
-        public IEnumerable<Location> Below()
+        /// <summary>The child locations that have rules at or below them.</summary>
+        public IEnumerable<RuleLocation> Below()
         {
             Schema schema = View.Schema;
             long? each = schema.Type == SchemaType.Array ? schema.Limits.MaxItems
@@ -282,12 +283,12 @@ internal sealed class ExpressionRules
             {
                 bool hasKeys = schema.Items is null || schema.ListType == ListType.Map;
                 FieldPath field = Field.Child(schema.Items is null ? "additionalProperties" : "items");
-                yield return new Location(element, field, count, Uncorrelated ?? (hasKeys ? null : Field));
+                yield return new RuleLocation(element, field, count, Uncorrelated ?? (hasKeys ? null : Field));
             }
 
             foreach ((string name, Schema property) in schema.Properties.Where(static pair => pair.Value.HasRules))
             {
-                yield return new Location(
+                yield return new RuleLocation(
                     SchemaView.Of(property), Field.Child("properties").Key(name), count, Uncorrelated);
             }
         }

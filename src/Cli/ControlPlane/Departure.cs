@@ -1,12 +1,13 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text;
+using Keelson.Base;
 using Keelson.Client;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.PolicyV1;
 
-namespace Keelson.Cli.Machines;
+namespace Keelson.Cli.ControlPlane;
 
 /// <summary>
 /// How a node leaves: it is drained, marked and deleted, and its agent ends when it sees that. The mark alone does
@@ -20,12 +21,10 @@ internal sealed class Departure(ApiClient client, string name, TextWriter progre
     private const string LeavingKey = "keelson/leaving";
     private const string MirrorKey = "kubernetes.io/config.mirror";
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
-
     public static bool IsReady(Node node) =>
         node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
 
-    /// <summary>For the node's own agent: completes when it is to end.</summary>
+    /// <summary>Completes when this node has left the cluster, so that its agent can exit.</summary>
     public static async Task WaitAsync(ApiClient own, string name, CancellationToken cancellation)
     {
         var selection = new ListOptions { FieldSelector = $"metadata.name={name}" };
@@ -50,7 +49,7 @@ internal sealed class Departure(ApiClient client, string name, TextWriter progre
                     exception is ApiException { IsExpired: true } ? "" : selection.ResourceVersion;
             }
 
-            await Task.Delay(2 * PollInterval, cancellation);
+            await Task.Delay(RetryDelays.AfterFailure, cancellation);
         }
     }
 
@@ -74,14 +73,14 @@ internal sealed class Departure(ApiClient client, string name, TextWriter progre
             }
 
             await (left == printed ? Task.CompletedTask : progress.WriteLineAsync($"waiting for {printed = left}"));
-            await Task.Delay(PollInterval);
+            await Task.Delay(RetryDelays.UntilOthersAct);
         }
 
         await PatchAsync(node, $$$$"""{"metadata":{"annotations":{"{{{{LeavingKey}}}}":"true"}}}""");
         await client.DeleteAsync(node);
     }
 
-    /// <summary>Those of DaemonSets and of the node's own files end with the node.</summary>
+    /// <summary>DaemonSet pods and static pods are not evicted; they end with the node.</summary>
     private static bool CanMove(Pod pod) => pod.Status.Phase is not ("Succeeded" or "Failed")
         && pod.Metadata.Annotations?.ContainsKey(MirrorKey) != true
         && pod.Metadata.OwnerReferences?.Exists(static one => one is { Controller: true, Kind: "DaemonSet" }) != true;

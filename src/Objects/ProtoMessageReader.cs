@@ -1,6 +1,6 @@
 using Keelson.Objects.Protobuf;
 
-namespace Keelson.Objects.Codecs;
+namespace Keelson.Objects;
 
 /// <summary>Reads a whole message.</summary>
 internal delegate ApiDocument ProtoMessageReader(ProtoObjectReader message);

@@ -1,6 +1,6 @@
 using Keelson.Etcd.Client;
 
-namespace Keelson.Cli.Migration;
+namespace Keelson.Cli.Tools;
 
 /// <summary>A connection to a server, with the user's token in every call.</summary>
 internal sealed class ServerConnection(EtcdChannel channel, EtcdCallOptions options) : IDisposable

@@ -4,7 +4,7 @@ using Keelson.Etcd.Client;
 using Keelson.Etcd.Mirroring;
 using Keelson.Rpc;
 
-namespace Keelson.Cli.Migration;
+namespace Keelson.Cli.Tools;
 
 /// <summary>A server's address, and the credentials for it.</summary>
 internal sealed record ServerAddress(IReadOnlyList<Uri> Endpoints, SslClientAuthenticationOptions Tls)

@@ -4,9 +4,10 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.Codecs;
+using Keelson.Objects.Custom;
 using Keelson.Objects.Json;
 
-namespace Keelson.Objects.Custom;
+namespace Keelson.Objects;
 
 /// <summary>What a program's class says about its kind.</summary>
 internal sealed class KindClass

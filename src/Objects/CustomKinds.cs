@@ -1,8 +1,9 @@
 using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Custom;
 using Keelson.Objects.Json;
 using Keelson.Objects.Schemas;
 
-namespace Keelson.Objects.Custom;
+namespace Keelson.Objects;
 
 /// <summary>
 /// Builds kind descriptions from a CustomResourceDefinition, like those generated for built-in kinds.

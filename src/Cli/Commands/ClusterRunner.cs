@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using Keelson.Base;
+using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
 using Keelson.Client;
 using Keelson.StoreServer.Logging;
 
-namespace Keelson.Cli.ControlPlane;
+namespace Keelson.Cli.Commands;
 
 /// <summary>Runs a command that is a client of an API server until a signal arrives.</summary>
 internal static class ClusterRunner
