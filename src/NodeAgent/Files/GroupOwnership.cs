@@ -16,42 +16,58 @@ internal static class GroupOwnership
     private const UnixFileMode ForFolders = (UnixFileMode)0b111_111_000 | UnixFileMode.SetGroup;
 
     /// <summary>Does nothing for a pod without fsGroup.</summary>
-    /// <exception cref="IOException">A file cannot be changed.</exception>
-    public static void Apply(string folder, PodSecurityContext? security, CancellationToken cancellation)
+    /// <returns>
+    /// Why some file could not be changed; null if all were. The pod starts all the same, as upstream: file servers
+    /// refuse root, and snapshots are read-only.
+    /// </returns>
+    /// <exception cref="IOException">A folder cannot be read.</exception>
+    public static string? Apply(string folder, PodSecurityContext? security, CancellationToken cancellation)
     {
         if (security?.FsGroup is not { } group)
         {
-            return;
+            return null;
         }
 
         string root = NativeFiles.Resolve(folder) ?? throw new IOException($"{folder} does not exist");
-        if (security.FsGroupChangePolicy != "OnRootMismatch"
-            || NativeFiles.GroupOf(root) != group || !File.GetUnixFileMode(root).HasFlag(ForFolders))
-        {
-            Change(root, (uint)group, depth: 0, cancellation);
-        }
+        bool isDone = security.FsGroupChangePolicy == "OnRootMismatch"
+            && NativeFiles.GroupOf(root) == group && File.GetUnixFileMode(root).HasFlag(ForFolders);
+        return isDone ? null : Change(NativeFiles.Text(root), (uint)group, depth: 0, cancellation);
     }
 
-    /// <summary>Changes a folder after its files, so that a correct root implies a correct tree.</summary>
-    private static void Change(string path, uint group, int depth, CancellationToken cancellation)
+    /// <summary>Changes a folder after its files, so that a correct root implies a finished walk.</summary>
+    private static string? Change(byte[] path, uint group, int depth, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         int file = depth <= DepthMax ? NativeFiles.OpenName(path)
             : throw new IOException($"the volume has more than {DepthMax} levels of folders");
         if (file < 0)
         {
-            return;
+            return null;
         }
 
         try
         {
             string opened = NativeFiles.PathOf(file);
             FileType? type = NativeFiles.TypeOf(opened);
-            foreach (string entry in type == FileType.Folder ? Directory.EnumerateFileSystemEntries(opened) : [])
+            string? refusal = null;
+            foreach (byte[] entry in type == FileType.Folder ? NativeFiles.ListFolder(NativeFiles.Text(opened)) : [])
             {
-                Change(entry, group, depth + 1, cancellation);
+                refusal = Change(entry, group, depth + 1, cancellation) ?? refusal;
             }
 
+            return TryChange(file, type, group) ?? refusal;
+        }
+        finally
+        {
+            _ = NativeFiles.Close(file);
+        }
+    }
+
+    private static string? TryChange(int file, FileType? type, uint group)
+    {
+        try
+        {
+            string opened = NativeFiles.PathOf(file);
             // Read the mode first: changing the group clears the setuid and setgid bits.
             UnixFileMode? mode = type == FileType.Link ? null : File.GetUnixFileMode(opened);
             NativeFiles.SetGroup(file, group);
@@ -59,14 +75,12 @@ internal static class GroupOwnership
             {
                 File.SetUnixFileMode(opened, before | (type == FileType.Folder ? ForFolders : ForFiles));
             }
+
+            return null;
         }
-        catch (UnauthorizedAccessException exception)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new IOException(exception.Message, exception);
-        }
-        finally
-        {
-            _ = NativeFiles.Close(file);
+            return exception.Message;
         }
     }
 }

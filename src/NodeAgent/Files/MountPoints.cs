@@ -5,6 +5,21 @@ internal static class MountPoints
 {
     private static readonly Lock Sharing = new();
 
+    /// <summary>Makes a folder or an empty file to mount on, unless something is there.</summary>
+    public static void Make(string path, bool isFolder)
+    {
+        if (Path.Exists(path))
+        {
+            return;
+        }
+
+        Directory.CreateDirectory(isFolder ? path : Path.GetDirectoryName(path)!);
+        if (!isFolder)
+        {
+            File.WriteAllBytes(path, []);
+        }
+    }
+
     /// <summary>Removes a folder and its contents. Mounts in it are unmounted, and their files are kept.</summary>
     /// <exception cref="IOException">Something cannot be removed.</exception>
     public static void RemoveTree(string path) => RemoveTree(NativeFiles.Text(path));

@@ -44,6 +44,13 @@ internal static class NativeFiles
     /// <summary>Null if there is nothing. Links are followed.</summary>
     public static FileType? TypeOf(string path) => StatusOf(path)?.Type;
 
+    /// <summary>Null if there is nothing. A link is not followed.</summary>
+    public static FileStatus? OwnStatusOf(byte[] path)
+    {
+        const int symbolicLinkNoFollow = 0x100;
+        return StatusOf(path, symbolicLinkNoFollow);
+    }
+
     /// <summary>Null if there is nothing. Links are followed.</summary>
     public static uint? GroupOf(string path) => StatusOf(path)?.Group;
 
@@ -151,7 +158,10 @@ internal static class NativeFiles
 
     /// <summary>Opens a file with O_PATH, without following a link.</summary>
     /// <returns>A descriptor, which the caller closes; negative if there is no such file.</returns>
-    public static int OpenName(string path) => Open(ref Text(path)[0], PathOnly, 0);
+    public static int OpenName(string path) => OpenName(Text(path));
+
+    /// <inheritdoc cref="OpenName(string)"/>
+    public static int OpenName(byte[] path) => Open(ref path[0], PathOnly, 0);
 
     /// <summary>Changes the group of an open file, without following a link.</summary>
     public static void SetGroup(int file, uint group)
@@ -203,20 +213,27 @@ internal static class NativeFiles
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     public static extern int Close(int file);
 
+    private static FileStatus? StatusOf(string path) => StatusOf(Text(path), flags: 0);
+
     /// <summary>The offsets are those of struct statx, the same on all machines (statx(2)).</summary>
-    private static (FileType Type, ulong Device, ulong Inode, uint Group, bool IsMount)? StatusOf(string path)
+    private static FileStatus? StatusOf(byte[] path, int flags)
     {
         const int relativeToHere = -100;
-        const uint typeGroupAndInode = 0x111;
+        const uint basicFields = 0x7FF;
+        const int blockBytes = 512;
         const ulong mountRoot = 0x2000;
         const int typeBits = 0xF000;
         Span<byte> status = stackalloc byte[256];
-        return Status(relativeToHere, ref Text(path)[0], 0, typeGroupAndInode, ref status[0]) != 0 ? null : (
-            (FileType)(BinaryPrimitives.ReadUInt16LittleEndian(status[28..]) & typeBits),
-            BinaryPrimitives.ReadUInt64LittleEndian(status[136..]),
-            BinaryPrimitives.ReadUInt64LittleEndian(status[32..]),
-            BinaryPrimitives.ReadUInt32LittleEndian(status[24..]),
-            (BinaryPrimitives.ReadUInt64LittleEndian(status[8..]) & mountRoot) != 0);
+        return Status(relativeToHere, ref path[0], flags, basicFields, ref status[0]) != 0 ? null : new FileStatus
+        {
+            IsMount = (BinaryPrimitives.ReadUInt64LittleEndian(status[8..]) & mountRoot) != 0,
+            Links = BinaryPrimitives.ReadUInt32LittleEndian(status[16..]),
+            Group = BinaryPrimitives.ReadUInt32LittleEndian(status[24..]),
+            Type = (FileType)(BinaryPrimitives.ReadUInt16LittleEndian(status[28..]) & typeBits),
+            Inode = BinaryPrimitives.ReadUInt64LittleEndian(status[32..]),
+            DiskBytes = BinaryPrimitives.ReadInt64LittleEndian(status[48..]) * blockBytes,
+            Device = BinaryPrimitives.ReadUInt64LittleEndian(status[136..]),
+        };
     }
 
     private static int Check(int result, string what) =>

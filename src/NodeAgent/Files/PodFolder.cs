@@ -61,6 +61,13 @@ internal sealed class PodFolder(string data, string uid)
     /// <summary>Removes the subPath mounts, which keep their volumes busy.</summary>
     public void RemoveSubPaths() => MountPoints.RemoveTree(Path.Combine(Root, "parts"));
 
+    /// <summary>Removes the volumes, and keeps the containers' termination messages.</summary>
+    public void RemoveVolumes()
+    {
+        RemoveSubPaths();
+        MountPoints.RemoveTree(Path.Combine(Root, "volumes"));
+    }
+
     public void RemoveMarks() => MountPoints.RemoveTree(Path.Combine(Root, "claims"));
 
     private static string[] EntriesOf(string folder)

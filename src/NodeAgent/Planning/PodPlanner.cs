@@ -56,9 +56,16 @@ internal static class PodPlanner
         PodSituation now = draft.Situation;
         bool hasEnded = TerminationPlan.Add(draft, now.Grace);
         bool isReleased = hasEnded && VolumePlan.AddRelease(draft);
+        // A grace period of zero says that the deletion was confirmed; finalizers keep the object.
+        bool mayDelete = isReleased && !now.IsDeleted
+            && now.Pod.Metadata is { DeletionTimestamp: not null, DeletionGracePeriodSeconds: not 0 };
         if (isReleased && (now.IsDeleted || (now.HasFinished && now.Memory.FreesDisk)))
         {
             Remove(draft);
+        }
+        else if (isReleased && now.HasFinished && !mayDelete)
+        {
+            VolumePlan.AddClearing(draft);
         }
 
         return new PodPlan
@@ -66,9 +73,7 @@ internal static class PodPlanner
             Steps = draft.Steps,
             Status = PodStatuses.Of(now, draft.Waiting, hasEnded),
             ResyncAt = draft.ResyncAt,
-            // A grace period of zero says that the deletion was confirmed; finalizers keep the object.
-            MayDelete = isReleased && !now.IsDeleted && now.Pod.Metadata is
-            { DeletionTimestamp: not null, DeletionGracePeriodSeconds: not 0 },
+            MayDelete = mayDelete,
             IsOver = now.IsDeleted && now.Runtime.IsEmpty
                 && (!now.KeepsFiles || now.Memory.Volumes?.AreRemoved == true),
         };

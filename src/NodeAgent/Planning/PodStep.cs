@@ -16,6 +16,9 @@ internal abstract record PodStep
     /// <summary>Unmounts the volumes that outlive the pod from its folder.</summary>
     public sealed record ReleaseVolumes : PodStep;
 
+    /// <summary>Removes the volumes that end with the pod.</summary>
+    public sealed record ClearVolumes : PodStep;
+
     /// <summary>Removes the pod's files.</summary>
     public sealed record RemoveVolumes : PodStep;
 

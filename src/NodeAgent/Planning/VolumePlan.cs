@@ -9,13 +9,20 @@ internal static class VolumePlan
     public static bool Add(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
-        if (!now.KeepsFiles && !Awaited(now.Spec).Any())
+        if (!now.KeepsFiles && !Needed(now).Any())
         {
             return true;
         }
 
         VolumeMemory? volumes = now.Memory.Volumes;
-        if (volumes is null || volumes.ResyncAt <= now.Now || IsOutdated(volumes.WrittenFrom, now.Pod))
+        // A debug container may mount a volume that no other container does.
+        if (volumes is null || (volumes.Failures == 0 && Needed(now).Any(one => !volumes.Roots.ContainsKey(one.Name))))
+        {
+            draft.Add(new PodStep.PrepareVolumes());
+            return false;
+        }
+
+        if (volumes.ResyncAt <= now.Now || IsOutdated(volumes.WrittenFrom, now.Pod))
         {
             draft.Add(new PodStep.PrepareVolumes());
         }
@@ -24,7 +31,7 @@ internal static class VolumePlan
             draft.Resync(volumes.ResyncAt);
         }
 
-        return volumes?.AreReady == true;
+        return volumes.AreReady;
     }
 
     /// <summary>
@@ -53,19 +60,48 @@ internal static class VolumePlan
     }
 
     /// <summary>
+    /// For a pod that has finished. It may stay at the API server for long, while the scheduler gives the memory and
+    /// the disk of its volumes to other pods.
+    /// </summary>
+    public static void AddClearing(PlanDraft draft)
+    {
+        PodSituation now = draft.Situation;
+        if (now.KeepsFiles && now.Spec.Volumes is { Count: > 0 } && !now.Memory.AreVolumesCleared)
+        {
+            draft.Add(new PodStep.ClearVolumes());
+        }
+    }
+
+    /// <summary>
     /// Whether the volume outlives the pod: mounted once from elsewhere, and released when the pod ends.
     /// </summary>
     public static bool OutlivesPod(Volume volume) => volume
         is { PersistentVolumeClaim: not null } or { Ephemeral: not null } or { Csi: not null } or { Nfs: not null };
 
     /// <summary>
-    /// The volumes whose objects must exist even on a node that makes no files. The one that the API server adds to
-    /// every pod is left out: thousands of simulated pods would each ask for the same ConfigMap.
+    /// The volumes to prepare. One that no container uses is skipped, and may name an object that does not exist
+    /// (kubernetes, pkg/kubelet/volumemanager/populator: processPodVolumes).
     /// </summary>
-    public static IEnumerable<Volume> Awaited(PodSpec spec) => (spec.Volumes ?? []).Where(static one =>
-        one is { ConfigMap: not null } or { Secret: not null } or { PersistentVolumeClaim: not null }
+    public static IEnumerable<Volume> Needed(PodSituation now) =>
+        (now.Spec.Volumes ?? []).Where(one => (now.KeepsFiles || IsAwaited(one)) && IsUsed(one.Name, now.Spec));
+
+    /// <summary>
+    /// Whether the volume's object must exist even on a node that makes no files. The volume that the API server adds
+    /// to every pod is left out: thousands of simulated pods would each ask for the same ConfigMap.
+    /// </summary>
+    private static bool IsAwaited(Volume volume) =>
+        volume is { ConfigMap: not null } or { Secret: not null } or { PersistentVolumeClaim: not null }
             or { Ephemeral: not null }
-        || (one.Projected is not null && !one.Name.StartsWith("kube-api-access-", StringComparison.Ordinal)));
+        || (volume.Projected is not null && !volume.Name.StartsWith("kube-api-access-", StringComparison.Ordinal));
+
+    private static bool IsUsed(string volume, PodSpec spec)
+    {
+        bool IsAmong(List<VolumeMount>? mounts, List<VolumeDevice>? devices) =>
+            mounts?.Exists(one => one.Name == volume) == true || devices?.Exists(one => one.Name == volume) == true;
+
+        return ContainerRules.AllOf(spec).Any(one => IsAmong(one.VolumeMounts, one.VolumeDevices))
+            || spec.EphemeralContainers?.Exists(one => IsAmong(one.VolumeMounts, one.VolumeDevices)) == true;
+    }
 
     /// <summary>Whether anything that the downward API exposes has changed.</summary>
     private static bool IsOutdated(Pod? shown, Pod pod) => shown is not null && !ReferenceEquals(shown, pod)

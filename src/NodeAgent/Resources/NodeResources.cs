@@ -1,4 +1,3 @@
-using System.IO.Enumeration;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
@@ -10,16 +9,6 @@ namespace Keelson.NodeAgent.Resources;
 /// <summary>Measures what the node has left, and what its pods take.</summary>
 internal sealed class NodeResources(AgentContext agent)
 {
-    /// <summary>Sparse files can claim any size, and sums over folders must not overflow.</summary>
-    private const long FolderBytesMax = 1L << 48;
-
-    private static readonly EnumerationOptions AllFiles = new()
-    {
-        RecurseSubdirectories = true,
-        IgnoreInaccessible = true,
-        AttributesToSkip = FileAttributes.ReparsePoint,
-    };
-
     public async Task<IReadOnlyList<ResourceSignal>> ReadSignalsAsync(CancellationToken cancellation)
     {
         string data = agent.Settings.DataDirectory;
@@ -56,31 +45,6 @@ internal sealed class NodeResources(AgentContext agent)
         return new ResourceSignal(EvictionThreshold.Memory, lines["MemAvailable"], lines["MemTotal"]);
     }
 
-    /// <summary>A file that goes while it is counted has no size.</summary>
-    private static long SizeOf(string folder)
-    {
-        if (!Directory.Exists(folder))
-        {
-            return 0;
-        }
-
-        long sum = 0;
-        try
-        {
-            foreach (long size in new FileSystemEnumerable<long>(
-                folder, static (ref entry) => entry.IsDirectory ? 0 : entry.Length, AllFiles))
-            {
-                sum += Math.Min(size, FolderBytesMax - sum);
-            }
-        }
-        catch (IOException)
-        {
-            // A path that is too long, for example. One pod's files must not keep the others from being measured.
-        }
-
-        return sum;
-    }
-
     private PodUsage AddFiles(PodUsage usage)
     {
         var folder = new PodFolder(agent.Settings.DataDirectory, usage.Pod.Metadata.Uid);
@@ -88,9 +52,9 @@ internal sealed class NodeResources(AgentContext agent)
         return usage with
         {
             Volumes = (usage.Pod.Spec.Volumes ?? []).Where(static one => one.EmptyDir is { Medium: "" })
-                .ToDictionary(static one => one.Name, one => SizeOf(folder.VolumeOf(one.Name))),
+                .ToDictionary(static one => one.Name, one => DiskUsage.Of(folder.VolumeOf(one.Name))),
             Logs = ContainerRules.AllOf(usage.Pod.Spec)
-                .ToDictionary(static one => one.Name, one => SizeOf(Path.Combine(logs, one.Name))),
+                .ToDictionary(static one => one.Name, one => DiskUsage.Of(Path.Combine(logs, one.Name))),
         };
     }
 }

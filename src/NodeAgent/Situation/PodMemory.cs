@@ -15,13 +15,16 @@ internal sealed record PodMemory
     /// <summary>Null until the pod's volumes were made for the first time, or failed to be.</summary>
     public VolumeMemory? Volumes { get; init; }
 
+    /// <summary>The pod has finished, and its volumes are gone. Its containers and logs stay.</summary>
+    public bool AreVolumesCleared { get; init; }
+
     /// <summary>Why the last sandbox could not be made; null if it could.</summary>
     public StartFault? SandboxFault { get; init; }
 
     /// <summary>Why the node terminates the pod; null if it does not.</summary>
     public PodTermination? Termination { get; init; }
 
-    /// <summary>What the pod leaves on the disk goes when it has ended, not when it is deleted.</summary>
+    /// <summary>The containers and logs go when the pod has ended, not when it is deleted.</summary>
     public bool FreesDisk { get; init; }
 
     /// <summary>What runs the pod's containers can make mounts below a volume read-only too.</summary>

@@ -20,18 +20,49 @@ internal static class AtomicFolder
 
     /// <summary>Does nothing if the folder has these files already.</summary>
     /// <param name="folder">Exists.</param>
-    /// <param name="files">Their paths stay within the folder.</param>
+    /// <param name="files">Their paths stay within the folder. Of two with the same path, the later one counts.</param>
     /// <param name="group">Owns the files, if not null.</param>
     /// <param name="time">Names the version.</param>
     public static void Write(string folder, IReadOnlyList<VolumeFile> files, uint? group, DateTimeOffset time)
     {
+        files = [.. files.Select(Clean).Reverse().DistinctBy(static one => one.Path)];
         string current = Path.Combine(folder, Data);
-        if (Directory.Exists(current) && HasAll(current, files))
+        if (!Directory.Exists(current) || !HasAll(current, files))
         {
-            return;
+            // Writes that failed on a full disk must not pile up.
+            RemoveOldVersions(folder);
+            WriteVersion(folder, $"..{time.Ticks.ToString(CultureInfo.InvariantCulture)}", files, group);
         }
 
-        string version = $"..{time.Ticks.ToString(CultureInfo.InvariantCulture)}";
+        // Also for unchanged files: the last write may have failed at this point.
+        Link(folder, files);
+        RemoveOldVersions(folder);
+    }
+
+    /// <summary>
+    /// The folder of the current version, whose files never change; null if this is not an atomic folder.
+    /// </summary>
+    public static string? CurrentOf(string folder) =>
+        new FileInfo(Path.Combine(folder, Data)).LinkTarget is { } version ? Path.Combine(folder, version) : null;
+
+    /// <summary>Makes a mount point that outlasts the versions.</summary>
+    /// <exception cref="IOException">It would be inside a version, and be lost with it.</exception>
+    public static void MakeMountPoint(string folder, string path, bool isFolder)
+    {
+        string top = path.Split('/')[0];
+        string point = Path.Join(folder, path);
+        if (!Path.Exists(point) && new FileInfo(Path.Join(folder, top)).LinkTarget is not null)
+        {
+            throw new IOException($"{path} is inside the volume's own item {top}");
+        }
+
+        MountPoints.Make(point, isFolder);
+    }
+
+    private static VolumeFile Clean(VolumeFile file) => file with { Path = Path.GetFullPath(file.Path, "/").Trim('/') };
+
+    private static void WriteVersion(string folder, string version, IReadOnlyList<VolumeFile> files, uint? group)
+    {
         string target = Path.Combine(folder, version);
         Directory.CreateDirectory(target);
         foreach (VolumeFile file in files)
@@ -45,22 +76,19 @@ internal static class AtomicFolder
             File.SetUnixFileMode(made, FileModes.ReadableFolder | (group is null ? default : UnixFileMode.SetGroup));
         }
 
-        string? old = CurrentOf(folder);
         File.Delete(Path.Combine(folder, NewData));
         File.CreateSymbolicLink(Path.Combine(folder, NewData), version);
-        NativeFiles.Rename(Path.Combine(folder, NewData), current);
-        Link(folder, files);
-        if (old is not null && old != target)
-        {
-            Directory.Delete(old, recursive: true);
-        }
+        NativeFiles.Rename(Path.Combine(folder, NewData), Path.Combine(folder, Data));
     }
 
-    /// <summary>
-    /// The folder of the current version, whose files never change; null if this is not an atomic folder.
-    /// </summary>
-    public static string? CurrentOf(string folder) =>
-        new FileInfo(Path.Combine(folder, Data)).LinkTarget is { } version ? Path.Combine(folder, version) : null;
+    private static void RemoveOldVersions(string folder)
+    {
+        string?[] kept = [Path.Combine(folder, Data), CurrentOf(folder)];
+        foreach (string? old in Directory.GetDirectories(folder, "..*").Except(kept))
+        {
+            Directory.Delete(old!, recursive: true);
+        }
+    }
 
     private static bool HasAll(string folder, IReadOnlyList<VolumeFile> files) =>
         Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Length == files.Count
@@ -79,7 +107,8 @@ internal static class AtomicFolder
     }
 
     /// <summary>
-    /// Links the top-level names to the current version, and removes the links that it no longer has.
+    /// Links the top-level names to the current version, and removes the links that it no longer has. Other entries are
+    /// the mount points of nested volumes.
     /// </summary>
     private static void Link(string folder, IReadOnlyList<VolumeFile> files)
     {
@@ -87,7 +116,8 @@ internal static class AtomicFolder
         foreach (string path in Directory.GetFileSystemEntries(folder))
         {
             string name = Path.GetFileName(path);
-            if (!name.StartsWith("..", StringComparison.Ordinal) && !names.Remove(name))
+            if (!name.StartsWith("..", StringComparison.Ordinal) && !names.Remove(name)
+                && new FileInfo(path).LinkTarget is not null)
             {
                 File.Delete(path);
             }

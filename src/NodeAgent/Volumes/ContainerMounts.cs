@@ -32,6 +32,15 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
             mounts.Add(new ContainerMount(MakeMessage(), target) { IsRelabelled = isLabelled });
         }
 
+        try
+        {
+            MakeNestedMountPoints(mounts);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new ConfigException($"unable to create nested volume mountpoints: {exception.Message}");
+        }
+
         return mounts;
     }
 
@@ -49,6 +58,29 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
             _ => false,
         };
 
+    /// <summary>
+    /// The runtime cannot make a mount point in a read-only volume, so the agent makes those in the volumes that it
+    /// writes (kubernetes, pkg/volume/util/nested_volumes.go).
+    /// </summary>
+    private void MakeNestedMountPoints(List<ContainerMount> mounts)
+    {
+        static string FolderOf(ContainerMount mount) => Path.GetFullPath(mount.ContainerPath + "/", "/");
+
+        HashSet<string> written =
+            [.. (now.Spec.Volumes ?? []).Where(VolumeFiles.IsWrittenByAgent).Select(one => folder.VolumeOf(one.Name))];
+        foreach (ContainerMount inner in mounts)
+        {
+            string path = FolderOf(inner).TrimEnd('/');
+            ContainerMount? outer = mounts.Where(one => path.StartsWith(FolderOf(one), StringComparison.Ordinal))
+                .MaxBy(static one => FolderOf(one).Length);
+            if (outer is not null && written.Contains(outer.HostPath))
+            {
+                AtomicFolder.MakeMountPoint(
+                    outer.HostPath, path[FolderOf(outer).Length..], isFolder: !File.Exists(inner.HostPath));
+            }
+        }
+    }
+
     private ContainerDevice Of(VolumeDevice device) =>
         now.Memory.Volumes?.Roots.GetValueOrDefault(device.Name) is { } root
             && NativeFiles.TypeOf(root.Path) == FileType.BlockDevice
@@ -60,7 +92,9 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
     {
         Volume volume = now.Spec.Volumes?.Find(one => one.Name == mount.Name)
             ?? throw new ConfigException($"volume \"{mount.Name}\" not found");
-        VolumeRoot root = now.Memory.Volumes!.Roots[volume.Name];
+        VolumeRoot root = now.Memory.Volumes?.Roots.GetValueOrDefault(volume.Name)
+            ?? throw new ConfigException(
+                $"cannot find volume \"{volume.Name}\" to mount into container \"{config.Name}\"");
         string subPath = mount.SubPathExpr.Length > 0 ? Expand(mount.SubPathExpr) : mount.SubPath;
         string path = subPath.Length == 0 ? root.Path : SubPathOf(volume, root.Path, subPath, index);
         if (mount.MountPropagation is not (null or "None") && new KubeletPaths(folder.Data).IsOwn(path))

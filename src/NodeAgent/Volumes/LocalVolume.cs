@@ -67,7 +67,7 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
         // Without the mode check, pods that start together would each leave this to the others.
         if (!volume.Folder.Shares(volume.Name) || !File.GetUnixFileMode(target).HasFlag(UnixFileMode.SetGroup))
         {
-            GroupOwnership.Apply(target, security, cancellation);
+            VolumeGroups.Apply(agent, volume, target, cancellation);
         }
         else if (NativeFiles.GroupOf(target) is { } found && found != group)
         {

@@ -26,10 +26,7 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
         ImmutableDictionary<string, VolumeRoot> roots =
             now.Memory.Volumes?.Roots ?? ImmutableDictionary<string, VolumeRoot>.Empty;
         Volume[] volumes =
-        [
-            .. (now.KeepsFiles ? now.Spec.Volumes ?? [] : VolumePlan.Awaited(now.Spec))
-                .Where(one => !VolumePlan.OutlivesPod(one) || !roots.ContainsKey(one.Name)),
-        ];
+            [.. VolumePlan.Needed(now).Where(one => !VolumePlan.OutlivesPod(one) || !roots.ContainsKey(one.Name))];
         PodInputs inputs = await InputsReader.ReadAsync(
             agent, now, VolumeFiles.ConfigMapsOf(volumes), VolumeFiles.SecretsOf(volumes), cancellation);
         bool hasFailed = false;
@@ -77,6 +74,21 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
         }
 
         remember(memory => memory with { Volumes = released });
+    }
+
+    /// <summary>Removes the volumes that end with the pod. A failure is retried when the pod is deleted.</summary>
+    public void Clear(Pod pod)
+    {
+        try
+        {
+            FolderOf(pod).RemoveVolumes();
+        }
+        catch (IOException exception)
+        {
+            agent.Events.Warning(pod, "", "FailedUnmount", $"UnmountVolume.TearDown failed: {exception.Message}");
+        }
+
+        remember(static memory => memory with { AreVolumesCleared = true });
     }
 
     /// <summary>A pod that the API server has forgotten has no spec, and may still have volumes.</summary>

@@ -20,7 +20,9 @@ internal static class SubPaths
             string source = NativeFiles.PathOf(file);
             if (!NativeFiles.AreSame(source, target))
             {
-                MakeMountPoint(target, Directory.Exists(source));
+                // What an earlier attempt of the container had there may be gone, or be something else now.
+                MountPoints.RemoveMountPoint(target);
+                MountPoints.Make(target, Directory.Exists(source));
                 NativeFiles.MountBind(source, target);
             }
         }
@@ -41,19 +43,4 @@ internal static class SubPaths
     /// <summary>Resolves as much of a path as exists.</summary>
     private static string Resolve(string path) =>
         NativeFiles.Resolve(path) ?? Path.Join(Resolve(Path.GetDirectoryName(path)!), Path.GetFileName(path));
-
-    /// <summary>What an earlier attempt of the container had there may be gone, or be something else now.</summary>
-    private static void MakeMountPoint(string target, bool isFolder)
-    {
-        NativeFiles.Unmount(target);
-        Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-        if (isFolder)
-        {
-            Directory.CreateDirectory(target);
-        }
-        else if (!File.Exists(target))
-        {
-            File.WriteAllBytes(target, []);
-        }
-    }
 }

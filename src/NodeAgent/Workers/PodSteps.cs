@@ -64,6 +64,9 @@ internal sealed class PodSteps
             case PodStep.ReleaseVolumes:
                 await _volumes.ReleaseAsync(now, cancellation);
                 return true;
+            case PodStep.ClearVolumes:
+                _volumes.Clear(now.Pod);
+                return true;
             case PodStep.RemoveVolumes:
                 RemoveLogs(now.Pod, () => _logs.Remove(now.Pod.Metadata.Uid));
                 // Cgroups first: while the pod's folder exists, this step is retried, even by the next agent.

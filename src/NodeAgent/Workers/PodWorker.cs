@@ -59,7 +59,7 @@ internal sealed class PodWorker
     /// <summary>Whether the node has decided to admit the pod, or to reject it.</summary>
     public bool IsAdmitted => _isAdmitted;
 
-    /// <summary>What the pod leaves on the disk goes when it has ended, not when it is deleted.</summary>
+    /// <summary>The containers and logs go when the pod has ended, not when it is deleted.</summary>
     public bool FreesDisk => Volatile.Read(ref _memory).FreesDisk;
 
     /// <summary>Nothing of the pod is left on the disk.</summary>

@@ -75,10 +75,10 @@ public sealed partial class ContainerNodeTests
     public async Task Volume_ThatPassesItsLimit_EvictsThePod()
     {
         await _cluster.RunAsync(Node, "flood", Container(
-            "head -c 3000 /dev/zero > /v/x; sleep 1000", ",'volumeMounts':[{'name':'v','mountPath':'/v'}]")
-            + ",'volumes':[{'name':'v','emptyDir':{'sizeLimit':'2Ki'}}]");
+            "head -c 200000 /dev/zero > /v/x; sleep 1000", ",'volumeMounts':[{'name':'v','mountPath':'/v'}]")
+            + ",'volumes':[{'name':'v','emptyDir':{'sizeLimit':'64Ki'}}]");
         Pod pod = await _cluster.UntilAsync("flood", static pod => pod?.Status.Reason == "Evicted");
-        Assert.That(pod.Status.Message, Is.EqualTo("Usage of EmptyDir volume \"v\" exceeds the limit \"2Ki\". "));
+        Assert.That(pod.Status.Message, Is.EqualTo("Usage of EmptyDir volume \"v\" exceeds the limit \"64Ki\". "));
     }
 
     [Test]

@@ -61,6 +61,45 @@ public sealed partial class ContainerNodeTests
             Has.None.Contain($"{Data}/pods/{pod.Metadata.Uid}"));
     }
 
+    [Test]
+    public async Task Mounts_InsideAReadOnlyVolume_AreThere()
+    {
+        await CreateMapAsync("outer", "app.conf", "tea");
+        const string Mounts = ",'volumeMounts':[{'name':'o','mountPath':'/app/'},{'name':'e','mountPath':'/app/a/b'},"
+            + "{'name':'o','mountPath':'/app/copy','subPath':'app.conf'}]";
+        // By the end of the sleep the agent has refreshed the volume.
+        string output = await OutputOfAsync(
+            "nest",
+            Container("sleep 1; touch /app/a/b/1; ls /app/a/b; cat /app/app.conf /app/copy", Mounts, "Never")
+            + ",'volumes':[{'name':'o','configMap':{'name':'outer'}},{'name':'e','emptyDir':{}}]");
+        Assert.That(output, Is.EqualTo("1\nteatea"));
+    }
+
+    [Test]
+    public async Task Volume_ThatOnlyADebuggerMounts_IsMadeForIt()
+    {
+        await _cluster.RunAsync(Node, "sealed", Container("exec sleep 999")
+            + ",'volumes':[{'name':'late','configMap':{'name':'late'}}]");
+        await _cluster.UntilAsync("sealed", static pod => pod?.Status.Phase == "Running");
+        await CreateMapAsync("late", "note", "tea");
+        var debugger = new EphemeralContainer { Name = "look", Image = TestContainerd.Image };
+        (debugger.Command, debugger.VolumeMounts) = (["cat", "/v/note"], [new() { Name = "late", MountPath = "/v" }]);
+        await _cluster.UpdateAsync("sealed", "ephemeralcontainers", pod => pod.Spec.EphemeralContainers = [debugger]);
+        await _cluster.UntilAsync(
+            "sealed", static pod => pod?.Status.EphemeralContainerStatuses?[0].State.Terminated is not null);
+        Assert.That(await _cluster.ReadLogAsync("sealed", "container=look"), Is.EqualTo("tea"));
+    }
+
+    [Test]
+    public async Task FinishedPod_LosesItsVolumes_AndKeepsItsLog()
+    {
+        await OutputOfAsync("spent", Container("echo tea", ",'volumeMounts':[{'name':'m','mountPath':'/m'}]", "Never")
+            + ",'volumes':[{'name':'m','emptyDir':{'medium':'Memory'}}]");
+        Pod pod = await _cluster.Client.GetAsync<Pod>("default", "spent");
+        await TestClaims.UntilAsync(() => !Directory.Exists(new PodFolder(Data, pod.Metadata.Uid).VolumeOf("m")));
+        Assert.That(await _cluster.ReadLogAsync("spent", ""), Is.EqualTo("tea\n"));
+    }
+
     private async Task<TestDriver> StartDriverAsync(string name)
     {
         await _cluster.Client.CreateAsync(

@@ -254,7 +254,8 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
     [Test]
     public async Task MissingVolume_IsAnEvent()
     {
-        await _cluster.RunAsync(Node, "wreck", Container("sleep 100")
+        const string Mounts = ",'volumeMounts':[{'name':'sea','mountPath':'/sea'},{'name':'rock','mountPath':'/rock'}]";
+        await _cluster.RunAsync(Node, "wreck", Container("sleep 100", Mounts)
             + ",'volumes':[{'name':'sea','secret':{'secretName':'pearl'}},"
             + "{'name':'rock','hostPath':{'path':'/dev/null','type':'Directory'}}]");
         await _cluster.EventAsync(

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Simulated;
@@ -24,7 +23,7 @@ public sealed class StuckPodTests
     public void CreateFolder() => _folder = Directory.CreateTempSubdirectory("keelson-stuck-").FullName;
 
     [TearDown]
-    public Task DeleteFolderAsync() => RunAsync(_folder, "rm -r \"$PWD\"");
+    public Task DeleteFolderAsync() => TestShell.RunAsync(_folder, "rm -r \"$PWD\"");
 
     [Test]
     public async Task Eviction_GoesOn_AfterAPodThatCannotBeCleanedUp()
@@ -38,7 +37,7 @@ public sealed class StuckPodTests
             {
                 await cluster.RunAsync(Name, name, Spec);
                 Pod pod = await cluster.UntilAsync(name, static pod => pod?.Status.Phase == "Running");
-                await RunAsync(new PodFolder(_folder, pod.Metadata.Uid).VolumeOf("deck"), Nest);
+                await TestShell.RunAsync(new PodFolder(_folder, pod.Metadata.Uid).VolumeOf("deck"), Nest);
             }
         }
 
@@ -58,7 +57,8 @@ public sealed class StuckPodTests
         await using NodeAgentHost node = await StartNodeAsync(cluster, runtime, evictionHard: "");
         Pod pod = await cluster.RunAsync(Name, "keg", Spec);
         await cluster.UntilAsync("keg", static pod => pod?.Status.Phase == "Running");
-        await RunAsync(Directory.CreateDirectory($"{_folder}/logs/default_keg_{pod.Metadata.Uid}").FullName, Nest);
+        await TestShell.RunAsync(
+            Directory.CreateDirectory($"{_folder}/logs/default_keg_{pod.Metadata.Uid}").FullName, Nest);
         await cluster.Client.DeleteAsync(pod);
         await cluster.UntilAsync("keg", static pod => pod is null);
         string volume = new PodFolder(_folder, pod.Metadata.Uid).VolumeOf("deck");
@@ -68,17 +68,10 @@ public sealed class StuckPodTests
     [Test]
     public async Task Folder_WithNamesThatAreNotUtf8_IsRemoved()
     {
-        await RunAsync(_folder, @"mkdir -p volume/$'caf\351' && touch volume/$'caf\351/\377' volume/{1..2000}");
+        await TestShell.RunAsync(
+            _folder, @"mkdir -p volume/$'caf\351' && touch volume/$'caf\351/\377' volume/{1..2000}");
         MountPoints.RemoveTree(Path.Combine(_folder, "volume"));
         Assert.That(Directory.GetFileSystemEntries(_folder), Is.Empty);
-    }
-
-    private static async Task RunAsync(string folder, string script)
-    {
-        using Process shell =
-            Process.Start(new ProcessStartInfo("bash", ["-ec", script]) { WorkingDirectory = folder })!;
-        await shell.WaitForExitAsync();
-        Assert.That(shell.ExitCode, Is.Zero, script);
     }
 
     private Task<NodeAgentHost> StartNodeAsync(TestCluster cluster, SimulatedRuntime runtime, string evictionHard) =>

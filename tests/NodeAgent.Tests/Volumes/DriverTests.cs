@@ -125,6 +125,15 @@ public sealed class DriverTests
     }
 
     [Test]
+    public async Task Volume_OnAFullDisk_IsGivenBack()
+    {
+        Pod pod = await RunAsync();
+        File.CreateSymbolicLink($"{CsiRecord.AllOf(_node.Data).Single().RecordFolder}/vol_data.json.new", "/dev/full");
+        await _node.DeleteAsync(pod);
+        Assert.That(_driver.CallSequence, Does.EndWith("Unpublish Unstage"));
+    }
+
+    [Test]
     public async Task Driver_ThatHangs_HoldsUpNoOtherPod_AndIsAskedToUndo()
     {
         _driver.Faults["NodeStageVolume"] = StatusCode.DeadlineExceeded;

@@ -148,10 +148,12 @@ public sealed class SimulatedNodeTests
     [TestCase("claim", "'persistentVolumeClaim':{'claimName':'hold'}", "Unable to attach or mount volumes: ")]
     [TestCase("generic", "'ephemeral':{'volumeClaimTemplate':{'spec':{'accessModes':['ReadWriteOnce'],"
         + "'resources':{'requests':{'storage':'1Gi'}}}}}", "Unable to attach or mount volumes: ")]
-    public async Task Pod_WhoseVolumeLacksItsObject_Waits(string name, string source, string fault)
+    public async Task Pod_WhoseVolumeLacksItsObject_WaitsIfItMountsIt(string name, string source, string fault)
     {
-        await _cluster.RunAsync(
-            Name, name, $"'containers':[{{'name':'main','image':'x'}}],'volumes':[{{'name':'v',{source}}}]");
+        string volumes = $"'volumes':[{{'name':'v',{source}}}],'containers':[{{'name':'main','image':'x'";
+        await _cluster.RunAsync(Name, name, volumes + ",'volumeMounts':[{'name':'v','mountPath':'/v'}]}]");
+        await _cluster.RunAsync(Name, $"unused-{name}", volumes + "}]");
+        await _cluster.UntilAsync($"unused-{name}", static pod => pod?.Status.Phase == "Running");
         await _cluster.EventAsync(name, "FailedMount", fault);
         await _cluster.WaitingAsync(name, "ContainerCreating");
     }

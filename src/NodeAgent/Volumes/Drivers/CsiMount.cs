@@ -40,7 +40,7 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
         await PublishAsync(driver, capabilities, cancellation);
         if (changesGroup && source.NeedsGroup(capabilities))
         {
-            GroupOwnership.Apply(_record.Target, source.Volume.Pod.Spec.SecurityContext, cancellation);
+            VolumeGroups.Apply(agent, source.Volume, _record.Target, cancellation);
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
         MountPoints.RemoveMountPoint(record.Target);
         if (record.MayBePublished)
         {
-            (record with { MayBePublished = false }).Write();
+            RecordUnpublished();
         }
 
         if (!CsiRecord.AllOf(record.Folder.Data)
@@ -51,6 +51,19 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
         catch (DriverException exception) when (exception.Code == StatusCode.NotFound)
         {
             // The caller unmounts what is still mounted.
+        }
+    }
+
+    /// <summary>A full disk must not keep the pod whose removal would free it.</summary>
+    private void RecordUnpublished()
+    {
+        try
+        {
+            (record with { MayBePublished = false }).Write();
+        }
+        catch (IOException)
+        {
+            // A retry unpublishes again, which drivers must allow.
         }
     }
 
