@@ -61,6 +61,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Settings = options.Settings,
             Allocatable = options.Node.Allocatable,
             Services = options.Services,
+            WaitForServices = options.WaitForServices,
             RuntimeName = version.Name,
             Addresses = options.Node.Addresses,
         };

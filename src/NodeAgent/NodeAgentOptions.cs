@@ -36,6 +36,9 @@ public sealed record NodeAgentOptions
     /// <summary>The services that containers get environment variables for; null for none.</summary>
     public ILister<Service>? Services { get; init; }
 
+    /// <summary>Completes when <see cref="Services"/> has been filled for the first time.</summary>
+    public Func<CancellationToken, Task> WaitForServices { get; init; } = static _ => Task.CompletedTask;
+
     /// <summary>Normal events are not recorded.</summary>
     public bool RecordsOnlyWarnings { get; init; }
 

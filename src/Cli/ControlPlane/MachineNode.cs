@@ -52,6 +52,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Client = client,
                 Pods = new NodePods(options.Pods),
                 Services = options.Services.Lister,
+                WaitForServices = cancellation => options.Services.WaitForVersionAsync(0, cancellation),
                 Runtime = node._runtime,
                 Prober = node._prober,
                 Node = MachineDescription.Read([address]) with { Cloud = options.Cloud },

@@ -15,6 +15,9 @@ internal static class PodReferences
             .Concat((container.Env ?? []).Select(static one => one.ValueFrom?.SecretKeyRef?.Name))
             .OfType<string>().Distinct();
 
+    public static IEnumerable<string> PullSecretsOf(PodSpec spec) =>
+        (spec.ImagePullSecrets ?? []).Select(static one => one.Name).Where(static name => name.Length > 0).Distinct();
+
     /// <summary>Null if it is missing and optional.</summary>
     /// <exception cref="ConfigException">It is missing.</exception>
     public static T? Find<T>(IReadOnlyDictionary<string, T> objects, string kind, string name, bool? isOptional)

@@ -44,6 +44,9 @@ internal sealed record AgentContext
     /// <summary>The services that containers get environment variables for; null for none.</summary>
     public ILister<Service>? Services { get; init; }
 
+    /// <summary>Completes when <see cref="Services"/> has been filled for the first time.</summary>
+    public Func<CancellationToken, Task> WaitForServices { get; init; } = static _ => Task.CompletedTask;
+
     public required PodEvents Events { get; init; }
 
     public CsiDrivers Drivers { get; } = new();

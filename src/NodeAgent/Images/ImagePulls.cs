@@ -1,12 +1,14 @@
 using Keelson.Client;
+using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Inputs;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Images;
 
 /// <summary>Gets a container's image onto the node (kubernetes, pkg/kubelet/images/image_manager.go).</summary>
-internal sealed class ImagePulls(AgentContext agent)
+internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
 {
     /// <summary>After this time the status shows the backoff instead of the error itself.</summary>
     private static readonly TimeSpan ErrorShownFor = TimeSpan.FromSeconds(5);
@@ -111,14 +113,13 @@ internal sealed class ImagePulls(AgentContext agent)
     {
         List<Secret> found = [];
         List<string> missing = [];
-        foreach (string name in (pod.Spec.ImagePullSecrets ?? []).Select(static one => one.Name).Distinct()
-            .Where(static name => name.Length > 0))
+        foreach (string name in PodReferences.PullSecretsOf(pod.Spec))
         {
-            try
+            if (await TryReadSecretAsync(pod, name, cancellation) is { } secret)
             {
-                found.Add(await agent.Client.GetAsync<Secret>(pod.Metadata.Namespace, name, cancellation));
+                found.Add(secret);
             }
-            catch (ApiException)
+            else
             {
                 missing.Add(name);
             }
@@ -135,6 +136,18 @@ internal sealed class ImagePulls(AgentContext agent)
         }
 
         return found;
+    }
+
+    private async Task<Secret?> TryReadSecretAsync(Pod pod, string name, CancellationToken cancellation)
+    {
+        try
+        {
+            return await reader.FindAsync<Secret>(pod, name, cancellation);
+        }
+        catch (Exception exception) when (exception is ApiException || ApiException.IsTransient(exception))
+        {
+            return null;
+        }
     }
 
     private StartFault FaultOf(string image, string message, TimeSpan delay)

@@ -1,36 +1,45 @@
+using Keelson.Client;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Inputs;
 
-/// <summary>Reads what the configuration of a container refers to.</summary>
-internal static class InputsReader
+/// <summary>
+/// Reads the objects that one pod refers to. While the API server is away, it answers with what it read last, so that
+/// containers can be restarted. The kubelet's caches have the same effect.
+/// </summary>
+internal sealed class InputsReader(AgentContext agent)
 {
+    private readonly Dictionary<(KindDescription Kind, string Name), KubernetesObject?> _last = [];
+
     /// <summary>For the environment of a container.</summary>
-    public static async Task<PodInputs> ReadAsync(
-        AgentContext agent, PodSituation now, Container container, CancellationToken cancellation)
+    public async Task<PodInputs> ReadAsync(PodSituation now, Container container, CancellationToken cancellation)
     {
         PodInputs inputs = await ReadAsync(
-            agent, now, PodReferences.ConfigMapsOf(container), PodReferences.SecretsOf(container), cancellation);
+            now, PodReferences.ConfigMapsOf(container), PodReferences.SecretsOf(container), cancellation);
+        // Without KUBERNETES_SERVICE_HOST, a container finds no API server. A static pod may be that server.
+        if (!StaticPodAnnotations.IsStatic(now.Pod))
+        {
+            await agent.WaitForServices(cancellation);
+        }
+
         string ns = now.Pod.Metadata.Namespace;
-        return inputs with { Services = [.. agent.Services?.List(ns) ?? [], .. Find(agent, ns)] };
+        return inputs with { Services = [.. agent.Services?.List(ns) ?? [], .. FindApiService(ns)] };
     }
 
-    /// <param name="agent">What the node's workers share.</param>
     /// <param name="now">The pod.</param>
     /// <param name="maps">The names of ConfigMaps.</param>
     /// <param name="secrets">The names of Secrets.</param>
     /// <param name="cancellation">Cancels the requests.</param>
-    public static async Task<PodInputs> ReadAsync(
-        AgentContext agent,
+    public async Task<PodInputs> ReadAsync(
         PodSituation now,
         IEnumerable<string> maps,
         IEnumerable<string> secrets,
         CancellationToken cancellation) => new()
         {
-            ConfigMaps = await ReadAsync<ConfigMap>(agent, now.Pod.Metadata.Namespace, maps, cancellation),
-            Secrets = await ReadAsync<Secret>(agent, now.Pod.Metadata.Namespace, secrets, cancellation),
+            ConfigMaps = await ReadAsync<ConfigMap>(now.Pod, maps, cancellation),
+            Secrets = await ReadAsync<Secret>(now.Pod, secrets, cancellation),
             PodAddresses = now.Spec.HostNetwork ? agent.Addresses : now.Runtime.ReadySandbox?.Addresses ?? [],
             HostAddresses = agent.Addresses,
             Allocatable = agent.Allocatable,
@@ -38,18 +47,52 @@ internal static class InputsReader
             SeenAt = now.SeenAt,
         };
 
+    /// <summary>Reads what a restart of any container would need, so that it is at hand in an outage.</summary>
+    public async Task RefreshAsync(Pod pod, CancellationToken cancellation)
+    {
+        Container[] containers = [.. ContainerRules.AllOf(pod.Spec)];
+        IEnumerable<string> secrets = containers.SelectMany(PodReferences.SecretsOf)
+            .Union(PodReferences.PullSecretsOf(pod.Spec));
+        try
+        {
+            await ReadAsync<ConfigMap>(pod, containers.SelectMany(PodReferences.ConfigMapsOf).Distinct(), cancellation);
+            await ReadAsync<Secret>(pod, secrets, cancellation);
+        }
+        catch (Exception exception) when (exception is ApiException || ApiException.IsTransient(exception))
+        {
+            // A restart reports what it cannot read.
+        }
+    }
+
+    /// <returns>Null if the pod's namespace has no such object.</returns>
+    public async Task<T?> FindAsync<T>(Pod pod, string name, CancellationToken cancellation)
+        where T : KubernetesObject, IDescribedKind
+    {
+        (KindDescription, string) key = (T.Definition, name);
+        try
+        {
+            _last[key] = await agent.Client.FindAsync<T>(pod.Metadata.Namespace, name, cancellation);
+        }
+        catch (Exception exception) when (ApiException.IsTransient(exception) && _last.ContainsKey(key))
+        {
+            // The last answer stands.
+        }
+
+        return (T?)_last[key];
+    }
+
     /// <summary>The API server's own service, which for most pods is in another namespace.</summary>
-    private static Service[] Find(AgentContext agent, string ns) =>
+    private Service[] FindApiService(string ns) =>
         ns != "default" && agent.Services?.Find("default", "kubernetes") is { } server ? [server] : [];
 
-    private static async Task<Dictionary<string, T>> ReadAsync<T>(
-        AgentContext agent, string ns, IEnumerable<string> names, CancellationToken cancellation)
+    private async Task<Dictionary<string, T>> ReadAsync<T>(
+        Pod pod, IEnumerable<string> names, CancellationToken cancellation)
         where T : KubernetesObject, IDescribedKind
     {
         Dictionary<string, T> found = new(StringComparer.Ordinal);
         foreach (string name in names)
         {
-            if (await agent.Client.FindAsync<T>(ns, name, cancellation) is { } value)
+            if (await FindAsync<T>(pod, name, cancellation) is { } value)
             {
                 found[name] = value;
             }

@@ -14,7 +14,7 @@ namespace Keelson.NodeAgent.Volumes;
 /// Makes the volumes of a pod, each by its type, keeps those up to date that show objects of the API, and releases them
 /// (kubernetes, pkg/kubelet/volumemanager).
 /// </summary>
-internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
+internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action<Func<PodMemory, PodMemory>> remember)
 {
     private const string Failed = "FailedMount";
 
@@ -27,19 +27,22 @@ internal sealed class PodVolumes(AgentContext agent, Action<Func<PodMemory, PodM
             now.Memory.Volumes?.Roots ?? ImmutableDictionary<string, VolumeRoot>.Empty;
         Volume[] volumes =
             [.. VolumePlan.Needed(now).Where(one => !VolumePlan.OutlivesPod(one) || !roots.ContainsKey(one.Name))];
-        PodInputs inputs = await InputsReader.ReadAsync(
-            agent, now, VolumeFiles.ConfigMapsOf(volumes), VolumeFiles.SecretsOf(volumes), cancellation);
+        PodInputs inputs = await reader.ReadAsync(
+            now, VolumeFiles.ConfigMapsOf(volumes), VolumeFiles.SecretsOf(volumes), cancellation);
+        bool isInUse = now.Runtime.Containers.Any(static one => one.IsRunning);
         bool hasFailed = false;
         foreach (Volume source in volumes)
         {
-            var volume = new PodVolume(now.Pod, source, FolderOf(now.Pod), inputs)
-            {
-                IsInUse = now.Runtime.Containers.Any(static one => one.IsRunning),
-            };
+            var volume = new PodVolume(now.Pod, source, FolderOf(now.Pod), inputs) { IsInUse = isInUse };
             VolumeRoot? root = await TryResolveAsync(volume, cancellation) is { } resolved
                 ? await TryPrepareAsync(resolved, cancellation) : null;
             roots = root is null ? roots : roots.SetItem(source.Name, root);
             hasFailed |= root is null;
+        }
+
+        if (isInUse && now.KeepsFiles && !hasFailed)
+        {
+            await reader.RefreshAsync(now.Pod, cancellation);
         }
 
         bool areReady = !hasFailed || now.Memory.Volumes?.AreReady == true;

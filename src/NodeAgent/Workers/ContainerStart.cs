@@ -18,11 +18,15 @@ namespace Keelson.NodeAgent.Workers;
 /// pkg/kubelet/kuberuntime/kuberuntime_container.go: startContainer).
 /// </summary>
 internal sealed class ContainerStart(
-    AgentContext agent, SandboxStart sandboxes, PodLimits limits, Action<Func<PodMemory, PodMemory>> remember)
+    AgentContext agent,
+    InputsReader reader,
+    SandboxStart sandboxes,
+    PodLimits limits,
+    Action<Func<PodMemory, PodMemory>> remember)
 {
     private const string HookFailed = "PostStartHookError";
 
-    private readonly ImagePulls _images = new(agent);
+    private readonly ImagePulls _images = new(agent, reader);
     private readonly LogFiles _logs = new(agent.Settings);
 
     public async Task RunAsync(PodSituation now, PodStep.StartContainer step, CancellationToken cancellation)
@@ -86,7 +90,7 @@ internal sealed class ContainerStart(
     {
         HandlerSupport handler = agent.RuntimeSupport.Of(sandbox.Handler);
         remember(memory => memory with { HasRecursiveReadOnlyMounts = handler.HasRecursiveReadOnlyMounts });
-        return await InputsReader.ReadAsync(agent, now, container, cancellation) with
+        return await reader.ReadAsync(now, container, cancellation) with
         {
             Handler = handler,
             Namespaces = sandbox.Namespaces with { TargetContainerId = TargetOf(now, container) },

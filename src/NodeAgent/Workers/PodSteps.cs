@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Inputs;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Planning;
@@ -22,13 +23,14 @@ internal sealed class PodSteps
     public PodSteps(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
     {
         var limits = new PodLimits(agent);
+        var reader = new InputsReader(agent);
         _agent = agent;
         _sandbox = new SandboxStart(agent, limits, remember);
-        _start = new ContainerStart(agent, _sandbox, limits, remember);
+        _start = new ContainerStart(agent, reader, _sandbox, limits, remember);
         _stop = new ContainerStop(agent);
         _resize = new ContainerResize(agent, limits, remember);
         _logs = new LogFiles(agent.Settings);
-        _volumes = new PodVolumes(agent, remember);
+        _volumes = new PodVolumes(agent, reader, remember);
     }
 
     public async Task RunAsync(PodSituation now, IReadOnlyList<PodStep> steps, CancellationToken cancellation)

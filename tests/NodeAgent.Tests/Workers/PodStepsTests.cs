@@ -51,6 +51,26 @@ public sealed class PodStepsTests
     }
 
     [Test]
+    public async Task Container_WaitsForTheServices_OfItsEnvironment()
+    {
+        var asked = new TaskCompletionSource();
+        var filled = new TaskCompletionSource();
+        Task WaitAsync(CancellationToken cancellation)
+        {
+            asked.SetResult();
+            return filled.Task;
+        }
+
+        _steps = new PodSteps(_agent with { WaitForServices = WaitAsync }, change => _memory = change(_memory));
+        await RunAsync(Limited(1000), new PodStep.RunSandbox(0));
+        Task starting = StartContainerAsync(Limited(1000), 0);
+        await Task.WhenAny(asked.Task, starting);
+        Assert.That(await _agent.Runtime.ListContainersAsync("", default), Is.Empty);
+        filled.SetResult();
+        await starting;
+    }
+
+    [Test]
     public async Task Group_IsWrittenAgain_OnlyForOtherLimits_OrAnotherSandbox()
     {
         await RunAsync(Limited(1000), new PodStep.RunSandbox(0));
