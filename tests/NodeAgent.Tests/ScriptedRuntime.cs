@@ -3,12 +3,12 @@ using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Tests;
 
-/// <summary>A runtime whose calls are answered by a function of the method's name and its first argument.</summary>
+/// <summary>A runtime whose calls are answered by a function of the method's name and its arguments.</summary>
 public class ScriptedRuntime : DispatchProxy
 {
-    private Func<string, object?, Task>? _answer;
+    private Func<string, object?[], Task>? _answer;
 
-    public static IContainerRuntime Of(Func<string, object?, Task> answer)
+    public static IContainerRuntime Of(Func<string, object?[], Task> answer)
     {
         IContainerRuntime proxy = Create<IContainerRuntime, ScriptedRuntime>();
         ((ScriptedRuntime)proxy)._answer = answer;
@@ -16,5 +16,5 @@ public class ScriptedRuntime : DispatchProxy
     }
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-        _answer!(targetMethod!.Name, args![0]);
+        _answer!(targetMethod!.Name, args!);
 }

@@ -97,7 +97,13 @@ internal sealed class HttpGet : IDisposable
             .Concat(own).Where(static one => one.Value.Length > 0)
             .OrderBy(static one => !one.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)))
         {
-            request.Headers.TryAddWithoutValidation(header.Name, header.Value);
+            if (!request.Headers.TryAddWithoutValidation(header.Name, header.Value)
+                && !header.Name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase))
+            {
+                // .NET takes headers such as Content-Type only with a body. Its length is always zero.
+                request.Content ??= new ByteArrayContent([]);
+                request.Content.Headers.TryAddWithoutValidation(header.Name, header.Value);
+            }
         }
 
         request.Headers.ConnectionClose = true;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Probes;
@@ -10,18 +11,8 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
     private readonly HttpGet _http = new();
 
     /// <inheritdoc/>
-    public async Task<ProbeAnswer> ProbeAsync(ProbeTarget target, Probe probe, CancellationToken cancellation)
-    {
-        try
-        {
-            return await RunAsync(target, probe, cancellation);
-        }
-        catch (UriFormatException exception)
-        {
-            // A pod has no address while its sandbox ends, and users may name hosts that cannot exist.
-            return new ProbeAnswer(false, exception.Message);
-        }
-    }
+    public Task<ProbeAnswer> ProbeAsync(ProbeTarget target, Probe probe, CancellationToken cancellation) =>
+        TryRunAsync(target, probe.Exec is null ? probe : Expand(probe, target.Container), cancellation);
 
     /// <inheritdoc/>
     public async Task<string> RunHookAsync(
@@ -41,13 +32,38 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
             TcpSocket = hook.TcpSocket,
             TimeoutSeconds = 0,
         };
-        ProbeAnswer answer = await ProbeAsync(target, probe, cancellation);
+        ProbeAnswer answer = await TryRunAsync(target, probe, cancellation);
         // Any HTTP response counts as delivered (kubernetes, pkg/kubelet/lifecycle/handlers.go).
         return answer.IsSuccess || answer.WasReached ? "" : answer.Output.Length > 0 ? answer.Output : "command failed";
     }
 
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
+
+    /// <summary>
+    /// A probe's command sees the literal values of the container's <c>env</c>, and a hook's sees none (kubernetes,
+    /// pkg/kubelet/container/helpers.go: ExpandContainerCommandOnlyStatic).
+    /// </summary>
+    private static Probe Expand(Probe probe, Container container)
+    {
+        Probe expanded = probe.Clone();
+        expanded.Exec!.Command = probe.Exec!.Command?.ConvertAll(word =>
+            VariableExpansion.Expand(word, name => container.Env?.FindLast(one => one.Name == name)?.Value));
+        return expanded;
+    }
+
+    private async Task<ProbeAnswer> TryRunAsync(ProbeTarget target, Probe probe, CancellationToken cancellation)
+    {
+        try
+        {
+            return await RunAsync(target, probe, cancellation);
+        }
+        catch (UriFormatException exception)
+        {
+            // A pod has no address while its sandbox ends, and users may name hosts that cannot exist.
+            return new ProbeAnswer(false, exception.Message);
+        }
+    }
 
     private Task<ProbeAnswer> RunAsync(ProbeTarget target, Probe probe, CancellationToken cancellation) => probe switch
     {

@@ -41,4 +41,9 @@ internal sealed record PodMemory
 
     public PodMemory With(string container, Func<ContainerMemory, ContainerMemory> change) =>
         this with { Containers = Containers.SetItem(container, change(this[container])) };
+
+    /// <summary>Takes the probes' verdicts from a later memory. Returns this instance if they are the same.</summary>
+    public PodMemory WithProbesOf(PodMemory later) => later.Containers
+        .Where(one => one.Value.Probes != this[one.Key].Probes)
+        .Aggregate(this, static (all, one) => all.With(one.Key, old => old with { Probes = one.Value.Probes }));
 }

@@ -179,7 +179,7 @@ internal sealed class PodWorker
         }
         finally
         {
-            await work;
+            await Task.WhenAll(work, now.IsDeleted ? Task.CompletedTask : ReportProbesAsync(now, cancellation));
         }
 
         if (plan.MayDelete && isReported)
@@ -291,6 +291,41 @@ internal sealed class PodWorker
             {
                 _acting = null;
             }
+
+            Wake();
+        }
+    }
+
+    /// <summary>
+    /// Reports what probes find until the steps are done. Stops and pulls may take minutes, and a container that is not
+    /// ready must get no traffic meanwhile (kubernetes, pkg/kubelet/status/status_manager.go: SetContainerReadiness).
+    /// </summary>
+    private async Task ReportProbesAsync(PodSituation now, CancellationToken cancellation)
+    {
+        PodMemory reported = now.Memory;
+        while (Volatile.Read(ref _acting) is not null)
+        {
+            PodMemory probed = reported.WithProbesOf(Volatile.Read(ref _memory));
+            bool isReported = ReferenceEquals(probed, reported)
+                || await TryReportAgainAsync(now with { Memory = probed }, cancellation);
+            reported = isReported ? probed : reported;
+            await _wake.WaitAsync(isReported ? null : _agent.Clock.Now + RetryDelays.AfterFailure, cancellation);
+        }
+    }
+
+    /// <summary>Reports the situation of this round over the pod's latest status.</summary>
+    private async Task<bool> TryReportAgainAsync(PodSituation now, CancellationToken cancellation)
+    {
+        Pod pod = Pod;
+        var planned = new Pod { Metadata = now.Pod.Metadata, Spec = now.Spec, Status = pod.Status };
+        try
+        {
+            PodStatus status = PodPlanner.Plan(now with { Pod = planned, WallTime = _agent.Time.GetUtcNow() }).Status;
+            return await ReportAsync(pod, status, cancellation);
+        }
+        catch (Exception exception) when (IsTransient(exception))
+        {
+            return false;
         }
     }
 

@@ -25,10 +25,19 @@ internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget t
             await TimerDelays.DelayAsync(delay, time, cancellation);
         }
 
+        TimeSpan period = Seconds.ToTimeSpan(Math.Max(1, probe.PeriodSeconds));
+        ProbeAnswer result = await ProbeAsync(cancellation);
+        // The kubelet's first probe comes up to a period later than this one, so a container may count on having
+        // failureThreshold whole periods (kubernetes, pkg/kubelet/prober/worker.go: run).
+        if (!result.IsSuccess && kind != ProbeKind.Readiness && delay > -period)
+        {
+            await TimerDelays.DelayAsync(period, time, cancellation);
+            result = await ProbeAsync(cancellation);
+        }
+
         ProbeCount count = default;
         while (true)
         {
-            ProbeAnswer result = await ProbeAsync(cancellation);
             OnResult(result);
             bool? before = count.Verdict;
             count = result.IsUnknown ? count : count.Next(probe, result.IsSuccess);
@@ -44,7 +53,8 @@ internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget t
                 return;
             }
 
-            await TimerDelays.DelayAsync(Seconds.ToTimeSpan(Math.Max(1, probe.PeriodSeconds)), time, cancellation);
+            await TimerDelays.DelayAsync(period, time, cancellation);
+            result = await ProbeAsync(cancellation);
         }
     }
 

@@ -51,7 +51,7 @@ internal static class FloorLaw
             ["CloudMembership.cs", "MachineSupport.cs", "NodeCaller.cs", "NodeDescription.cs",
                 "NodeServerOptions.cs", "NodeSettings.cs"],
             ["Clocks", "Files", "Logging", "Runtime"], ["Credentials", "Csi", "Isolation", "Network", "Situation"],
-            ["Configs", "Probes", "Status"], ["Admission", "Planning"], ["Context"], ["Inputs", "Logs", "Resources"],
+            ["Configs", "Status"], ["Admission", "Planning", "Probes"], ["Context"], ["Inputs", "Logs", "Resources"],
             ["Cri", "Images", "Nodes", "Volumes"], ["Workers"], ["Eviction", "Static"], ["Stats"], ["Serving"],
             [Floors.Top], ["Simulated"]),
         new("Keelson.NodeAgent.Network",

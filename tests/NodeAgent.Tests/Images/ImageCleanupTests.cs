@@ -11,11 +11,11 @@ public sealed class ImageCleanupTests
     public async Task RemoveUnused_WhenOneIsRefused_FreesTheOthers()
     {
         RuntimeImage[] images = [new("refused") { Size = 1 }, new("other") { Size = 20 }];
-        IContainerRuntime runtime = ScriptedRuntime.Of((call, first) => call switch
+        IContainerRuntime runtime = ScriptedRuntime.Of((call, arguments) => call switch
         {
             nameof(runtime.ListImagesAsync) => Task.FromResult<IReadOnlyList<RuntimeImage>>(images),
             nameof(runtime.ListContainersAsync) => Task.FromResult<IReadOnlyList<RuntimeContainer>>([]),
-            nameof(runtime.RemoveImageAsync) when first is "other" => Task.CompletedTask,
+            nameof(runtime.RemoveImageAsync) when arguments[0] is "other" => Task.CompletedTask,
             _ => Task.FromException(new RuntimeException("refused")),
         });
         await using RecordingNode node = await RecordingNode.StartAsync();

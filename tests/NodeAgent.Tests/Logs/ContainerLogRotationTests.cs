@@ -46,13 +46,13 @@ public sealed class ContainerLogRotationTests
 
     private Task RotateAsync(params string[] ids)
     {
-        IContainerRuntime runtime = ScriptedRuntime.Of((call, first) => call switch
+        IContainerRuntime runtime = ScriptedRuntime.Of((call, arguments) => call switch
         {
             nameof(runtime.ListContainersAsync) =>
                 Task.FromResult<IReadOnlyList<RuntimeContainer>>([.. ids.Select(Running)]),
-            nameof(runtime.ContainerStatusAsync) => Task.FromResult((RuntimeContainer?)first),
-            nameof(runtime.ReopenContainerLogAsync) when first is not "refused" =>
-                File.AppendAllTextAsync(PathOf((string)first!), ""),
+            nameof(runtime.ContainerStatusAsync) => Task.FromResult((RuntimeContainer?)arguments[0]),
+            nameof(runtime.ReopenContainerLogAsync) when arguments[0] is not "refused" =>
+                File.AppendAllTextAsync(PathOf((string)arguments[0]!), ""),
             _ => Task.FromException(new RuntimeException("refused")),
         });
         var settings = new NodeSettings { LogBytesMax = Full.Length };

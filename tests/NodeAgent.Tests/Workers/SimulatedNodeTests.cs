@@ -133,6 +133,23 @@ public sealed class SimulatedNodeTests
     }
 
     [Test]
+    public async Task Pod_ThatFailsItsProbeWhileItStops_IsNotReady()
+    {
+        const string Probe = "'readinessProbe':{'httpGet':{'port':80},'periodSeconds':1,'failureThreshold':1}";
+        Pod pod = await _cluster.RunAsync(
+            Name,
+            "drain",
+            $"'containers':[{{'name':'main','image':'x',{Probe}}},{{'name':'slow','image':'x'}}],"
+            + "'terminationGracePeriodSeconds':600",
+            new() { ["slow.simulated.keelson/stop-after"] = "10m" });
+        await _cluster.UntilAsync("drain", static pod => pod?.Status.ContainerStatuses?[0].Ready == true);
+        await _cluster.Client.DeleteAsync(pod);
+        pod = await _cluster.UntilAsync("drain", static pod => !pod!.Status.ContainerStatuses![0].Ready);
+        Assert.That(pod.Status.ContainerStatuses![1].State.Running, Is.Not.Null);
+        Assert.That(pod.Status.Conditions!.Find(one => one.Type == "Ready")!.Status, Is.EqualTo("False"));
+    }
+
+    [Test]
     public async Task PodOfAJob_EndsByItself()
     {
         Pod pod = TestPods.Of("chore", "'containers':[{'name':'main','image':'x'}],'restartPolicy':'Never'");
