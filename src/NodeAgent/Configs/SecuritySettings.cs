@@ -36,7 +36,8 @@ internal static class SecuritySettings
         ContainerSecurity common = Of(spec, new SecurityContext(), spaces);
         return common with
         {
-            IsPrivileged = ContainerRules.AllOf(spec).Any(static one => one.SecurityContext?.Privileged == true),
+            IsPrivileged = ContainerRules.AllOf(spec).Any(static one => one.SecurityContext?.Privileged == true)
+                || spec.EphemeralContainers?.Exists(static one => one.SecurityContext?.Privileged == true) == true,
             // Runtimes reject a group without a user, and only the runtime knows the sandbox image's user.
             RunAsGroup = common.RunAsUser is null ? null : common.RunAsGroup,
             // The pod's seccomp profile may forbid calls that the sandbox's own process needs.

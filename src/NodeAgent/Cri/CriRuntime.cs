@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Cri.Messages;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Runtime;
@@ -14,6 +15,9 @@ namespace Keelson.NodeAgent.Cri;
 /// </summary>
 public sealed class CriRuntime : IContainerRuntime, IDisposable
 {
+    /// <summary>The default of the kubelet's --runtime-request-timeout.</summary>
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
+
     private readonly GrpcChannel _channel;
     private readonly RuntimeService.RuntimeServiceClient _runtime;
     private readonly ImageService.ImageServiceClient _images;
@@ -305,37 +309,46 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
     }
 
-    private static async Task<TAnswer> CallAsync<TRequest, TAnswer>(
+    private async Task<TAnswer> CallAsync<TRequest, TAnswer>(
         Func<TRequest, CallOptions, AsyncUnaryCall<TAnswer>> method, TRequest request, CancellationToken cancellation)
     {
+        using var timeout = new CancellationTokenSource(TimeoutOf(request), _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {
-            return await method(request, new CallOptions(cancellationToken: cancellation));
+            return await method(request, new CallOptions(cancellationToken: either.Token));
         }
         catch (RpcException exception)
         {
-            throw FaultOf(exception, cancellation);
+            throw timeout.IsCancellationRequested
+                ? new RuntimeException("context deadline exceeded", exception) : FaultOf(exception, cancellation);
         }
     }
 
     /// <summary>Null if what the request names is not there.</summary>
-    private static async Task<TAnswer?> FindAsync<TRequest, TAnswer>(
+    private async Task<TAnswer?> FindAsync<TRequest, TAnswer>(
         Func<TRequest, CallOptions, AsyncUnaryCall<TAnswer>> method, TRequest request, CancellationToken cancellation)
         where TAnswer : class
     {
         try
         {
-            return await method(request, new CallOptions(cancellationToken: cancellation));
+            return await CallAsync(method, request, cancellation);
         }
-        catch (RpcException exception) when (exception.StatusCode == StatusCode.NotFound)
+        catch (RuntimeException exception)
+            when (exception.InnerException is RpcException { StatusCode: StatusCode.NotFound })
         {
             return null;
         }
-        catch (RpcException exception)
-        {
-            throw FaultOf(exception, cancellation);
-        }
     }
+
+    /// <summary>A hanging shim or network plugin must end in a retry (cri-client, pkg/remote_runtime.go).</summary>
+    private static TimeSpan TimeoutOf(object? request) => request switch
+    {
+        PullImageRequest => Timeout.InfiniteTimeSpan,
+        RunPodSandboxRequest => 2 * CallTimeout,
+        StopContainerRequest stop => TimerDelays.Limit(CallTimeout + Seconds.ToTimeSpan(stop.Timeout)),
+        _ => CallTimeout,
+    };
 
     private static Exception FaultOf(RpcException exception, CancellationToken cancellation) =>
         cancellation.IsCancellationRequested

@@ -79,9 +79,8 @@ internal static class RegistryLogins
         try
         {
             using var document = JsonDocument.Parse(content);
-            JsonElement all = document.RootElement;
-            bool isNested = secret.Type == "kubernetes.io/dockerconfigjson";
-            return !isNested || all.TryGetProperty("auths", out all)
+            JsonElement root = document.RootElement;
+            return (secret.Type == "kubernetes.io/dockerconfigjson" ? PropertyOf(root, "auths") : root) is { } all
                 ? [.. all.EnumerateObject().Select(static one => (PatternOf(one.Name), LoginOf(one.Value)))] : [];
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
@@ -105,10 +104,22 @@ internal static class RegistryLogins
 
     private static RegistryLogin LoginOf(JsonElement entry)
     {
-        string Text(string name) => entry.TryGetProperty(name, out JsonElement value) ? value.GetString() ?? "" : "";
+        string Text(string name) => PropertyOf(entry, name)?.GetString() ?? "";
         return Text("auth") is { Length: > 0 } both
-            && Encoding.UTF8.GetString(Convert.FromBase64String(both)).Split(':', 2) is [var user, var password]
+            && Encoding.UTF8.GetString(Decode(both)).Split(':', 2) is [var user, var password]
                 ? new RegistryLogin(user, password)
                 : new RegistryLogin(Text("username"), Text("password"));
+    }
+
+    /// <summary>Go's decoder of JSON ignores the case of names.</summary>
+    private static JsonElement? PropertyOf(JsonElement owner, string name) => owner.EnumerateObject()
+        .Where(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+        .Select(static one => (JsonElement?)one.Value).LastOrDefault();
+
+    /// <summary>Base64, whose padding some tools leave out.</summary>
+    private static byte[] Decode(string text)
+    {
+        text = text.ReplaceLineEndings("").Trim();
+        return Convert.FromBase64String(text.PadRight((text.Length + 3) / 4 * 4, '='));
     }
 }

@@ -18,10 +18,17 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RecoveryPeriod = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>
+    /// A restart of the runtime must not take the node's pods out of their services (kubernetes,
+    /// pkg/kubelet/kubelet.go: maxWaitForContainerRuntime).
+    /// </summary>
+    private static readonly TimeSpan RuntimeSilenceMax = TimeSpan.FromSeconds(30);
+
     private readonly NodeLease _lease = new(agent);
     private IReadOnlyList<RuntimeImage> _images = [];
     private DateTimeOffset _reportedAt;
     private bool _awaitsRuntime;
+    private (string Fault, DateTimeOffset At)? _lastAnswer;
 
     /// <summary>Called with the node as read at each heartbeat.</summary>
     public required Action<Node> OnNodeRead { get; init; }
@@ -162,17 +169,22 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         {
             string fault = await agent.Runtime.StatusAsync(either.Token);
             _images = await agent.Runtime.ListImagesAsync(either.Token);
+            _lastAnswer = (fault, agent.Clock.Now);
             return fault;
         }
         catch (RuntimeException exception)
         {
-            return $"container runtime is down: {exception.Message}";
+            return FaultWithoutAnswer(exception.Message);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return "container runtime is down: it does not answer";
+            return FaultWithoutAnswer("it does not answer");
         }
     }
+
+    private string FaultWithoutAnswer(string reason) =>
+        _lastAnswer is { } last && agent.Clock.Now - last.At < RuntimeSilenceMax
+            ? last.Fault : $"container runtime is down: {reason}";
 
     private async Task ReportAsync(Node node, NodeStatus status, CancellationToken cancellation)
     {

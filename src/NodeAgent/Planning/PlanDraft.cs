@@ -54,6 +54,12 @@ internal sealed class PlanDraft(PodSituation situation)
             return;
         }
 
+        if (last is { State: ContainerRunState.Unknown })
+        {
+            // It may still run, and there must never be two.
+            Add(new PodStep.StopContainer(last, ContainerRules.GraceOf(Situation.Pod), ""));
+        }
+
         Add(new PodStep.StartContainer(name, last?.Attempt + 1 ?? AttemptsOf(name), crash));
     }
 

@@ -12,6 +12,11 @@ internal static class SandboxPlan
     public static void Add(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
+        foreach (RuntimeContainer left in now.Runtime.Containers.Where(static one => one.IsRunning))
+        {
+            draft.Add(new PodStep.StopContainer(left, ContainerRules.GraceOf(now.Pod), ""));
+        }
+
         if (!IsNeeded(now))
         {
             return;
@@ -21,11 +26,6 @@ internal static class SandboxPlan
         {
             draft.Resync(fault.RetryAt);
             return;
-        }
-
-        foreach (RuntimeContainer left in now.Runtime.Containers.Where(static one => one.IsRunning))
-        {
-            draft.Add(new PodStep.StopContainer(left, ContainerRules.GraceOf(now.Pod), ""));
         }
 
         if (now.Runtime.Sandboxes is [var last, ..])

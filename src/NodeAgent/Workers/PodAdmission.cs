@@ -73,8 +73,12 @@ internal sealed class PodAdmission(AgentContext agent)
         }
     }
 
+    /// <summary>
+    /// Without force-deleted pods: the scheduler has already given their room to others (kubernetes,
+    /// pkg/kubelet/kubelet_pods.go: GetActivePods).
+    /// </summary>
     private Pod[] OthersThan(PodWorker worker) =>
-        [.. Running().Where(one => one != worker).Select(static one => one.AllocatedPod)];
+        [.. Running().Where(one => one != worker && !one.IsDeleted).Select(static one => one.AllocatedPod)];
 
     private IReadOnlyList<Rejection> Take(PodWorker worker, Node node)
     {

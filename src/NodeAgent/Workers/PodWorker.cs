@@ -53,6 +53,9 @@ internal sealed class PodWorker
 
     public bool IsStatic => StaticPodAnnotations.IsStatic(Pod);
 
+    /// <summary>The API server has no such pod any more. Its containers may still run.</summary>
+    public bool IsDeleted => Volatile.Read(ref _isDeleted);
+
     /// <summary>The pod has succeeded or failed: its containers have ended.</summary>
     public bool HasFinished => Pod.Status.Phase is PodPhases.Succeeded or PodPhases.Failed;
 

@@ -81,16 +81,18 @@ public sealed partial class ContainerNodeTests
         Assert.That(pod.Status.Message, Is.EqualTo("Usage of EmptyDir volume \"v\" exceeds the limit \"64Ki\". "));
     }
 
-    [Test]
-    public async Task Debugger_SeesTheProcessesOfItsTarget()
+    [TestCase("patient", false)]
+    [TestCase("sysadmin", true)]
+    public async Task Debugger_SeesTheProcessesOfItsTarget(string name, bool isPrivileged)
     {
-        await _cluster.RunAsync(Node, "patient", Container("exec sleep 999"));
+        await _cluster.RunAsync(Node, name, Container("exec sleep 999"));
         var debugger = new EphemeralContainer { Name = "look", TargetContainerName = "main" };
         (debugger.Image, debugger.Command) = (TestContainerd.Image, ["cat", "/proc/1/comm"]);
-        await _cluster.UpdateAsync("patient", "ephemeralcontainers", pod => pod.Spec.EphemeralContainers = [debugger]);
+        debugger.SecurityContext = new SecurityContext { Privileged = isPrivileged };
+        await _cluster.UpdateAsync(name, "ephemeralcontainers", pod => pod.Spec.EphemeralContainers = [debugger]);
         await _cluster.UntilAsync(
-            "patient", static pod => pod?.Status.EphemeralContainerStatuses?[0].State.Terminated is not null);
-        Assert.That(await _cluster.ReadLogAsync("patient", "container=look"), Is.EqualTo("sleep\n"));
+            name, static pod => pod?.Status.EphemeralContainerStatuses?[0].State.Terminated is not null);
+        Assert.That(await _cluster.ReadLogAsync(name, "container=look"), Is.EqualTo("sleep\n"));
     }
 
     /// <summary>The main container waits for the sidecar's hook before it ends.</summary>

@@ -38,6 +38,14 @@ public sealed class RegistryLoginsTests
         Assert.That(RegistryLogins.Find("harbour.example/tug", [old]).Single().Password, Is.EqualTo("p:q"));
     }
 
+    [TestCase("""{"auths":{"harbour.example":{"auth":"aG9zdDpwOnE"}}}""")]
+    [TestCase("""{"Auths":{"harbour.example":{"Username":"host","Password":"p:q"}}}""")]
+    public void Secret_AsOtherToolsWriteIt_IsRead(string content)
+    {
+        Secret secret = MakeSecret("kubernetes.io/dockerconfigjson", ".dockerconfigjson", content);
+        Assert.That(RegistryLogins.Find("harbour.example/tug", [secret]).Single().Password, Is.EqualTo("p:q"));
+    }
+
     [TestCase("kubernetes.io/dockerconfigjson", "{")]
     [TestCase("kubernetes.io/dockerconfigjson", """{"auths":[]}""")]
     [TestCase("kubernetes.io/dockerconfigjson", """{"auths":{"harbour.example":{"auth":"?"}}}""")]

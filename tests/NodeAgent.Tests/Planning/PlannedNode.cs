@@ -102,8 +102,16 @@ internal sealed class PlannedNode(Pod pod)
             End(one, Lost);
         }
 
-        Stop(static _ => true);
+        LoseSandbox();
     }
+
+    public void LoseSandbox() => Stop(static _ => true);
+
+    /// <summary>The runtime no longer knows whether the containers run.</summary>
+    public void LoseStates() => Runtime = Runtime with
+    {
+        Containers = [.. Runtime.Containers.Select(static one => one with { State = ContainerRunState.Unknown })],
+    };
 
     public void Delete(int grace)
     {
@@ -204,7 +212,7 @@ internal sealed class PlannedNode(Pod pod)
     {
         Containers =
         [
-            .. Runtime.Containers.Select(one => one.Id != container.Id || !one.IsRunning ? one : one with
+            .. Runtime.Containers.Select(one => one.Id != container.Id || !one.MayRun ? one : one with
             {
                 State = ContainerRunState.Exited,
                 ExitCode = exitCode,

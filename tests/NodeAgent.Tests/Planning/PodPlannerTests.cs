@@ -18,6 +18,26 @@ public sealed class PodPlannerTests
     }
 
     [Test]
+    public void Container_InAnUnknownState_IsStoppedBeforeTheNextAttempt()
+    {
+        var node = new PlannedNode(TestPods.Of(OneContainer));
+        node.Settle();
+        node.LoseStates();
+        node.Settle();
+        Assert.That(node.Log, Is.EqualTo(["sandbox", "start main 0", "stop main 30", "start main 1"]));
+    }
+
+    [Test]
+    public void Container_WhoseSandboxIsLost_IsStopped_AlthoughItIsNeverRestarted()
+    {
+        var node = new PlannedNode(TestPods.Of($"{OneContainer},'restartPolicy':'Never'"));
+        node.Settle();
+        node.LoseSandbox();
+        node.Settle();
+        Assert.That(node.Log, Is.EqualTo(["sandbox", "start main 0", "stop main 30"]));
+    }
+
+    [Test]
     public void InitContainers_RunInOrder_AndSidecarsStay()
     {
         var node = new PlannedNode(TestPods.Of(

@@ -54,6 +54,17 @@ public sealed class RefusedPodTests
     }
 
     [Test]
+    public async Task Pod_ThatIsDeletedByForce_LeavesItsRoomAtOnce()
+    {
+        await RunAsync("raft", "600m", stopAfter: "30s");
+        Pod raft = await _cluster.UntilAsync("raft", static pod => pod?.Status.Phase == "Running");
+        await _cluster.Client.DeleteAsync(raft, new DeleteOptions { GracePeriodSeconds = 0 });
+        await RunAsync("barge", "600m");
+        Pod barge = await _cluster.UntilAsync("barge", static pod => pod?.Status.Phase is "Running" or "Failed");
+        Assert.That(barge.Status.Phase, Is.EqualTo("Running"));
+    }
+
+    [Test]
     public async Task NewAgent_KeepsPods_ThatWouldNotFitAnyMore()
     {
         await RunAsync("raft", "600m");

@@ -1,0 +1,58 @@
+using System.Net.Sockets;
+using Keelson.Client.Tests.World;
+using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Cri;
+using Keelson.NodeAgent.Nodes;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Tests.Configs;
+
+namespace Keelson.NodeAgent.Tests.Workers;
+
+/// <summary>Goal: a node waits as long as the kubelet does for a runtime that does not answer.</summary>
+public sealed class SilentRuntimeTests
+{
+    [TestCase(0, 120)]
+    [TestCase(30, 150)]
+    public async Task Stop_ThatHangs_FailsAfterItsGracePeriodAndTheTimeout(int grace, int seconds)
+    {
+        string path = Path.Combine(Path.GetTempPath(), $"keelson-{Guid.NewGuid():N}.sock");
+        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(new UnixDomainSocketEndPoint(path));
+        listener.Listen();
+        var time = new VirtualTime();
+        using var runtime = new CriRuntime(path, time);
+        Task stopping = runtime.StopContainerAsync("1", TimeSpan.FromSeconds(grace), default);
+        Assert.That(time.FireNext());
+        await Assert.ThatAsync(
+            () => stopping, Throws.TypeOf<RuntimeException>().With.Message.EqualTo("context deadline exceeded"));
+        Assert.That(time.Passed, Is.EqualTo(TimeSpan.FromSeconds(seconds)));
+    }
+
+    [Test]
+    [Category("Long")]
+    public async Task Node_StaysReady_WhileItsRuntimeRestarts()
+    {
+        await using RecordingNode node = await RecordingNode.StartAsync();
+        var time = new VirtualTime();
+        AgentContext agent = node.NewAgent() with
+        {
+            Clock = new SteadyClock(time),
+            Runtime = ScriptedRuntime.Of((call, _) => call switch
+            {
+                _ when time.Passed > TimeSpan.Zero => throw new RuntimeException("refused"),
+                nameof(IContainerRuntime.StatusAsync) => Task.FromResult(""),
+                _ => Task.FromResult<IReadOnlyList<RuntimeImage>>([]),
+            }),
+        };
+        var reports = new NodeReports(agent, MachineDescription.Read(["127.0.0.1"])) { OnNodeRead = static _ => { } };
+        List<string> states = [];
+        for (int round = 0; round < 3; round++, time.Pass(TimeSpan.FromSeconds(20)))
+        {
+            await reports.RegisterAsync(default);
+            states.Add(agent.Node.Latest.Status.Conditions!.Find(static one => one.Type == "Ready")!.Status);
+        }
+
+        Assert.That(states, Is.EqualTo(["True", "True", "False"]));
+    }
+}
