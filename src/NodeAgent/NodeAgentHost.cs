@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Client;
 using Keelson.Client.Events;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
@@ -72,7 +73,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
 
     /// <summary>Returns when the node is registered and takes pods.</summary>
     /// <exception cref="RuntimeException">The container runtime cannot be reached.</exception>
-    /// <exception cref="Client.ApiException">The API server refused the node.</exception>
+    /// <exception cref="ApiException">The API server refused the node.</exception>
     public static async Task<NodeAgentHost> StartAsync(
         NodeAgentOptions options, CancellationToken cancellation = default)
     {
@@ -175,15 +176,16 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await _workers.AdoptAsync(cancellation);
         _options.Pods.Connect(_options.NodeName, _workers);
         removals.Observe(_agent.Node.Latest);
+        var loops = new BackgroundLoops(_agent.Time, _agent.Logger, _stop.Token);
         _loops = Task.WhenAll(
-            UntilStoppedAsync(images.RunAsync),
-            UntilStoppedAsync(eviction.RunAsync),
-            UntilStoppedAsync(reports.RunAsync),
-            UntilStoppedAsync(removals.RunAsync),
-            UntilStoppedAsync(FollowRuntimeAsync),
-            UntilStoppedAsync(pods.RunAsync),
-            UntilStoppedAsync(new PluginWatcher(_agent).RunAsync),
-            UntilStoppedAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
+            loops.RunAsync(images.RunAsync),
+            loops.RunAsync(eviction.RunAsync),
+            loops.RunAsync(reports.RunAsync),
+            loops.RunAsync(removals.RunAsync),
+            loops.RunAsync(FollowRuntimeAsync),
+            loops.RunAsync(pods.RunAsync),
+            loops.RunAsync(new PluginWatcher(_agent).RunAsync),
+            loops.RunAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
     }
 
     private void PrepareFiles()
@@ -198,18 +200,6 @@ public sealed class NodeAgentHost : IAsyncDisposable
         if (!Environment.IsPrivilegedProcess)
         {
             _agent.Logger.SecretsOnDisk(_options.Settings.DataDirectory);
-        }
-    }
-
-    private async Task UntilStoppedAsync(Func<CancellationToken, Task> loop)
-    {
-        try
-        {
-            await loop(_stop.Token);
-        }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
-        {
-            // The requested cancellation.
         }
     }
 

@@ -92,27 +92,14 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         ? new(ClientOf($"system:{lease}"), Elections.AmongMasters(lease, options.Name), TimeProvider.System, logger)
         : null;
 
-    private void Start(LeaderElector? elector, Func<CancellationToken, Task> work) =>
-        Start(elector is null ? work(_stop.Token) : elector.LeadAsync(work, _stop.Token));
-
-    private void Start(Task work) => _running.Add(UntilStoppedAsync(work));
-
-    private async Task UntilStoppedAsync(Task work)
-    {
-        try
-        {
-            await work;
-        }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
-        {
-            // Expected at shutdown.
-        }
-    }
+    private void Start(LeaderElector? elector, Func<CancellationToken, Task> work, ILogger logger) => _running.Add(
+        new BackgroundLoops(TimeProvider.System, logger, _stop.Token)
+            .RunAsync(elector is null ? work : stop => elector.LeadAsync(work, stop)));
 
     private void StartControllers(ControlPlaneOptions options)
     {
         LeaderElector? elector = ElectorOf(Elections.OfControllers, options, _ofControllers);
-        Start(elector, term => ControlAsync(options, elector, term));
+        Start(elector, term => ControlAsync(options, elector, term), _ofControllers);
     }
 
     private async Task ControlAsync(ControlPlaneOptions options, LeaderElector? elector, CancellationToken term)
@@ -156,7 +143,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
             Random = new SystemRandom(),
             Logger = _ofScheduler,
         });
-        Start(elector, scheduler.RunAsync);
+        Start(elector, scheduler.RunAsync, _ofScheduler);
     }
 
     private ApiClient WriterOf(string user, string manager, LeaderElector? elector) =>
@@ -180,7 +167,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
         _nodes.Add(node);
         if (options.Address is not null)
         {
-            Start(node.EndAtDepartureAsync(Admin, options.Name, _stop.Token));
+            Start(elector: null, stop => node.EndAtDepartureAsync(Admin, options.Name, stop), _ofNodes);
             // Nodes may not give themselves a role.
             await Admin.PatchAsync(
                 new Node { Metadata = new() { Name = options.Name } },

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Balancers;
@@ -151,15 +152,16 @@ public sealed class NodeNetwork : IAsyncDisposable
         await _loops;
     }
 
-    private async Task UntilStoppedAsync(Func<CancellationToken, Task> loop)
-    {
-        try
+    private Task UntilStoppedAsync(Func<CancellationToken, Task> loop) =>
+        new BackgroundLoops(_options.Time, _options.Logger, _stop.Token).RunAsync(async stop =>
         {
-            await loop(_stop.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            // Cancelled, or stopped with the informers.
-        }
-    }
+            try
+            {
+                await loop(stop);
+            }
+            catch (OperationCanceledException)
+            {
+                // Cancelled, or stopped with the informers.
+            }
+        });
 }
