@@ -74,6 +74,9 @@ internal sealed class PeerConnection
         }
     }
 
+    /// <inheritdoc cref="PeerSession.Confirm"/>
+    public bool Confirm(long timestamp) => Volatile.Read(ref _connection)?.Confirm(timestamp) ?? true;
+
     /// <summary>All queued messages were written to the connection.</summary>
     public void Drained() => _outage.End(_lane);
 

@@ -59,6 +59,9 @@ internal sealed class PeerSender : IAsyncDisposable
         _state.SetUrls(urls);
     }
 
+    /// <inheritdoc cref="PeerSession.Confirm"/>
+    public bool Confirm(long timestamp) => _urgent.Confirm(timestamp) & _bulk.Confirm(timestamp);
+
     public void Tick()
     {
         _urgent.Tick();

@@ -14,13 +14,28 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
     private int _idleTicks;
     private int _pingDue;
     private long _pinged;
+    private long _ponged;
 
     /// <summary>Called at each tick. False when nothing has been received for too long.</summary>
     public bool Tick()
     {
-        Volatile.Write(ref _pingDue, 1);
-        queue.Signal();
+        Ping();
         return Interlocked.Increment(ref _idleTicks) <= link.Options.IdleTicksMax;
+    }
+
+    /// <summary>
+    /// Whether the other side has read all that was taken from the queue before a timestamp: it has answered a later
+    /// ping. If not, sends one.
+    /// </summary>
+    public bool Confirm(long timestamp)
+    {
+        if (Interlocked.Read(ref _ponged) > timestamp)
+        {
+            return true;
+        }
+
+        Ping();
+        return false;
     }
 
     /// <summary>Closes the connection; pending reads and writes fail.</summary>
@@ -28,6 +43,12 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
 
     public Task RunAsync(CancellationToken cancellationToken) =>
         StreamDirections.RunAsync(stream, ReadAsync, WriteAsync, cancellationToken);
+
+    private void Ping()
+    {
+        Volatile.Write(ref _pingDue, 1);
+        queue.Signal();
+    }
 
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
@@ -39,6 +60,7 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
                 throw new PeerProtocolException($"{frame.Kind} where only pongs are expected");
             }
 
+            Interlocked.Exchange(ref _ponged, Math.Max(_ponged, stamp));
             if (stamp != 0 && stamp == Interlocked.Read(ref _pinged))
             {
                 link.Metrics.RoundTripTook(link.Options.Time.GetElapsedTime(stamp));

@@ -87,14 +87,23 @@ internal sealed class PeerTransport : IPeerTransport, IAsyncDisposable
         }
     }
 
-    /// <summary>Waits briefly for queued messages, then closes all connections.</summary>
+    /// <summary>Waits briefly until the other members have the queued messages, then closes all connections.</summary>
     public async Task StopAsync()
     {
-        long started = _context.Options.Time.GetTimestamp();
-        while (QueuedBytes > 0 && _context.Options.Time.GetElapsedTime(started) < _context.Options.DrainTimeout)
+        TimeProvider time = _context.Options.Time;
+        long started = time.GetTimestamp();
+        async Task UntilAsync(Func<bool> isDone)
         {
-            await Task.Delay(RetryDelays.UntilThreadActs, _context.Options.Time);
+            while (!isDone() && time.GetElapsedTime(started) < _context.Options.DrainTimeout)
+            {
+                await Task.Delay(RetryDelays.UntilThreadActs, time);
+            }
         }
+
+        await UntilAsync(() => QueuedBytes == 0);
+        // Closing would cut off the last write, and with unread pongs it discards what the socket has not sent.
+        long emptied = time.GetTimestamp();
+        await UntilAsync(() => Volatile.Read(ref _senders).Values.All(sender => sender.Confirm(emptied)));
 
         List<Task> ending;
         lock (_lock)

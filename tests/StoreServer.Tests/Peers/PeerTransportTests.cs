@@ -203,19 +203,20 @@ public sealed class PeerTransportTests
     /// <summary>
     /// A member that stops regularly sends all waiting messages, because the last one transfers its leadership.
     /// </summary>
-    [Test]
-    public async Task Stop_WithMessagesWaiting_SendsThem()
+    [TestCase(500, 1000)]
+    [TestCase(1, 50_000_000)]
+    public async Task Stop_WithMessagesWaiting_SendsThem(int count, int bytes)
     {
         await using PeerNode one = PeerNode.Start(1, options => options with { DrainTimeout = TestWait.Limit });
         await using PeerNode two = PeerNode.Start(2);
         one.SetPeersTo(two);
-        for (int number = 1; number <= 500; number++)
+        for (int number = 1; number <= count; number++)
         {
-            one.Transport.Send(MakeAppend(one, two, number, 1000));
+            one.Transport.Send(MakeAppend(one, two, number, bytes));
         }
 
         await one.Transport.StopAsync();
-        await TestWait.UntilAsync(() => two.Messages.Count == 500, "all queued messages arrived");
+        Assert.That(two.Messages, Has.Count.EqualTo(count));
         one.Transport.Send(one.Urgent(two, 1));
         one.SetPeersTo(two);
         Assert.That(one.Transport.QueuedBytes, Is.Zero, "a stopped transport accepts no messages");
