@@ -33,7 +33,7 @@ internal sealed class FamilyRules
     public void SetPodRanges(PodNetworks pods)
     {
         _masqueradesPods = pods.OfCluster is not null && pods.OfNode.Any(one => one.BaseAddress.Family == Node.Family);
-        Table.Replace(_chains, _chains = [.. ServiceChains.Of(Node.Family, pods)]);
+        Table.Replace(_chains, _chains = [.. ServiceChains.Of(Node, pods)]);
     }
 
     public void SetService(string ns, string name, Service? service, IReadOnlyList<EndpointSlice> slices) =>

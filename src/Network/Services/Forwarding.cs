@@ -21,6 +21,12 @@ internal sealed record Forwarding(Destination Destination, DestinationKind Kind,
     /// </summary>
     public bool IsServedElsewhere { get; init; }
 
+    /// <summary>
+    /// The endpoints that keep their UDP flows even if they get no new ones, so that a terminating pod can drain
+    /// (kubernetes, pkg/proxy/conntrack/cleanup.go). Empty for other protocols.
+    /// </summary>
+    public IReadOnlyList<IPEndPoint> Serving { get; init; } = [];
+
     /// <summary>The only clients that are let in; null for all.</summary>
     public IReadOnlyList<IPNetwork>? Sources { get; init; }
 

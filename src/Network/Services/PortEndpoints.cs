@@ -31,6 +31,9 @@ internal sealed class PortEndpoints
 
     public bool HasAny => _ready.Count + _terminating.Count > 0;
 
+    /// <summary>All that still answer, whether they get new connections or not.</summary>
+    public IEnumerable<IPEndPoint> Serving => _ready.Concat(_terminating).Select(static one => one.Address);
+
     public IEnumerable<IPAddress> ReadyOnNode => _ready.Where(IsLocal).Select(static one => one.Address.Address);
 
     /// <summary>For the traffic policy Cluster.</summary>

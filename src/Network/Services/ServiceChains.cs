@@ -25,9 +25,11 @@ internal static class ServiceChains
             Hook = "type filter hook prerouting priority -300",
         };
 
-    public static IEnumerable<TableItem> Of(IPFamily family, PodNetworks pods)
+    public static IEnumerable<TableItem> Of(ProxyNode node, PodNetworks pods)
     {
+        IPFamily family = node.Family;
         string address = family.AddressType;
+        IPAddress? nameServer = node.NameServer?.Family == family ? node.NameServer : null;
         return
         [
             NamedSet.OfNetworks(NodePods, family, pods.OfNode),
@@ -40,13 +42,17 @@ internal static class ServiceChains
                 new(one.Destinations, $"{one.KeyTypeOf(family)} : verdict"),
                 new(one.Backends, $"{one.KeyTypeOf(family)} . classid : {address} . inet_service"),
             ]),
-            .. OfDestinations(family.Keyword, family == IPFamily.IPv4 ? "127.0.0.0/8" : "::1/128"),
+            .. OfDestinations(family.Keyword, family == IPFamily.IPv4 ? "127.0.0.0/8" : "::1/128", nameServer),
             .. OfSources(family.Keyword),
             .. pods.OfCluster is not null ? [ReversePath] : Array.Empty<Chain>(),
         ];
     }
 
-    private static Chain[] OfDestinations(string ip, string loopback) =>
+    /// <summary>
+    /// The name server's address is one of the node's, but must act as a cluster IP: host ports, node ports and the
+    /// machine's own servers are not reached through it.
+    /// </summary>
+    private static Chain[] OfDestinations(string ip, string loopback, IPAddress? nameServer) =>
     [
         new("prerouting", $"""
             {ip} daddr {loopback} return
@@ -62,11 +68,14 @@ internal static class ServiceChains
             """) { Hook = "type nat hook output priority -100" },
         new("outside", $"""
             {ip} daddr . meta l4proto . th dport vmap @outside-addresses
+            {(nameServer is null ? "" : $"{ip} daddr {nameServer} return")}
             fib daddr type local meta l4proto . th dport vmap @outside-ports
             """),
         new("services", $"""
             {ip} daddr . meta l4proto . th dport vmap @addresses
             {ip} daddr @{ClusterIPs} goto {Refuse}
+            {(nameServer is null ? "" : $"{ip} daddr {nameServer} th dport 53 return")}
+            {(nameServer is null ? "" : $"{ip} daddr {nameServer} goto {Refuse}")}
             fib daddr type local meta l4proto . th dport vmap @ports
             """),
         // The kernel rate-limits ICMP errors, but not TCP resets.

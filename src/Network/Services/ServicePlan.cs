@@ -106,6 +106,7 @@ internal sealed class ServicePlan
         {
             Backends = Spec.InternalTrafficPolicy == Local ? endpoints.OnNode() : inCluster,
             IsServedElsewhere = endpoints.HasAny,
+            Serving = protocol == "udp" ? [.. endpoints.Serving] : [],
             AffinitySeconds = AffinitySeconds,
         };
         // An in-cluster DNS service takes over the node's DNS address, but only once it has backends.

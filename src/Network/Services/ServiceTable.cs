@@ -45,20 +45,19 @@ internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
     }
 
     /// <summary>
-    /// The UDP destinations that changed since the last call, with the backends that they have now. An active flow
-    /// sticks to the backend of its first packet, so flows to other backends have to be deleted.
+    /// The UDP destinations that changed since the last call, with the endpoints that still serve them. An active
+    /// flow sticks to the backend of its first packet, so flows to other backends have to be deleted.
     /// </summary>
     public Dictionary<Destination, HashSet<IPEndPoint>> TakeChangedUdp()
     {
-        var changed = _changedUdp.ToDictionary(static one => one, BackendsOf);
+        var changed = _changedUdp.ToDictionary(
+            static one => one, one => ServersOf(_claims.GetValueOrDefault(one)?[0]));
         _changedUdp.Clear();
         return changed;
     }
 
-    private HashSet<IPEndPoint> BackendsOf(Destination destination) =>
-        _claims.GetValueOrDefault(destination) is [var first, ..]
-            ? [.. first.Backends.Concat(first.ForOutside ?? []).Select(static one => one.Address)]
-            : [];
+    private static HashSet<IPEndPoint> ServersOf(Forwarding? forwarding) =>
+        forwarding is null ? [] : [.. forwarding.Backends.Select(static one => one.Address), .. forwarding.Serving];
 
     private void Grant(Destination destination, Forwarding? before, Forwarding[] claims)
     {
@@ -73,13 +72,16 @@ internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
             _claims.Remove(destination);
         }
 
-        if (!old.SequenceEqual(now))
+        bool hasChanged = !old.SequenceEqual(now);
+        if (hasChanged)
         {
             rules.Replace(old, now);
-            if (destination.Protocol == "udp")
-            {
-                _changedUdp.Add(destination);
-            }
+        }
+
+        if (destination.Protocol == "udp"
+            && (hasChanged || !ServersOf(before).SetEquals(ServersOf(claims.FirstOrDefault()))))
+        {
+            _changedUdp.Add(destination);
         }
     }
 }

@@ -52,7 +52,11 @@ internal sealed class PolicyRuleTests
         policy.Spec.Egress = [new() { To = [names], Ports = [new() { Protocol = "UDP", Port = "dns" }] }];
         Set(policy, Make.Pod("web", Web));
         Assert.That(_node.Send(Web, "10.96.0.10", 53, "udp"), Is.EqualTo(["10.96.0.10:53"]));
-        Assert.That(_node.Send(Web, "10.96.0.10", 22), Is.EqualTo(["drop"]));
+        Assert.That(_node.Send(Web, "10.96.0.10", 53), Is.EqualTo(["drop"]));
+
+        policy.Spec.Egress = [new() { To = [names] }];
+        Set(policy, Make.Pod("web", Web));
+        Assert.That(_node.Send(Web, "10.96.0.10", 22), Is.EqualTo(["reject"]), "the node's own servers stay closed");
     }
 
     [Test]

@@ -67,7 +67,7 @@ internal sealed class ServiceRuleTests
         _node.Set(thief, Make.Slice("10.244.2.2"));
         _node.Set(Make.Service("bank", "10.96.1.1"), Make.Slice("10.244.2.1"));
         Assert.That(_node.Send(Pod, "10.96.1.1", 80), Is.EqualTo(["10.244.2.1:8080"]));
-        Assert.That(_node.Send(Pod, "10.96.0.10", 80), Is.EqualTo(["10.96.0.10:80"]));
+        Assert.That(_node.Send(Pod, "10.96.0.10", 80), Is.EqualTo(["reject"]));
         Assert.That(_node.Send(Node, "127.0.0.1", 80), Is.EqualTo(["127.0.0.1:80"]));
 
         _node.Rules.SetService("default", "bank", null, []);
@@ -79,11 +79,24 @@ internal sealed class ServiceRuleTests
     {
         Service names = Make.Service("kube-dns", "10.96.0.10");
         _node.Set(names);
-        Assert.That(_node.Send(Pod, "10.96.0.10", 80), Is.EqualTo(["10.96.0.10:80"]));
+        Assert.That(_node.Send(Pod, "10.96.0.10", 80), Is.EqualTo(["reject"]));
 
         _node.Set(names, Make.Slice("10.244.2.1"));
         Assert.That(_node.Send(Pod, "10.96.0.10", 80), Is.EqualTo(["10.244.2.1:8080"]));
         Assert.That(_node.Send(Pod, "10.96.0.10", 53, "udp"), Is.EqualTo(["10.96.0.10:53"]));
+    }
+
+    [Test]
+    public void AHostPort_ForDns_DoesNotTakeTheNameServersQueries()
+    {
+        var port = new ContainerPort { ContainerPortValue = 5353, HostPort = 53, Protocol = "UDP" };
+        _node.Rules.SetHostPorts("default", "filter", Make.Pod("filter", "10.244.1.9", port));
+
+        Assert.That(_node.Send(Stranger, Node, 53, "udp"), Is.EqualTo(["10.244.1.9:5353"]));
+        foreach (string client in (string[])[Pod, Node, Stranger])
+        {
+            Assert.That(_node.Send(client, "10.96.0.10", 53, "udp"), Is.EqualTo(["10.96.0.10:53"]), client);
+        }
     }
 
     [Test]
@@ -158,6 +171,23 @@ internal sealed class ServiceRuleTests
         Assert.That(
             _node.Rules.Services.TakeChangedUdp().Select(static one => $"{one.Key} {one.Value.Single()}"),
             Is.EqualTo(["10.96.1.1 . udp . 53 10.244.2.2:8080"]));
+    }
+
+    [Test]
+    public void FlowsOfUdp_StayWithATerminatingPod_UntilItIsGone()
+    {
+        Service service = Make.Service("web", "10.96.1.1");
+        service.Spec.Ports = [new() { Port = 53, Protocol = "UDP" }];
+        string Kept() => string.Join(' ', _node.Rules.Services.TakeChangedUdp().Values.Single()
+            .Select(static one => $"{one.Address}").Order());
+
+        EndpointSlice slice = Make.Slice("10.244.2.1", "10.244.2.2");
+        slice.Endpoints![0].Conditions = new() { Ready = false, Serving = true, Terminating = true };
+        _node.Set(service, slice);
+        Assert.That(_node.Send(Pod, "10.96.1.1", 53, "udp"), Is.EqualTo(["10.244.2.2:8080"]));
+        Assert.That(Kept(), Is.EqualTo("10.244.2.1 10.244.2.2"));
+        _node.Set(service, Make.Slice("10.244.2.2"));
+        Assert.That(Kept(), Is.EqualTo("10.244.2.2"));
     }
 
     [TestCase("headless")]

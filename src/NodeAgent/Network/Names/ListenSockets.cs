@@ -61,8 +61,8 @@ internal sealed class ListenSockets : IDisposable
         Tcp.Listen();
         if (OperatingSystem.IsLinux() && endpoint.Port != 0)
         {
-            // SO_REUSEADDR, in case a local resolver has this port on all addresses. .NET sets it for TCP itself, and
-            // its own option would add SO_REUSEPORT.
+            // SO_REUSEADDR, in case a local resolver has this UDP port on all addresses. .NET's own option would add
+            // SO_REUSEPORT.
             Udp.SetRawSocketOption(SocketLevel, ReuseAddress, BitConverter.GetBytes(1));
         }
 
