@@ -14,7 +14,8 @@ namespace Keelson.Controllers.Loop;
 /// a write on an outdated object conflicts, and <see cref="Write.Confirm"/> asks the server.</item>
 /// <item>Writes are made in order, except that adjacent ones of the same type and kind may run at the same time
 /// (<see cref="Batches"/>). They are no transaction: if one fails, or the program ends, later batches are dropped, and
-/// the next plan must go on from whichever writes succeeded.</item>
+/// the next plan must go on from whichever writes succeeded. Writes that must not wait for each other need different
+/// groups (<see cref="Write.Group"/>).</item>
 /// <item>After a conflict, a refusal, a broken connection or an exception the key is planned again, after a delay.
 /// </item>
 /// </list>

@@ -10,13 +10,10 @@ namespace Keelson.Controllers.Loop;
 /// <param name="recorder">Takes events.</param>
 internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
 {
-    /// <summary>The limit per plan, so that one object cannot starve the others.</summary>
-    private const int WritesMax = 500;
-
     private const int PageMax = 500;
 
     /// <param name="plan">
-    /// What to do. If the server refuses some of it, the plan's fallback for a refusal is carried out instead.
+    /// What to do. If the server refuses some of it, the plan's fallback for a refusal is carried out last.
     /// </param>
     /// <param name="written">Receives the successful writes, with the versions that they made.</param>
     /// <param name="cancellation">Cancels it.</param>
@@ -28,28 +25,24 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
             RecordEvent(next);
         }
 
-        Write[] writes = [.. plan.Writes.Take(WritesMax)];
-        foreach (ArraySegment<Write> batch in Batches.Of(writes))
+        var progress = new PlanProgress();
+        foreach (ArraySegment<Write> all in Batches.Of([.. plan.Writes]).TakeWhile(_ => !progress.HasEnded))
         {
+            List<Write> batch = progress.Admit(all);
             WriteReply[] answers = await Task.WhenAll(batch.Select(write => SendAsync(write, cancellation)));
             foreach ((Write write, WriteReply answer) in batch.Zip(answers))
             {
                 TrackWrite(write, answer, written);
-            }
-
-            WriteReply worst = answers.MaxBy(static answer => answer.Outcome);
-            if (worst is { Outcome: Outcome.Refused, Refusal: { } refusal } && plan.WhenRefused is { } onRefusal)
-            {
-                await RunAsync(onRefusal(refusal), written, cancellation);
-            }
-
-            if (worst.Outcome != Outcome.Done)
-            {
-                return worst.Outcome;
+                progress.Record(write, answer.Outcome, answer.Refusal);
             }
         }
 
-        return writes.Length < plan.Writes.Count ? Outcome.Outdated : Outcome.Done;
+        if (progress is { Outcome: Outcome.Refused, Refusal: { } refusal } && plan.WhenRefused is { } onRefusal)
+        {
+            await RunAsync(onRefusal(refusal), written, cancellation);
+        }
+
+        return progress.Outcome;
     }
 
     /// <summary>The newest version that the server has.</summary>
@@ -69,7 +62,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
             written.Add((write, OwnWrites.UnknownVersion));
         }
 
-        if (answer.Outcome == Outcome.Done && !IsReadOnly(write))
+        if (answer.Outcome == Outcome.Done && !write.IsReadOnly)
         {
             _ = long.TryParse(
                 answer.Value?.Metadata.ResourceVersion, CultureInfo.InvariantCulture, out long version);
@@ -210,9 +203,6 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
             : uid.Length > 0 && current.Metadata.Uid != uid;
         return new WriteReply(isExpected ? Outcome.Done : Outcome.Void, null, null);
     }
-
-    private static bool IsReadOnly(Write write) =>
-        write is Write.Confirm or Write.ConfirmAbsence or Write.ConfirmKinds or Write.ConfirmNone;
 
     private static ApiRequest At(ApiVerb verb, KubernetesObject target) =>
         new(verb, target.Kind) { Namespace = target.Metadata.Namespace, Name = target.Metadata.Name };

@@ -17,6 +17,9 @@ internal sealed record Plan
     /// <summary>If there is one, the plan that follows from its result replaces this one.</summary>
     public ServerQuery? Query { get; init; }
 
-    /// <summary>What to do if the server refuses a write or the query: usually a condition that says why.</summary>
+    /// <summary>
+    /// What to do if the server refuses a write or the query: usually a condition that says why. Of several refusals it
+    /// gets the first.
+    /// </summary>
     public Func<ApiException, Plan>? WhenRefused { get; init; }
 }

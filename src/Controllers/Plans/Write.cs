@@ -10,6 +10,18 @@ internal abstract record Write(KubernetesObject Target)
     /// <summary>The event when the server has refused it.</summary>
     public Report? Refused { get; init; }
 
+    /// <summary>
+    /// Writes of different groups do not depend on each other: one that fails takes only the rest of its own group
+    /// along. A write without a group depends on all writes before it, and all after it depend on it.
+    /// </summary>
+    public string? Group { get; init; }
+
+    /// <summary>It only asks the server something.</summary>
+    public bool IsReadOnly => this is Confirm or ConfirmAbsence or ConfirmKinds or ConfirmNone;
+
+    /// <summary>The same write in a group with the others to its target, which has to exist.</summary>
+    public Write Apart() => this with { Group = Target.Metadata.Uid };
+
     public sealed record Create(KubernetesObject Target) : Write(Target);
 
     /// <summary>Fails if the object has changed since the version that the target names.</summary>

@@ -81,6 +81,15 @@ public sealed class NamespacePlanTests
         Assert.That(((Namespace)plan.Writes[^1].Target).Spec.Finalizers, Is.EqualTo(new[] { "example.com/mine" }));
     }
 
+    [Test]
+    public async Task EmptyNamespace_AmongHundredsOfKinds_Goes()
+    {
+        Namespace space = Deleted();
+        space.Spec.Finalizers = ["kubernetes"];
+        Plan plan = NamespacePlan.Of(space, [], [.. Enumerable.Repeat(Pod.Definition, 600)], Samples.Now);
+        Assert.That(await RefusingServer.RequestsOfAsync(plan), Does.Contain("Update old"));
+    }
+
     private static Namespace Deleted() => new()
     {
         Metadata = new() { Name = "old", DeletionTimestamp = Samples.Now },
