@@ -50,7 +50,7 @@ internal sealed class DaemonWork
             }
         }
 
-        // Deletions come first: a creation that is refused, as by a quota, ends the plan.
+        // Deletions come first: they may make room in a quota.
         return new Plan
         {
             Writes =

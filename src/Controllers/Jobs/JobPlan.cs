@@ -39,7 +39,8 @@ internal static class JobPlan
             : JobWork.Next(job, pods, now);
         return new Plan
         {
-            // The outcome must be stored before the pods that caused it are released.
+            // The outcome must be stored before the pods that caused it are released. They are released even if a new
+            // pod is refused (kubernetes, pkg/controller/job/job_controller.go: syncJob).
             Writes =
             [
                 .. claims.Writes, .. WriteStatus(job, status, report), .. spared.Select(JobPods.Release), .. changes,

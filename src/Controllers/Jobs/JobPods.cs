@@ -100,7 +100,10 @@ internal sealed class JobPods
     /// <summary>Removes the tracking finalizer from a pod that has been counted or need not be.</summary>
     public static Write.Patch Release(Pod pod) => new(pod, $$$"""
         {"metadata":{"uid":"{{{pod.Metadata.Uid}}}","$deleteFromPrimitiveList/finalizers":["{{{Finalizer}}}"]}}
-        """);
+        """)
+    {
+        Group = pod.Metadata.Uid,
+    };
 
     private bool HasFailed(Pod pod) => PodEnds.HasFailed(_job, pod) || (_isFailing && pod.Status.Phase != "Succeeded");
 

@@ -51,6 +51,17 @@ public sealed class JobPlanTests
     }
 
     [Test]
+    public async Task CountedPod_WhoseSuccessorIsRefused_IsReleased()
+    {
+        Job job = JobSamples.Job(3, 2);
+        Pod[] pods = JobSamples.Pods(job, "Succeeded");
+        job.Status = JobSamples.StatusIn(JobPlan.Of(job, pods, Samples.Now));
+        Assert.That(
+            await RefusingServer.RequestsOfAsync(JobPlan.Of(job, pods, Samples.Now), "Create"),
+            Is.EqualTo(["Create web-", "Patch a"]));
+    }
+
+    [Test]
     public void EndlessDeadline_LetsTheJobRun()
     {
         Job job = JobSamples.Job(1, 1);
