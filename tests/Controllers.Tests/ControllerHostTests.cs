@@ -254,6 +254,31 @@ public sealed class ControllerHostTests
         Assert.That((await _cluster.Client.ListAsync<ConfigMap>("full")).Items, Is.Empty);
     }
 
+    /// <summary>The pod has no node, so nothing but its job's finalizer holds it.</summary>
+    [TestCase("plain", null)]
+    [TestCase("per-index", 3)]
+    public async Task DeletedNamespace_WithAJobThatWantsANewPod_Goes(string name, int? limitPerIndex)
+    {
+        string space = $"ending-{name}";
+        var job = new Job
+        {
+            Metadata = new ObjectMeta { Name = "sum" },
+            Spec = new JobSpec
+            {
+                Completions = 2,
+                CompletionMode = "Indexed",
+                BackoffLimitPerIndex = limitPerIndex,
+                Template = Samples.Template(),
+            },
+        };
+        job.Spec.Template.Spec.RestartPolicy = "Never";
+        await _cluster.CreateAsync(job, space);
+        await TestCluster.UntilAsync("a pod", async () => (await ListPodsAsync(space)).Count == 1);
+        await _cluster.Client.DeleteAsync<Namespace>("", space);
+        await TestCluster.UntilAsync("the namespace is gone", async () =>
+            await _cluster.Client.FindAsync<Namespace>("", space) is null);
+    }
+
     private async Task<ConfigMap[]> CreateAllAsync(string space, params string[] names)
     {
         List<ConfigMap> all = [];

@@ -18,7 +18,8 @@ internal sealed class IndexFailures
     /// <param name="job">With a limit for each index.</param>
     /// <param name="pods">Its pods.</param>
     /// <param name="succeeded">Its completed indexes.</param>
-    public IndexFailures(Job job, IReadOnlyList<Pod> pods, SortedSet<int> succeeded)
+    /// <param name="isNamespaceEnding">Its namespace takes no more pods.</param>
+    public IndexFailures(Job job, IReadOnlyList<Pod> pods, SortedSet<int> succeeded, bool isNamespaceEnding)
     {
         _job = job;
         int count = job.Spec.Completions ?? 0;
@@ -34,8 +35,8 @@ internal sealed class IndexFailures
         [
             .. Failed, .. succeeded, .. pods.Where(Pods.PodStates.IsActive).Select(CompletionIndexes.Of),
         ];
-        // A job that is decided replaces no pods.
-        bool isOpen = job.Metadata.DeletionTimestamp is null && !isDecided;
+        // A job that is decided replaces no pods. Nor does one in a deleted namespace, whose pods go before its jobs.
+        bool isOpen = job.Metadata.DeletionTimestamp is null && !isDecided && !isNamespaceEnding;
         Awaiting = failed.Where(index => isOpen && index.Key >= 0 && index.Key < count && !settled.Contains(index.Key))
             .ToDictionary(static index => index.Key, LastOf);
     }

@@ -16,6 +16,7 @@ internal sealed class JobController : IController
     private readonly ILister<Job> _jobs;
     private readonly Children<Job, Pod> _pods;
     private readonly ILister<Pod> _held;
+    private readonly ILister<Namespace> _namespaces;
 
     public JobController(Watches watches)
     {
@@ -25,6 +26,8 @@ internal sealed class JobController : IController
         _held = watches.ReadBy<Pod>(HeldIndex, static pod => JobsHolding(pod).Select(static job => job.ToString()));
         // A job that is deleted without its pods leaves them behind, perhaps while no controller runs.
         watches.Follow<Pod>(static pod => Owners.ControllerOf(pod) is null ? JobsHolding(pod) : []);
+        _namespaces = watches.Follow<Namespace>(ns =>
+            IsEnding(ns) ? _jobs.List(ns.Metadata.Name).Select(ObjectKey.Of) : []);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now)
@@ -39,11 +42,13 @@ internal sealed class JobController : IController
         Pod[] left = [.. held.Where(pod => job is null || !Owners.IsControlledBy(pod, job))];
         return left.Length > 0 ? JobPlan.Release(left)
             : job is null || !IsOurs(job) ? Plan.Nothing
-            : JobPlan.Of(job, _pods.WithOrphans(job), now);
+            : JobPlan.Of(job, _pods.WithOrphans(job), now, IsEnding(_namespaces.Find("", key.Namespace)));
     }
 
     /// <summary>The key for the pods without a controller. No job has an empty name.</summary>
     private static ObjectKey OrphansIn(string ns) => new(ns, "");
+
+    private static bool IsEnding(Namespace? ns) => ns?.Metadata.DeletionTimestamp is not null;
 
     private static bool IsOurs(Job job) => job.Spec.ManagedBy is null or "kubernetes.io/job-controller";
 

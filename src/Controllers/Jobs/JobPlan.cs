@@ -13,7 +13,8 @@ internal static class JobPlan
     /// <param name="job">What is wanted.</param>
     /// <param name="candidates">At least its pods, and those in its namespace without a controller.</param>
     /// <param name="now">The current time.</param>
-    public static Plan Of(Job job, IEnumerable<Pod> candidates, Moment now)
+    /// <param name="isNamespaceEnding">Its namespace is being deleted.</param>
+    public static Plan Of(Job job, IEnumerable<Pod> candidates, Moment now, bool isNamespaceEnding = false)
     {
         if (JobProgress.IsFinished(job.Status))
         {
@@ -22,11 +23,11 @@ internal static class JobPlan
 
         Claims<Pod> claims = Claims<Pod>.Of(
             job, LabelSelectors.Read(job.Spec.Selector ?? new()), candidates, JobPods.Finalizer);
-        var pods = new JobPods(job, claims.Kept);
+        var pods = new JobPods(job, claims.Kept, isFailing: false, isNamespaceEnding);
         JobOutcome? outcome = JobOutcome.Of(job, pods, now);
         if (outcome is { IsSuccess: false })
         {
-            pods = new JobPods(job, claims.Kept, isFailing: true);
+            pods = new JobPods(job, claims.Kept, isFailing: true, isNamespaceEnding);
         }
 
         // Pods that a job no longer needs do not count as failed, however they end.

@@ -25,7 +25,8 @@ internal sealed class JobPods
     /// <param name="job">With its stored status.</param>
     /// <param name="pods">Its pods.</param>
     /// <param name="isFailing">The job has failed, and with it all pods that have not succeeded yet.</param>
-    public JobPods(Job job, IReadOnlyList<Pod> pods, bool isFailing = false)
+    /// <param name="isNamespaceEnding">Its namespace takes no more pods.</param>
+    public JobPods(Job job, IReadOnlyList<Pod> pods, bool isFailing, bool isNamespaceEnding)
     {
         _job = job;
         _isFailing = isFailing;
@@ -38,7 +39,9 @@ internal sealed class JobPods
         _listed = [.. before.Succeeded ?? [], .. before.Failed ?? []];
         _stored = CompletionIndexes.Read(job.Status.CompletedIndexes, job.Spec.Completions ?? 0);
         Indexes = [.. _stored, .. NewIndexes()];
-        Failures = job.Spec.BackoffLimitPerIndex is not null ? new IndexFailures(job, pods, Indexes) : null;
+        Failures = job.Spec.BackoffLimitPerIndex is not null
+            ? new IndexFailures(job, pods, Indexes, isNamespaceEnding)
+            : null;
         Pod[] unrecorded =
         [
             .. pods.Where(pod => IsHeld(pod) && !_listed.Contains(pod.Metadata.Uid) && !IsAwaiting(pod))
