@@ -74,9 +74,13 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
             return;
         }
 
-        _writes.AddRange(claims.CreateMissing(pod).Concat(claims.Retain(pod)));
+        Write[] missing = [.. claims.CreateMissing(pod)];
+        Write[] retained = [.. claims.Retain(pod)];
+        // Creations share groups, so that a quota is hit once. But one for claims must not stop a pod that has its own.
+        string group = missing.Length > 0 ? "new claims" : retained.Length > 0 ? pod.Metadata.Name : "new pods";
+        _writes.AddRange(InGroup(group, [.. missing, .. retained]));
         _reports.AddRange(claims.Conflicts(pod));
-        _creations.Add(creation);
+        _creations.AddRange(InGroup(group, [creation]));
     }
 
     private void SyncPod(Pod pod)
@@ -87,12 +91,12 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
         }
         else if (pod.Status.Phase == "Pending" && pod.Metadata.DeletionTimestamp is null)
         {
-            _writes.AddRange(claims.CreateMissing(pod).Concat(claims.Retain(pod)));
+            Add(pod, claims.CreateMissing(pod).Concat(claims.Retain(pod)));
         }
         else if (!_isOrdered || IsAvailable(pod))
         {
-            _writes.AddRange(claims.Retain(pod).Select(write => StatefulPods.WithEvents(write, set, pod, "Update")));
-            _writes.AddRange(StatefulPods.Repair(set, pod));
+            Add(pod, claims.Retain(pod).Select(write => StatefulPods.WithEvents(write, set, pod, "Update")));
+            Add(pod, StatefulPods.Repair(set, pod));
         }
     }
 
@@ -105,7 +109,7 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
                 .Select(static one => one.Value),
         ];
         // A claim that shall go with its pod has to belong to it before the pod goes.
-        _writes.AddRange(surplus.SelectMany(claims.Retain));
+        Array.ForEach(surplus, pod => Add(pod, claims.Retain(pod)));
         if (!_isOrdered)
         {
             Array.ForEach(surplus, Delete);
@@ -143,9 +147,15 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
     {
         if (pod.Metadata.DeletionTimestamp is null)
         {
-            _writes.Add(StatefulPods.Delete(set, pod));
+            Add(pod, [StatefulPods.Delete(set, pod)]);
         }
     }
+
+    private void Add(Pod pod, IEnumerable<Write> writes) => _writes.AddRange(InGroup(pod.Metadata.Name, writes));
+
+    /// <summary>Only the policy Parallel lets one ordinal go on when another is stuck.</summary>
+    private IEnumerable<Write> InGroup(string group, IEnumerable<Write> writes) =>
+        _isOrdered ? writes : writes.Select(write => write with { Group = group });
 
     private bool IsAvailable(Pod? pod) => pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
         && PodStates.UntilAvailable(pod, set.Spec.MinReadySeconds, now) == TimeSpan.Zero;

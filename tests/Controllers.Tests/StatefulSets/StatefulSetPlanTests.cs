@@ -134,6 +134,28 @@ public sealed class StatefulSetPlanTests
             PlanText.EventsOf(PlanFor(set, "-", ending)).Single(), Does.EndWith("pvc data-web-0 is being deleted"));
     }
 
+    [Test]
+    public async Task RefusedClaim_InParallel_HoldsOnlyPodsThatNeedNewClaims()
+    {
+        StatefulSet set = WithClaims(Set(9), "Retain", "Retain");
+        set.Spec.PodManagementPolicy = "Parallel";
+        Plan plan = PlanFor(set, "- new", Claim(0, null), Claim(1, null), Claim(5, null));
+        Assert.That(
+            await RefusingServer.RequestsOfAsync(plan, "Create data"),
+            Is.EqualTo(["Update web", "Create data-web-2", "Create web-0", "Create web-5"]));
+    }
+
+    [Test]
+    public async Task Pod_WhoseClaimCannotGetItsOwner_StaysAlone()
+    {
+        StatefulSet set = WithClaims(Set(0), "Retain", "Delete");
+        set.Spec.PodManagementPolicy = "Parallel";
+        Plan plan = PlanFor(set, "new new", Claim(0, null), Claim(1, null));
+        Assert.That(
+            await RefusingServer.RequestsOfAsync(plan, "Update data-web-1"),
+            Is.EqualTo(["Update web", "Update data-web-1", "Update data-web-0", "Delete web-0"]));
+    }
+
     private static StatefulSet Set(int replicas)
     {
         var set = new StatefulSet
