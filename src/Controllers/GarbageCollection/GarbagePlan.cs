@@ -71,8 +71,23 @@ internal static class GarbagePlan
         KubernetesObject[] first = isAwaited ? [.. dependents] : [];
         // Objects that own each other would wait for each other for ever.
         Write[] unblocking = first.Any(WaitsForDependents) ? [GarbagePatches.Unblock(item)] : [];
-        return [.. checks, .. unblocking, new Write.Delete(item) { Propagation = PolicyFor(item, first.Length > 0) }];
+        return [.. checks, .. unblocking, Delete(item, isForeground: first.Length > 0)];
     }
+
+    /// <summary>
+    /// The cache may not show yet that somebody has saved the object by changing its owners (the same folder,
+    /// operations.go: deleteObject).
+    /// </summary>
+    private static Write.Delete Delete(KubernetesObject item, bool isForeground) => new(item)
+    {
+        Propagation = PolicyFor(item, isForeground),
+        IsOfThisVersion = true,
+        IsStillDue = current => OwnersOf(current).SequenceEqual(OwnersOf(item))
+            && PolicyFor(current, isForeground) == PolicyFor(item, isForeground),
+    };
+
+    private static IEnumerable<string> OwnersOf(KubernetesObject item) =>
+        (item.Metadata.OwnerReferences ?? []).Select(static owner => owner.Uid);
 
     /// <summary>Its own finalizers decide, as if a user had deleted it.</summary>
     private static string PolicyFor(KubernetesObject item, bool isForeground) =>

@@ -129,7 +129,20 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
                 ResourceVersion = write.IsOfThisVersion ? write.Target.Metadata.ResourceVersion : null,
             },
         };
-        await client.DeleteAsync(write.Target, options, cancellation);
+        try
+        {
+            await client.DeleteAsync(write.Target, options, cancellation);
+        }
+        catch (ApiException refusal) when (refusal.IsConflict && write.IsStillDue is { } isStillDue)
+        {
+            if (!isStillDue(await GetAsync(write.Target, cancellation)))
+            {
+                throw;
+            }
+
+            return await DeleteAsync(write with { IsOfThisVersion = false, IsStillDue = null }, cancellation);
+        }
+
         return WriteReply.Of(null);
     }
 
@@ -196,13 +209,16 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
 
     private async Task<WriteReply> ConfirmAsync(Write write, CancellationToken cancellation)
     {
-        var current = (KubernetesObject)await client.Connection.SendAsync(At(ApiVerb.Get, write.Target), cancellation);
+        KubernetesObject current = await GetAsync(write.Target, cancellation);
         string uid = write.Target.Metadata.Uid;
         bool isExpected = write is Write.Confirm
             ? current.Metadata.Uid == uid && current.Metadata.DeletionTimestamp is null
             : uid.Length > 0 && current.Metadata.Uid != uid;
         return new WriteReply(isExpected ? Outcome.Done : Outcome.Void, null, null);
     }
+
+    private async Task<KubernetesObject> GetAsync(KubernetesObject target, CancellationToken cancellation) =>
+        (KubernetesObject)await client.Connection.SendAsync(At(ApiVerb.Get, target), cancellation);
 
     private static ApiRequest At(ApiVerb verb, KubernetesObject target) =>
         new(verb, target.Kind) { Namespace = target.Metadata.Namespace, Name = target.Metadata.Name };

@@ -59,6 +59,12 @@ internal abstract record Write(KubernetesObject Target)
 
         /// <summary>Also fails if the object has changed.</summary>
         public bool IsOfThisVersion { get; init; }
+
+        /// <summary>
+        /// For an object that has changed: whether it shall go all the same, as the server has it now. Without this,
+        /// one that changes all the time would never go.
+        /// </summary>
+        public Func<KubernetesObject, bool>? IsStillDue { get; init; }
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Keelson.Client.Tests;
 using Keelson.Controllers.GarbageCollection;
 using Keelson.Controllers.Ownership;
 using Keelson.Controllers.Plans;
@@ -92,6 +93,34 @@ public sealed class GarbagePlanTests
             $$$"""{"metadata":{"uid":"uid-of-a","resourceVersion":"1","ownerReferences":[{{{Rest}}}]}}"""));
         Assert.That(GarbagePatches.RemoveFinalizer(pod, "orphan").Json, Is.EqualTo(
             """{"metadata":{"uid":"uid-of-a","resourceVersion":"1","finalizers":["example.com/mine"]}}"""));
+    }
+
+    [TestCase("labels", false, Description = "an object that changes all the time has to go, too")]
+    [TestCase("no owner", true)]
+    [TestCase("second owner", true)]
+    [TestCase("finalizer", true, Description = "its own dependents shall stay now")]
+    public async Task Object_ChangedSinceItWasCached_GoesOnlyIfThatDoesNotMatter(string change, bool stays)
+    {
+        await using TestServer server = await TestServer.StartAsync();
+        ApiClient client = server.Connect();
+        await client.CreateAsync(new Namespace { Metadata = { Name = "late" } });
+        ConfigMap cached = await client.CreateAsync(new ConfigMap
+        {
+            Metadata = { Namespace = "late", Name = "a", OwnerReferences = [Owners.ReferenceTo(Owner)] },
+        });
+        ConfigMap next = cached.Clone();
+        next.Metadata.Labels = new() { ["changed"] = "yes" };
+        next.Metadata.Finalizers = change == "finalizer" ? ["orphan"] : null;
+        next.Metadata.OwnerReferences = change == "no owner" ? null : next.Metadata.OwnerReferences;
+        if (change == "second owner")
+        {
+            next.Metadata.OwnerReferences!.Add(new() { ApiVersion = "v1", Kind = "Pod", Name = "b", Uid = "b" });
+        }
+
+        await client.UpdateAsync(next);
+        var gone = new OwnerState(Owners.ReferenceTo(Owner), OwnerPresence.Gone, Owner);
+        await RefusingServer.RunAsync(client, GarbagePlan.Of(cached, [gone], []));
+        Assert.That(await client.FindAsync<ConfigMap>("late", "a") is not null, Is.EqualTo(stays));
     }
 
     private static string Describe(Plan plan) => string.Join("; ", plan.Writes.Select(static write => write switch
