@@ -58,6 +58,24 @@ public sealed class LeftoverTests
     }
 
     [Test]
+    public async Task SliceOfAnEarlierService_GoesWhenTheNameIsUsedAgain()
+    {
+        var sample = new Service { Metadata = new ObjectMeta { Name = "web" } };
+        sample.Spec.Ports = [new ServicePort { Port = 80 }];
+        sample.Spec.Selector = new() { ["app"] = "web" };
+        await UntilOnlySliceIsOfAsync(await _cluster.CreateAsync(sample, "again"));
+        await Client.DeleteAsync<Service>("again", "web", new DeleteOptions { PropagationPolicy = "Orphan" });
+        await TestCluster.UntilAsync("the service is gone", async () =>
+            await Client.FindAsync<Service>("again", "web") is null);
+        Assert.That((await Client.ListAsync<EndpointSlice>("again")).Items, Is.Not.Empty);
+        await UntilOnlySliceIsOfAsync(await _cluster.CreateAsync(sample, "again"));
+
+        Task UntilOnlySliceIsOfAsync(Service service) => TestCluster.UntilAsync("one slice", async () =>
+            (await Client.ListAsync<EndpointSlice>("again")).Items is [var only]
+            && Owners.IsControlledBy(only, service));
+    }
+
+    [Test]
     public async Task NewNode_GetsItsSettings_AndIsReported()
     {
         await Client.CreateAsync(new Node { Metadata = new ObjectMeta { Name = "pier" } });

@@ -11,9 +11,12 @@ namespace Keelson.Controllers.EndpointSlices;
 /// <summary>Keeps the slices of services by <see cref="EndpointSlicePlan"/>.</summary>
 internal sealed class EndpointSliceController : IController
 {
+    private const string ServiceIndex = "service";
+
     private readonly ILister<Service> _services;
     private readonly ILister<Node> _nodes;
     private readonly Children<Service, EndpointSlice> _slices;
+    private readonly ILister<EndpointSlice> _labelled;
     private readonly ServicePods _pods;
     private readonly TriggerTimes _triggers = new();
 
@@ -22,6 +25,9 @@ internal sealed class EndpointSliceController : IController
         _services = watches.Follow<Service>();
         _nodes = watches.Read<Node>().Lister;
         _slices = watches.FollowChildren<Service, EndpointSlice>(_services, matches: null);
+        _labelled = watches.ReadBy<EndpointSlice>(
+            ServiceIndex, static slice => EndpointSlicePlan.ServicesOf(slice).Select(static key => key.ToString()));
+        watches.Follow<EndpointSlice>(EndpointSlicePlan.ServicesOf);
         _pods = new ServicePods(_services, watches.Read<Pod>().Lister);
         watches.Follow<Pod>(_pods.ServicesOf);
     }
@@ -36,8 +42,9 @@ internal sealed class EndpointSliceController : IController
         }
 
         Pod[] pods = [.. _pods.Of(service)];
-        Plan plan = EndpointSlicePlan.Of(
-            service, pods, _slices.Of(service), NodeOf, _triggers.Next(service, pods));
+        IEnumerable<EndpointSlice> slices = _slices.Of(service)
+            .UnionBy(_labelled.ByIndex(ServiceIndex, key.ToString()), static slice => slice.Metadata.Uid);
+        Plan plan = EndpointSlicePlan.Of(service, pods, slices, NodeOf, _triggers.Next(service, pods));
         return Array.TrueForAll(pods, pod => NodeOf(pod.Spec.NodeName) is not null)
             ? plan
             : plan with { RequeueAfter = RetryDelays.AfterLastingFailure };

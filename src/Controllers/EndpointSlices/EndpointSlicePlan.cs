@@ -21,7 +21,7 @@ internal static class EndpointSlicePlan
 
     /// <param name="service">With a selector.</param>
     /// <param name="pods">Those that the selector matches and that have addresses.</param>
-    /// <param name="slices">All of the service.</param>
+    /// <param name="slices">Those that it controls, and those that name it (<see cref="ServicesOf"/>).</param>
     /// <param name="nodeOf">Finds nodes by name.</param>
     /// <param name="trigger">When the change happened that led here; null if nobody knows.</param>
     public static Plan Of(
@@ -31,7 +31,9 @@ internal static class EndpointSlicePlan
         Func<string, Node?> nodeOf,
         DateTimeOffset? trigger)
     {
-        EndpointSlice[] own = [.. slices.Where(IsManaged)];
+        ILookup<bool, EndpointSlice> isOwn =
+            slices.Where(IsManaged).ToLookup(slice => Owners.IsControlledBy(slice, service));
+        EndpointSlice[] own = [.. isOwn[true]];
         string[] families = service.Spec.Type == "ExternalName" ? []
             : service.Spec.IpFamilies is { Count: > 0 } named ? [.. named]
             : ["IPv4"];
@@ -49,8 +51,17 @@ internal static class EndpointSlicePlan
             TriggerTimes.Note(write.Target.Metadata, trigger);
         }
 
-        return new Plan { Writes = writes };
+        // Proxies go by the label, so slices that an earlier service of this name has left must go. But the cache may
+        // not show yet that it is this service that is leaving them.
+        Write[] strays = [.. isOwn[false].Select(static slice => new Write.Delete(slice))];
+        return new Plan { Writes = strays.Length == 0 ? writes : [new Write.Confirm(service), .. writes, .. strays] };
     }
+
+    /// <summary>The service that a slice names, if the slice is this controller's.</summary>
+    public static IEnumerable<ObjectKey> ServicesOf(EndpointSlice slice) =>
+        IsManaged(slice) && slice.Metadata.Labels!.TryGetValue(ServiceLabel, out string? name)
+            ? [new ObjectKey(slice.Metadata.Namespace, name)]
+            : [];
 
     private static bool IsManaged(EndpointSlice slice) =>
         slice.Metadata.Labels?.GetValueOrDefault(ManagerLabel) == Manager && slice.Metadata.DeletionTimestamp is null;
