@@ -29,22 +29,24 @@ internal static class PodGarbagePlan
         IReadOnlyDictionary<string, TimeSpan> missingSince,
         Moment now)
     {
-        ILookup<string, Pod> orphans = pods
-            .Where(pod => missingSince.TryGetValue(pod.Spec.NodeName, out TimeSpan since)
-                && now.Elapsed - since >= NodeAbsenceMax)
-            .ToLookup(static pod => pod.Spec.NodeName, StringComparer.Ordinal);
+        Pod[] open = [.. pods.Where(static pod => !IsOnlyHeld(pod))];
+        IEnumerable<Pod> orphans = open.Where(pod =>
+            missingSince.TryGetValue(pod.Spec.NodeName, out TimeSpan since) && now.Elapsed - since >= NodeAbsenceMax);
         return new Plan
         {
             Writes =
             [
-                .. pods.Where(pod => IsStuck(pod, nodes)).SelectMany(static pod => Remove(pod, PodPatches.Failed(pod))),
+                .. open.Where(pod => IsStuck(pod, nodes)).SelectMany(static pod => Remove(pod, PodPatches.Failed(pod))),
                 .. Surplus(pods).Select(Delete),
-                .. orphans.SelectMany(node => node.SelectMany(pod => RemoveOrphan(pod, now)).Prepend(
-                    new Write.ConfirmAbsence(new Node { Metadata = new ObjectMeta { Name = node.Key } }))),
+                .. orphans.SelectMany(pod => RemoveOrphan(pod, now)),
             ],
             RequeueAfter = Interval,
         };
     }
+
+    /// <summary>All that can be done here is done: the pod goes with its last finalizer.</summary>
+    private static bool IsOnlyHeld(Pod pod) => PodStates.HasEnded(pod)
+        && pod.Metadata is { DeletionTimestamp: not null, DeletionGracePeriodSeconds: 0, Finalizers.Count: > 0 };
 
     /// <summary>No node will confirm that the pod has ended.</summary>
     private static bool IsStuck(Pod pod, IReadOnlyDictionary<string, Node> nodes) =>
@@ -65,12 +67,19 @@ internal static class PodGarbagePlan
             .Take(ended.Length - EndedMax);
     }
 
-    private static IEnumerable<Write> RemoveOrphan(Pod pod, DateTimeOffset now) => Remove(
-        pod, PodPatches.Disrupted(pod, "DeletionByPodGC", "PodGC: node no longer exists", now, "Failed"));
+    private static IEnumerable<Write> RemoveOrphan(Pod pod, DateTimeOffset now) =>
+    [
+        new Write.ConfirmAbsence(new Node { Metadata = new ObjectMeta { Name = pod.Spec.NodeName } })
+        {
+            Group = pod.Metadata.Uid,
+        },
+        .. Remove(pod, PodPatches.Disrupted(pod, "DeletionByPodGC", "PodGC: node no longer exists", now, "Failed")),
+    ];
 
     /// <summary>A finalizer may keep the pod, and its owner then has to see that it has ended.</summary>
     private static IEnumerable<Write> Remove(Pod pod, Write.Patch ending) =>
-        PodStates.HasEnded(pod) ? [Delete(pod)] : [ending, Delete(pod)];
+        PodStates.HasEnded(pod) ? [Delete(pod)] : [ending.Apart(), Delete(pod)];
 
-    private static Write.Delete Delete(Pod pod) => new(pod) { GracePeriodSeconds = 0 };
+    /// <summary>One plan is for all pods, so one that a webhook protects must not hold up the others.</summary>
+    private static Write Delete(Pod pod) => new Write.Delete(pod) { GracePeriodSeconds = 0 }.Apart();
 }

@@ -61,13 +61,14 @@ internal static class TaintEvictionPlan
             _ => (TimeSpan?)null,
         });
 
+    /// <summary>A pod that a webhook protects must not hold up the others of its node.</summary>
     private static IEnumerable<Write> Evict(Pod pod, DateTimeOffset now) =>
     [
         PodPatches.Disrupted(
-            pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", now),
+            pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", now).Apart(),
         new Write.Delete(pod)
         {
             Done = Report.Normal(pod, Reason, $"Marking for deletion Pod {ObjectKey.Of(pod)}"),
-        },
+        }.Apart(),
     ];
 }

@@ -1,3 +1,4 @@
+using Keelson.Client.Tests;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.PodGarbage;
 using Keelson.Controllers.Tests.World;
@@ -49,6 +50,42 @@ public sealed class PodGarbagePlanTests
         Assert.That(PlanText.Of(PlanFor([.. pods, old])), Is.EqualTo("delete pod old"));
         pods[7].Status.Reason = "Evicted";
         Assert.That(PlanText.Of(PlanFor([.. pods, old])), Is.EqualTo("delete pod p7"));
+    }
+
+    [TestCase("Delete a", "Get gone, Patch a, Delete a, Get gone, Patch b, Delete b")]
+    [TestCase("Get", "Get gone, Get gone", Description = "the node may exist")]
+    public async Task RefusalForOnePod_HoldsUpNoOther(string refused, string expected)
+    {
+        Pod[] pods = [Samples.Pod("a"), Samples.Pod("b")];
+        Array.ForEach(pods, static pod => pod.Spec.NodeName = "gone");
+        IReadOnlyList<string> requests =
+            await RefusingServer.RequestsOfAsync(PlanFor(pods, missingSeconds: 40), refused);
+        Assert.That(string.Join(", ", requests), Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task PodWithAFinalizer_IsDeletedOnce([Values] bool wasDeleted)
+    {
+        await using TestServer server = await TestServer.StartAsync();
+        ApiClient client = server.Connect();
+        await client.CreateAsync(new Namespace { Metadata = { Name = "held" } });
+        var pod = new Pod
+        {
+            Metadata = { Namespace = "held", Name = "a", Finalizers = ["example.com/mine"] },
+            Spec = Samples.Template().Spec,
+        };
+        pod.Spec.NodeName = "gone";
+        await client.CreateAsync(pod);
+        if (wasDeleted)
+        {
+            await client.DeleteAsync<Pod>("held", "a");
+        }
+
+        await RefusingServer.RunAsync(client, PlanFor([await client.GetAsync<Pod>("held", "a")], missingSeconds: 40));
+        pod = await client.GetAsync<Pod>("held", "a");
+        Assert.That(PlanFor([pod], missingSeconds: 41).Writes, Is.Empty);
+        pod.Metadata.Finalizers = null;
+        Assert.That(PlanFor([pod], missingSeconds: 41).Writes, Is.Not.Empty, "a deletion that broke off half way");
     }
 
     private static Plan PlanFor(Pod[] pods, int missingSeconds = 0) => PodGarbagePlan.Of(

@@ -45,6 +45,11 @@ public sealed class TaintEvictionPlanTests
     }
 
     [Test]
+    public async Task ProtectedPod_HoldsUpNoOther() => Assert.That(
+        await RefusingServer.RequestsOfAsync(PlanLater("NoExecute", [Samples.Pod("a"), Samples.Pod("b")]), "Delete a"),
+        Is.EqualTo(["Patch a", "Delete a", "Patch b", "Delete b"]));
+
+    [Test]
     public void OtherEffects_EndNoPods() =>
         Assert.That(PlanLater("NoSchedule", [Samples.Pod("a")]).Writes, Is.Empty);
 
