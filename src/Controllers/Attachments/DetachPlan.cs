@@ -39,7 +39,7 @@ internal static class DetachPlan
                 TimeSpan? left = WaitOf(volumes.Node, name) - (now.Elapsed - since[name]);
                 if (left <= TimeSpan.Zero)
                 {
-                    detaches.Add(new Write.Delete(attachment));
+                    detaches.Add(new Write.Delete(attachment).Apart());
                     continue;
                 }
 

@@ -40,7 +40,7 @@ internal static class GarbagePlan
         if (HasFinalizer(item, Orphan))
         {
             Write[] disowning =
-                [.. dependents.Select(dependent => GarbagePatches.Disown(dependent, [item.Metadata.Uid]))];
+                [.. dependents.Select(dependent => GarbagePatches.Disown(dependent, [item.Metadata.Uid]).Apart())];
             // Keep the finalizer for now: caches may lack newer dependents, but have them once they show these writes.
             return disowning.Length > 0 ? disowning : [GarbagePatches.RemoveFinalizer(item, Orphan)];
         }

@@ -40,7 +40,8 @@ internal static class ProtectionPlan
         Write[] writes =
         [
             .. claims.SelectMany(
-                claim => WritesFor(claim, ClaimFinalizer, () => podsOf(claim).Any(pod => Uses(pod, claim)))),
+                claim => WritesFor(claim, ClaimFinalizer, () => podsOf(claim).Any(pod => Uses(pod, claim))))
+                .Select(static write => write.Apart()),
         ];
         var going = writes.Select(static write => (PersistentVolumeClaim)write.Target)
             .Where(static claim => claim.Metadata.DeletionTimestamp is not null).ToDictionary(ObjectKey.Of);
