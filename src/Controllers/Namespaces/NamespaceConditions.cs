@@ -9,9 +9,15 @@ namespace Keelson.Controllers.Namespaces;
 /// </summary>
 internal static class NamespaceConditions
 {
+    private const string ContentFailure = "NamespaceDeletionContentFailure";
+
+    /// <summary>The message about what could not be deleted; null if there is none.</summary>
+    public static string? FailureOf(Namespace ns) =>
+        ns.Status.Conditions?.Find(static one => one is { Type: ContentFailure, Status: "True" })?.Message;
+
     /// <param name="before">The conditions so far.</param>
     /// <param name="content">What is still in the namespace.</param>
-    /// <param name="failure">Why pods could not be deleted; null if nothing went wrong.</param>
+    /// <param name="failure">Why something could not be deleted; null if nothing went wrong.</param>
     /// <param name="now">The current time.</param>
     public static List<NamespaceCondition> Of(
         List<NamespaceCondition> before,
@@ -30,7 +36,7 @@ internal static class NamespaceConditions
                 ("ResourcesDiscovered", "All resources successfully discovered")),
             Choose(before, now, "NamespaceDeletionGroupVersionParsingFailure", isTrue: false,
                 ("ParsedGroupVersions", "All legacy kube types successfully parsed")),
-            Choose(before, now, "NamespaceDeletionContentFailure", isTrue: failure is not null, failure is null
+            Choose(before, now, ContentFailure, isTrue: failure is not null, failure is null
                 ? ("ContentDeleted", "All content successfully deleted, may be waiting on finalization")
                 : ("ContentDeletionFailed", $"Failed to delete all resource types, 1 remaining: {failure}")),
             Choose(before, now, "NamespaceContentRemaining", isTrue: content.Count > 0, content.Count == 0

@@ -16,7 +16,9 @@ internal sealed class NamespaceController : IController, IKindVisitor
     public NamespaceController(Watches watches)
     {
         _watches = watches;
-        _namespaces = watches.Follow<Namespace>();
+        SharedInformer<Namespace> namespaces = watches.Read<Namespace>();
+        namespaces.AddHandler(new NamespaceChanges(watches));
+        _namespaces = namespaces.Lister;
         DeletableKinds.Follow(watches, this);
     }
 
@@ -47,4 +49,23 @@ internal sealed class NamespaceController : IController, IKindVisitor
         _namespaces.Find("", value.Metadata.Namespace) is { Metadata.DeletionTimestamp: not null }
             ? [new ObjectKey("", value.Metadata.Namespace)]
             : [];
+
+    /// <summary>
+    /// A webhook may refuse in other words each time. Writing them down must not bring the next attempt at once.
+    /// </summary>
+    private sealed class NamespaceChanges(Watches watches) : IObjectHandler<Namespace>
+    {
+        public void Added(Namespace value) => watches.Add(ObjectKey.Of(value));
+
+        public void Updated(Namespace before, Namespace after)
+        {
+            if (NamespaceConditions.FailureOf(before) is not { } old
+                || NamespaceConditions.FailureOf(after) is not { } next || old == next)
+            {
+                Added(after);
+            }
+        }
+
+        public void Deleted(Namespace last) => Added(last);
+    }
 }

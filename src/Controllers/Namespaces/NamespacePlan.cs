@@ -39,7 +39,11 @@ internal static class NamespacePlan
         {
             Write noPods = new Write.ConfirmNone(KindKeys.Identity(Pod.Definition, ScopeOf(ns), ""));
             Write[] deletions = [.. Delete(content)];
-            return new Plan { Writes = deletions.Length > 0 ? [noPods, .. deletions, .. status] : status };
+            return new Plan
+            {
+                Writes = deletions.Length > 0 ? [noPods, .. deletions, .. status] : status,
+                WhenRefused = deletions.Length > 0 ? Explain(ns, content, now) : null,
+            };
         }
 
         // If other finalizers keep the namespace, first update its status so that it lists no deleted content.
@@ -49,9 +53,16 @@ internal static class NamespacePlan
 
     private static ObjectKey ScopeOf(Namespace ns) => new(ns.Metadata.Name, "");
 
+    /// <summary>A kind that cannot be deleted does not hold up the others.</summary>
     private static IEnumerable<Write> Delete(IEnumerable<KubernetesObject> content) => content
         .Where(static value => value.Metadata.DeletionTimestamp is null)
-        .DistinctBy(static value => value.Kind).Select(static value => new Write.DeleteCollection(value));
+        .DistinctBy(static value => value.Kind)
+        .Select(static value => new Write.DeleteCollection(value) { Group = KindKeys.ResourceOf(value.Kind) });
+
+    /// <summary>Takes the place of the plan's own status, which is dropped after a refused deletion.</summary>
+    private static Func<ApiException, Plan> Explain(
+        Namespace ns, IReadOnlyCollection<KubernetesObject> content, DateTimeOffset now) =>
+        refusal => new Plan { Writes = WriteStatus(ns, content, refusal.Message, now) };
 
     /// <summary>
     /// Pods are deleted first: until they terminate, they need the objects they read and the policies that protect
@@ -71,6 +82,7 @@ internal static class NamespacePlan
         {
             Writes = [.. Delete(pods), .. WriteStatus(ns, [], failure, now)],
             RequeueAfter = left > TimeSpan.Zero ? left : null,
+            WhenRefused = Delete(pods).Any() ? Explain(ns, [], now) : null,
         };
     }
 

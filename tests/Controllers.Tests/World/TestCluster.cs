@@ -25,16 +25,16 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
-    private TestCluster(TestServer server, TimeProvider time, ICloudProvider? cloud)
+    private TestCluster(TestServer server, TimeProvider time, ICloudProvider? cloud, Interference interference)
     {
         _server = server;
         Client = server.Connect();
-        _informers = new SharedInformers(Client, TimeProvider.System, NullLogger.Instance);
+        _informers = new SharedInformers(interference.Around(Client), TimeProvider.System, NullLogger.Instance);
         X509Certificate2 clients = server.Certificates.Clients.Certificate;
         _manager = new ControllerHost(new ControllerHostOptions
         {
-            ClientOf = name => server.Connect(
-                $"system:serviceaccount:kube-system:{name}", "system:serviceaccounts", "system:authenticated"),
+            ClientOf = name => interference.Around(server.Connect(
+                $"system:serviceaccount:kube-system:{name}", "system:serviceaccounts", "system:authenticated")),
             Informers = _informers,
             RootCertificates = RootCertificates,
             ClusterCidr = IPNetwork.Parse("10.244.0.0/16"),
@@ -53,8 +53,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Where clients with credentials of their own connect.</summary>
     public TestServer Server => _server;
 
-    public static async Task<TestCluster> StartAsync(TimeProvider? time = null, ICloudProvider? cloud = null) =>
-        new(await TestServer.StartAsync(), time ?? TimeProvider.System, cloud);
+    public static async Task<TestCluster> StartAsync(
+        TimeProvider? time = null, ICloudProvider? cloud = null, Interference? interference = null) =>
+        new(await TestServer.StartAsync(), time ?? TimeProvider.System, cloud, interference ?? new());
 
     /// <summary>Asks again until the answer is yes.</summary>
     /// <param name="expected">For the message if it never is.</param>

@@ -1,0 +1,42 @@
+using Keelson.Controllers.Tests.World;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Controllers.Tests.Namespaces;
+
+/// <summary>Goal: a namespace is emptied as far as the server allows, and says what is in the way.</summary>
+public sealed class NamespaceControllerTests
+{
+    private const string Space = "old";
+
+    [TestCase("configmaps", "secrets")]
+    [TestCase("secrets", "configmaps")]
+    public async Task RefusedKind_IsReported_AndHoldsUpNoOther(string refused, string other)
+    {
+        int refusals = 0;
+        long start = TimeProvider.System.GetTimestamp();
+        await using TestCluster cluster = await StartDeletingAsync(request =>
+            request.Verb == ApiVerb.DeleteCollection && request.Kind.Plural == refused
+                ? new Status { Reason = "Forbidden", Message = $"denied, no. {Interlocked.Increment(ref refusals)}" }
+                : null);
+        await TestCluster.UntilAsync("the reason, and only that kind is left", async () =>
+            (await cluster.Client.GetAsync<Namespace>("", Space)).Status.Conditions is { } conditions
+            && conditions.Exists(static one => one is { Type: "NamespaceDeletionContentFailure", Status: "True" }
+                && one.Message.Contains("denied"))
+            && conditions.Exists(one => one.Message.Contains(refused) && !one.Message.Contains(other)));
+
+        // The pauses double from 5 ms, and other changes bring a few attempts more.
+        await Task.Delay(TimeSpan.FromSeconds(2));
+        Assert.That(refusals, Is.LessThan(20 + TimeProvider.System.GetElapsedTime(start).TotalSeconds));
+    }
+
+    private static async Task<TestCluster> StartDeletingAsync(Func<ApiRequest, Status?> refuse)
+    {
+        TestCluster cluster = await TestCluster.StartAsync(interference: new Interference { Refuse = refuse });
+        await cluster.CreateAsync(new ConfigMap { Metadata = { Name = "a" } }, Space);
+        await cluster.CreateAsync(new Secret { Metadata = { Name = "b" } }, Space);
+        await cluster.CreateAsync(new Secret { Metadata = { Name = "c" } }, Space);
+        await cluster.Client.DeleteAsync<Namespace>("", Space);
+        return cluster;
+    }
+}
