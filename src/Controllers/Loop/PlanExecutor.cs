@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using Keelson.Client.Events;
 using Keelson.Controllers.Plans;
@@ -162,9 +163,28 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         (KubernetesObject)await client.Connection.SendAsync(
             At(ApiVerb.Update, value) with { Subresource = part, Body = value }, cancellation);
 
+    /// <summary>
+    /// An aggregated API may only be able to delete one object at a time, and says so in either of two ways
+    /// (kubernetes, pkg/controller/namespace/deletion/namespaced_resources_deleter.go: deleteCollection).
+    /// </summary>
     private async Task<WriteReply> DeleteAllAsync(KubernetesObject target, CancellationToken cancellation)
     {
-        await client.Connection.SendAsync(At(ApiVerb.DeleteCollection, target) with { Name = "" }, cancellation);
+        try
+        {
+            await client.Connection.SendAsync(At(ApiVerb.DeleteCollection, target) with { Name = "" }, cancellation);
+        }
+        catch (ApiException refusal) when (refusal.IsNotFound || refusal.Reason == "MethodNotAllowed")
+        {
+            await foreach (KubernetesObject item in ListAllAsync(target, cancellation))
+            {
+                if (item.Metadata.DeletionTimestamp is null
+                    && await SendAsync(new Write.Delete(item), cancellation) is { Outcome: not Outcome.Done } failure)
+                {
+                    return failure;
+                }
+            }
+        }
+
         return WriteReply.Of(null);
     }
 
@@ -178,6 +198,14 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     private async Task<WriteReply> SearchAsync(
         KubernetesObject target, Func<KubernetesObject, bool> counts, CancellationToken cancellation)
     {
+        bool isFound = await ListAllAsync(target, cancellation).AnyAsync(counts, cancellation);
+        return new WriteReply(isFound ? Outcome.Outdated : Outcome.Done, null, null);
+    }
+
+    /// <summary>The objects of the target's kind in its namespace.</summary>
+    private async IAsyncEnumerable<KubernetesObject> ListAllAsync(
+        KubernetesObject target, [EnumeratorCancellation] CancellationToken cancellation)
+    {
         string next = "";
         do
         {
@@ -185,16 +213,14 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
             ObjectList<KubernetesObject> page = await client.Connection.ListAsync(
                 new ListRequest(target.Kind) { Namespace = target.Metadata.Namespace, Options = options },
                 cancellation);
-            if (page.Items.Any(counts))
+            foreach (KubernetesObject item in page.Items)
             {
-                return new WriteReply(Outcome.Outdated, null, null);
+                yield return item;
             }
 
             next = page.Metadata.Continue;
         }
         while (next.Length > 0);
-
-        return WriteReply.Of(null);
     }
 
     private async Task<WriteReply> ConfirmKindsAsync(Write.ConfirmKinds write, CancellationToken cancellation)

@@ -30,6 +30,19 @@ public sealed class NamespaceControllerTests
         Assert.That(refusals, Is.LessThan(20 + TimeProvider.System.GetElapsedTime(start).TotalSeconds));
     }
 
+    [TestCase("MethodNotAllowed")]
+    [TestCase("NotFound")]
+    public async Task KindWithoutDeleteCollection_IsDeletedOneByOne(string reason)
+    {
+        await using TestCluster cluster = await StartDeletingAsync(request =>
+            request is { Verb: ApiVerb.DeleteCollection, Kind.Plural: "secrets" }
+                ? new Status { Reason = reason }
+                : null);
+        await TestCluster.UntilAsync("the namespace is gone", async () =>
+            await cluster.Client.FindAsync<Namespace>("", Space) is null);
+        Assert.That((await cluster.Client.ListAsync<Secret>(Space)).Items, Is.Empty);
+    }
+
     private static async Task<TestCluster> StartDeletingAsync(Func<ApiRequest, Status?> refuse)
     {
         TestCluster cluster = await TestCluster.StartAsync(interference: new Interference { Refuse = refuse });
