@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Keelson.Base;
 using Keelson.Client.Caches;
+using Keelson.Objects.ApidiscoveryV2;
 using Keelson.Objects.ApiextensionsV1;
 using Microsoft.Extensions.Logging;
 
@@ -79,7 +80,9 @@ internal sealed class KindDiscovery(
     {
         try
         {
-            foreach (KindDescription kind in kinds.Change(await client.DiscoverAsync(cancellation)))
+            IReadOnlyList<KindDescription> found = await client.DiscoverAsync(cancellation);
+            IReadOnlyList<KindDescription> stale = await FindStaleAsync(kinds.MissingFrom(found), cancellation);
+            foreach (KindDescription kind in kinds.Change(found, stale))
             {
                 await informers.EndMetadataAsync(kind);
             }
@@ -92,6 +95,34 @@ internal sealed class KindDiscovery(
             return false;
         }
     }
+
+    /// <summary>
+    /// The objects of an aggregated API that is down still exist. If their cache ended, an owner that shall orphan them
+    /// would go without doing so, and they would be collected later. A cache that never synced knows nothing, and would
+    /// only be waited for (kubernetes, pkg/controller/garbagecollector/garbagecollector.go: Sync).
+    /// </summary>
+    private async Task<IReadOnlyList<KindDescription>> FindStaleAsync(
+        IReadOnlyList<KindDescription> missing, CancellationToken cancellation)
+    {
+        if (missing.Count == 0)
+        {
+            return [];
+        }
+
+        ObjectList<KubernetesObject> groups = await client.Connection.ListAsync(
+            new ListRequest(APIGroupDiscovery.Definition) { Path = "/apis" }, cancellation);
+        return
+        [
+            .. missing.Where(kind => groups.Items.Cast<APIGroupDiscovery>().Any(group => MayHave(group, kind))
+                && informers.ForMetadata(kind).HasSynced),
+        ];
+    }
+
+    /// <summary>The API may also have returned since the kind was missed.</summary>
+    private static bool MayHave(APIGroupDiscovery group, KindDescription kind) =>
+        group.Metadata.Name == kind.Group
+        && group.Versions?.Find(version => version.Version == kind.Version) is { } served
+        && (served.Freshness == "Stale" || served.Resources?.Exists(one => one.Resource == kind.Plural) == true);
 
     /// <summary>Waits a limited time for the caches of new kinds to sync.</summary>
     public async Task SyncAsync(CancellationToken cancellation)

@@ -54,14 +54,18 @@ internal sealed class OwnWrites(Watches caches)
         for (int index = 0; index < written.Length; index++)
         {
             (Write write, long version) = written[index];
-            bool isUnknown = version == UnknownVersion && caches.Find(write.Target.Kind) is not null;
+            bool isUnknown = version == UnknownVersion && CacheOf(write) is not null;
             written[index] = (write, isUnknown ? await readVersion(write) : version);
         }
     }
 
     private bool HasArrived(Write write, long version) =>
-        caches.Find(write.Target.Kind) is not { } cache
+        CacheOf(write) is not { } cache
         || (version > 0 ? cache.HasReached(version) : IsDeleted(write.Target, cache));
+
+    /// <summary>Null if there is none to wait for: that of an aggregated API that is down gets no events.</summary>
+    private IWatchedCache? CacheOf(Write write) =>
+        caches.Kinds.IsStale(write.Target.Kind) ? null : caches.Find(write.Target.Kind);
 
     /// <summary>
     /// The object is gone, or at least being deleted. Servers do not return the resource version of a deletion.

@@ -38,12 +38,15 @@ internal sealed class NamespaceController : IController, IKindVisitor
         _namespaces.Find("", key.Name) is { Metadata.DeletionTimestamp: not null } ns
             ? NamespacePlan.Of(
                 ns,
-                [.. _caches.All.SelectMany(cache => cache.List(key.Name))],
+                [.. _caches.All.Where(IsServed).SelectMany(cache => cache.List(key.Name))],
                 [.. _watches.Kinds.All.Where(IsInNamespaces)],
                 now)
             : Plan.Nothing;
 
     private static bool IsInNamespaces(KindDescription kind) => kind.IsNamespaced && DeletableKinds.Contains(kind);
+
+    /// <summary>Unlike upstream, a namespace does not wait for an aggregated API that is down.</summary>
+    private bool IsServed(IWatchedCache cache) => !_watches.Kinds.IsStale(cache.Kind);
 
     private IEnumerable<ObjectKey> TerminatingKeysOf(KubernetesObject value) =>
         _namespaces.Find("", value.Metadata.Namespace) is { Metadata.DeletionTimestamp: not null }
