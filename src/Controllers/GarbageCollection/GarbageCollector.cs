@@ -71,7 +71,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
     /// </summary>
     public void Forget(KubernetesObject value)
     {
-        _deleted.Add(value.Metadata.Uid);
+        _deleted.Add(value.Metadata.Uid, value.Metadata.Namespace);
         EnqueueDependents(value);
         EnqueueDeletingOwners(value);
     }
@@ -119,10 +119,15 @@ internal sealed class GarbageCollector : IController, IKindVisitor
 
     private OwnerState StateOf(KubernetesObject item, OwnerReference reference)
     {
-        if (CacheOf(reference) is not { } cache
-            || (cache.Kind.IsNamespaced && item.Metadata.Namespace.Length == 0))
+        bool isGone = _deleted.Contains(reference.Uid, item.Metadata.Namespace);
+        if (CacheOf(reference) is not { } cache)
         {
-            // Kinds that this program does not know may well exist.
+            // A deleted definition takes its kind along, perhaps before the dependents of its objects have their turn.
+            return new OwnerState(reference, isGone ? OwnerPresence.Gone : OwnerPresence.Unknown, null);
+        }
+
+        if (cache.Kind.IsNamespaced && item.Metadata.Namespace.Length == 0)
+        {
             return new OwnerState(reference, OwnerPresence.Present, null);
         }
 
@@ -136,7 +141,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
 
         return new OwnerState(
             reference,
-            _deleted.Contains(reference.Uid) ? OwnerPresence.Gone : OwnerPresence.Missing,
+            isGone ? OwnerPresence.Gone : OwnerPresence.Missing,
             KindKeys.Identity(cache.Kind, new ObjectKey(NamespaceOf(cache, item), reference.Name), reference.Uid));
     }
 

@@ -13,7 +13,7 @@ internal static class GarbagePlan
 
     /// <summary>
     /// An owner that is missing from the caches is checked again after this time: it may be deleted before they ever
-    /// see it.
+    /// see it. Nor does any event tell when the kind of an unknown owner comes.
     /// </summary>
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromSeconds(30);
 
@@ -26,7 +26,9 @@ internal static class GarbagePlan
         : owners.Count > 0 ? new Plan
         {
             Writes = [.. CheckOwners(item, owners, dependents)],
-            RequeueAfter = owners.Any(static owner => owner.Presence == OwnerPresence.Missing) ? RecheckDelay : null,
+            RequeueAfter = owners.Any(static owner => owner.Presence is OwnerPresence.Missing or OwnerPresence.Unknown)
+                ? RecheckDelay
+                : null,
         }
         : Plan.Nothing;
 
@@ -54,7 +56,8 @@ internal static class GarbagePlan
     private static IEnumerable<Write> CheckOwners(
         KubernetesObject item, IReadOnlyList<OwnerState> owners, IEnumerable<KubernetesObject> dependents)
     {
-        OwnerState[] lost = [.. owners.Where(static owner => owner.Presence != OwnerPresence.Present)];
+        OwnerState[] lost =
+            [.. owners.Where(static owner => owner.Presence is not (OwnerPresence.Present or OwnerPresence.Unknown))];
         if (lost.Length == 0)
         {
             return [];

@@ -3,8 +3,11 @@ namespace Keelson.Controllers.GarbageCollection;
 /// <summary>Whether an owner keeps its dependents alive.</summary>
 internal enum OwnerPresence
 {
-    /// <summary>It exists, or nobody can know.</summary>
+    /// <summary>It exists, or cannot own the object and is ignored.</summary>
     Present,
+
+    /// <summary>Its kind is not known. It may well exist, and the kind may come later.</summary>
+    Unknown,
 
     /// <summary>It exists, but will be removed only after its dependents.</summary>
     WaitsForDependents,

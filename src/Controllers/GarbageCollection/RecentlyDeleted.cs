@@ -6,29 +6,30 @@ internal sealed class RecentlyDeleted
     private const int Max = 10_000;
 
     private readonly Lock _lock = new();
-    private readonly HashSet<string> _uids = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _namespaces = new(StringComparer.Ordinal);
     private readonly Queue<string> _order = new();
 
-    public void Add(string uid)
+    public void Add(string uid, string ns)
     {
         lock (_lock)
         {
-            if (_uids.Add(uid))
+            if (_namespaces.TryAdd(uid, ns))
             {
                 _order.Enqueue(uid);
                 if (_order.Count > Max)
                 {
-                    _uids.Remove(_order.Dequeue());
+                    _namespaces.Remove(_order.Dequeue());
                 }
             }
         }
     }
 
-    public bool Contains(string uid)
+    /// <summary>Only an object that could own others in this namespace counts.</summary>
+    public bool Contains(string uid, string ns)
     {
         lock (_lock)
         {
-            return _uids.Contains(uid);
+            return _namespaces.TryGetValue(uid, out string? own) && (own.Length == 0 || own == ns);
         }
     }
 }
