@@ -47,7 +47,7 @@ internal static class JobPlan
                 .. claims.Writes, .. WriteStatus(job, status, report), .. spared.Select(JobPods.Release), .. changes,
                 .. pods.Countable.Select(JobPods.Release),
             ],
-            RequeueAfter = again ?? (outcome is null ? JobOutcome.UntilDeadline(job, now) : null),
+            RequeueAfter = outcome is null ? new[] { again, JobOutcome.UntilDeadline(job, now) }.Min() : null,
         };
     }
 

@@ -96,6 +96,17 @@ public sealed class JobPlanTests
         Assert.That(JobSamples.StatusIn(late).Conditions![0].Reason, Is.EqualTo("DeadlineExceeded"));
     }
 
+    [TestCase(4, 4)]
+    [TestCase(40, 10)]
+    public void Deadline_DuringABackoff_IsNotMissed(int deadline, int seconds)
+    {
+        Job job = JobSamples.Job(1, 1);
+        job.Spec.ActiveDeadlineSeconds = deadline;
+        job.Status.StartTime = Samples.Now;
+        Plan plan = JobPlan.Of(job, JobSamples.Pods(job, "Failed"), Samples.Now);
+        Assert.That(plan.RequeueAfter, Is.EqualTo(TimeSpan.FromSeconds(seconds)));
+    }
+
     [Test]
     public void SuspendedJob_HasNoPods_AndStartsAgain()
     {
