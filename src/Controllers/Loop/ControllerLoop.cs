@@ -135,6 +135,12 @@ internal sealed class ControllerLoop : IAsyncDisposable
         if (outcome is Outcome.Outdated or Outcome.Refused)
         {
             _queue.AddRateLimited(key);
+            // That pause grows to a quarter of an hour, and deadlines and periodic work cannot wait for it.
+            if (plan.RequeueAfter is { } due)
+            {
+                _queue.AddAfter(key, due > RequeueDelay ? due : RequeueDelay);
+            }
+
             return;
         }
 

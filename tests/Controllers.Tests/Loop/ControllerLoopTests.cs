@@ -69,6 +69,22 @@ public sealed class ControllerLoopTests
         Assert.That(server.Pods, Has.Count.EqualTo(1));
     });
 
+    [TestCase(20, 5, 6)]
+    [TestCase(0, 99, 101, Description = "no busy loop")]
+    public void LastingRefusal_DelaysNoDuePlan(int seconds, int least, int most) => VirtualThread.Run(async time =>
+    {
+        var server = new LateServer(time) { Refuse = static _ => new Status { Reason = "Forbidden" } };
+        int before = 0;
+        await RunAsync(server, time, async keeper =>
+        {
+            keeper.RequeueAfter = TimeSpan.FromSeconds(seconds);
+            await Task.Delay(TimeSpan.FromSeconds(700), time);
+            before = server.Requests.Count;
+            await Task.Delay(TimeSpan.FromSeconds(100), time);
+        });
+        Assert.That(server.Requests.Count - before, Is.InRange(least, most));
+    });
+
     /// <param name="server">To work at.</param>
     /// <param name="time">The clock.</param>
     /// <param name="test">What happens while the controller works.</param>
@@ -108,10 +124,12 @@ public sealed class ControllerLoopTests
             Nudge();
         }
 
+        public TimeSpan? RequeueAfter { get; set; }
+
         public void Nudge() => _watches.Add(default);
 
         public Plan PlanFor(ObjectKey key, Moment now) => _pods.List().Count > 0
             ? Plan.Nothing
-            : new Plan { Writes = [new Write.Create(new Pod())] };
+            : new Plan { Writes = [new Write.Create(new Pod())], RequeueAfter = RequeueAfter };
     }
 }
