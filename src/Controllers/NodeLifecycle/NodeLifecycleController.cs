@@ -19,6 +19,7 @@ internal sealed class NodeLifecycleController : IController
     private readonly EvictionLimiter _limiter;
     private readonly ILister<Node> _nodes;
     private readonly ILister<Pod> _pods;
+    private readonly RestoredPods _restored;
 
     /// <summary>The uids of the nodes whose registration was reported, by name.</summary>
     private readonly ConcurrentDictionary<string, string> _known = new(StringComparer.Ordinal);
@@ -29,6 +30,8 @@ internal sealed class NodeLifecycleController : IController
         _nodes = watches.Follow<Node>();
         _limiter = new EvictionLimiter(_nodes, _heartbeats, limits);
         _pods = watches.ReadBy<Pod>(PodsByNode.Name, PodsByNode.ValuesOf);
+        _restored = new RestoredPods(_nodes);
+        watches.Read<Pod>().AddHandler(_restored);
         watches.Read<Lease>().AddHandler(_heartbeats);
         watches.Read<Node>().AddHandler(_heartbeats);
     }
@@ -44,8 +47,8 @@ internal sealed class NodeLifecycleController : IController
 
         bool isDown = NodeTaints.IsDown(node);
         Eviction eviction = isDown ? _limiter.For(node, now.Elapsed) : Eviction.Later;
-        Plan plan = NodePlan.Of(
-            node, _pods.ByIndex(PodsByNode.Name, key.Name), _heartbeats.AgeOf(key.Name), eviction, now);
+        IEnumerable<Pod> pods = _pods.ByIndex(PodsByNode.Name, key.Name).Where(pod => !_restored.Contains(pod, node));
+        Plan plan = NodePlan.Of(node, pods, _heartbeats.AgeOf(key.Name), eviction, now);
         if (_known.TryAdd(key.Name, node.Metadata.Uid))
         {
             Report report = EventOf(key.Name, node.Metadata.Uid, "RegisteredNode", $"Registered Node {key.Name} in");

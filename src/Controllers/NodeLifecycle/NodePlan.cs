@@ -42,13 +42,15 @@ internal static class NodePlan
             Writes =
             [
                 .. Mark(node, NodeTaints.Of(node, eviction, now)),
-                .. NodeTaints.StatusOf(node, "Ready") == "Unknown"
-                    ? pods.Where(PodStates.IsReady).Select(pod => MarkNotReady(pod, now))
-                    : [],
+                .. pods.Where(pod => IsInDoubt(pod, node)).Select(pod => MarkNotReady(pod, now).Apart()),
             ],
             RequeueAfter = left > TimeSpan.Zero ? left : null,
         };
     }
+
+    /// <summary>Since when the node itself says that it is not ready; null if it does not.</summary>
+    public static DateTimeOffset? NotReadySince(Node? node) =>
+        node?.Status.Conditions?.Find(static one => one is { Type: "Ready", Status: "False" })?.LastTransitionTime;
 
     private static Write.UpdateStatus MarkUnknown(Node node, DateTimeOffset now)
     {
@@ -99,11 +101,19 @@ internal static class NodePlan
         Node copy = node.Clone();
         copy.Spec.Taints = taints;
         Array.ForEach(outdated, label => copy.Metadata.Labels![label.Older] = labels[label.Name]);
-        return [new Write.Update(copy)];
+        return [new Write.Update(copy).Apart()];
     }
 
     /// <summary>
-    /// Services must not send requests there. A node that still reports marks its pods as not ready itself.
+    /// A node that has lost its container runtime says so, but can say nothing about its pods. If it has called a pod
+    /// ready since then, it knows better. Both times are by the node's clock.
+    /// </summary>
+    private static bool IsInDoubt(Pod pod, Node node) => PodStates.IsReady(pod)
+        && (NodeTaints.StatusOf(node, "Ready") == "Unknown"
+            || (NotReadySince(node) is { } since && !(PodStates.ReadySince(pod) > since)));
+
+    /// <summary>
+    /// Services must not send requests there (kubernetes, pkg/controller/util/node: MarkPodsNotReady).
     /// </summary>
     private static Write.Patch MarkNotReady(Pod pod, DateTimeOffset now) => PodPatches.NotReady(pod, now) with
     {

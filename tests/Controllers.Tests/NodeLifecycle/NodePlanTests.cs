@@ -72,6 +72,30 @@ public sealed class NodePlanTests
         Assert.That(((Write.Patch)plan.Writes[0]).Part, Is.EqualTo("status"));
     }
 
+    [TestCase("Ready=False", -60, true)]
+    [TestCase("Ready=False", 0, true)]
+    [TestCase("Ready=False", 1, false, Description = "the node still reports its pods")]
+    [TestCase("Ready=Unknown", 1, true)]
+    [TestCase("Ready=True", -60, false)]
+    public void Pod_ReadyFromBeforeItsNodeFailed_IsNotReady(string condition, int readyAfterSeconds, bool isMarked)
+    {
+        Node node = NodeWith(condition);
+        node.Status.Conditions![0].LastTransitionTime = Samples.Now;
+        Pod pod = Samples.BecomeReady(Samples.Pod("a"), Samples.Now.AddSeconds(readyAfterSeconds));
+        Plan plan = NodePlan.Of(node, [pod], TimeSpan.Zero, Eviction.Now, Samples.Now.AddSeconds(5));
+        Assert.That(plan.Writes.OfType<Write.Patch>().Any(), Is.EqualTo(isMarked));
+    }
+
+    [Test]
+    public async Task RefusedWrites_KeepNoOtherPodReady()
+    {
+        Plan plan = NodePlan.Of(
+            NodeWith("Ready=Unknown"), [Samples.Pod("a"), Samples.Pod("b")], TimeSpan.Zero, Eviction.Now, Samples.Now);
+        Assert.That(
+            await RefusingServer.RequestsOfAsync(plan, "Update n", "Patch a"),
+            Is.EqualTo(["Update n", "Patch a", "Patch b"]));
+    }
+
     [Test]
     public void NodeInACutOffCluster_KeepsItsPods()
     {
