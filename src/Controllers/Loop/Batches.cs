@@ -9,6 +9,9 @@ namespace Keelson.Controllers.Loop;
 /// </summary>
 internal static class Batches
 {
+    /// <summary>Below a plan's limit of changes, so that a batch of refused writes does not end the plan.</summary>
+    private const int SizeMax = 256;
+
     public static IEnumerable<ArraySegment<Write>> Of(Write[] writes)
     {
         int start = 0;
@@ -22,7 +25,7 @@ internal static class Batches
             }
 
             yield return new ArraySegment<Write>(writes, start, end - start);
-            size = end < writes.Length && AreAlike(writes[start], writes[end]) ? size * 2 : 1;
+            size = end < writes.Length && AreAlike(writes[start], writes[end]) ? Math.Min(size * 2, SizeMax) : 1;
             start = end;
         }
     }

@@ -11,6 +11,8 @@ internal sealed class PlanProgress
     /// </summary>
     private const int ChangesMax = 500;
 
+    private const int TooManyRequests = 429;
+
     private readonly HashSet<string> _failedGroups = new(StringComparer.Ordinal);
     private int _changes;
 
@@ -56,9 +58,9 @@ internal sealed class PlanProgress
         {
             _changes += write.IsReadOnly ? 0 : 1;
         }
-        else if (write.Group is null || outcome == Outcome.Lost)
+        else if (write.Group is null || outcome == Outcome.Lost || refusal?.Code == TooManyRequests)
         {
-            // Without a connection the other groups would fail, too.
+            // Without a connection, or at an overloaded server, the other groups would fail, too.
             HasEnded = true;
         }
         else

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Controllers.Kinds;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Pods;
@@ -43,6 +44,8 @@ internal static class NamespacePlan
             {
                 Writes = deletions.Length > 0 ? [noPods, .. deletions, .. status] : status,
                 WhenRefused = deletions.Length > 0 ? Explain(ns, content, now) : null,
+                // What is left may belong to an aggregated API that goes down, and is then not waited for.
+                RequeueAfter = RetryDelays.WithoutEvent,
             };
         }
 

@@ -53,8 +53,9 @@ internal sealed class QuotaController : IController, IKindVisitor
         }
 
         long version = long.Parse(quota.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
-        ILookup<bool, IWatchedCache> isFilled =
-            _caches.All.Where(cache => Counts(quota, cache.Kind)).ToLookup(static cache => cache.HasReached(1));
+        ILookup<bool, IWatchedCache> isFilled = _caches.All
+            .Where(cache => Counts(quota, cache.Kind) && !_watches.Kinds.IsStale(cache.Kind))
+            .ToLookup(static cache => cache.HasReached(1));
         // Check the version before listing the objects, so that they are at least that new.
         IEnumerable<CountedKind> kinds = isFilled[true]
             .Select(cache => new CountedKind(cache.Kind, cache.HasReached(version), cache.List(key.Namespace)));

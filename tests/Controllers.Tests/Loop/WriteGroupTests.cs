@@ -35,24 +35,29 @@ public sealed class WriteGroupTests
         {
             Writes =
             [
-                .. Enumerable.Range(0, 600).Select(static index => new Write.Delete(Samples.Pod($"p{index}")).Apart()),
+                .. Enumerable.Range(0, 1100).Select(static index => new Write.Delete(Samples.Pod($"p{index}")).Apart()),
                 new Write.Delete(Samples.Pod("last")).Apart(),
             ],
             WhenRefused = static refusal => new Plan { Writes = [new Write.Update(Samples.Pod(refusal.Message))] },
         };
         IReadOnlyList<string> requests = await RefusingServer.RequestsOfAsync(plan, "Delete p");
-        Assert.That(requests.Skip(600), Is.EqualTo(["Delete last", "Update Delete p0"]));
+        Assert.That(requests.Skip(1100), Is.EqualTo(["Delete last", "Update Delete p0"]));
     }
 
-    [Test]
-    public async Task BrokenConnection_EndsAllGroups()
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task BrokenConnection_OrOverload_EndsAllGroups(bool isBroken)
     {
-        var server = new LateServer(TimeProvider.System) { LosesFirstAnswer = true };
+        var server = new LateServer(TimeProvider.System)
+        {
+            LosesFirstAnswer = isBroken,
+            Refuse = _ => isBroken ? null : new() { Code = 429, Reason = "TooManyRequests" },
+        };
         var plan = new Plan
         {
             Writes = [new Write.Create(Samples.Pod("a")).Apart(), new Write.Create(Samples.Pod("b")).Apart()],
         };
         Outcome outcome = await RefusingServer.RunAsync(new ApiClient(server), plan);
-        Assert.That((outcome, server.Requests.Count), Is.EqualTo((Outcome.Lost, 1)));
+        Assert.That((outcome, server.Requests.Count), Is.EqualTo((isBroken ? Outcome.Lost : Outcome.Refused, 1)));
     }
 }
