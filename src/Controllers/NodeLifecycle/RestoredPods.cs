@@ -28,7 +28,7 @@ internal sealed class RestoredPods(ILister<Node> nodes) : IObjectHandler<Pod>
         {
             Deleted(before);
         }
-        else if (!PodStates.IsReady(before) && PodStates.IsReady(after)
+        else if (before.Spec.NodeName == after.Spec.NodeName && !PodStates.IsReady(before) && PodStates.IsReady(after)
             && NodePlan.NotReadySince(nodes.Find("", after.Spec.NodeName)) is { } since)
         {
             _outages[after.Metadata.Uid] = since;
