@@ -6,6 +6,7 @@ using Keelson.ApiServer.Tests;
 using Keelson.Etcd;
 using Keelson.Objects;
 using Keelson.Objects.Tests;
+using Keelson.Rpc;
 
 namespace Keelson.Compatibility.Storage;
 
@@ -51,10 +52,13 @@ public sealed class UpstreamSampleTests
         }
 
         byte[] key = ObjectKeys.Of(kind, Namespace, Name);
-        await _store!.Client!.PutAsync(new PutCommand(key, sample.Protobuf), CancellationToken.None);
+        RpcResult<PutReply> put =
+            await _store!.Client!.PutAsync(new PutCommand(key, sample.Protobuf), CancellationToken.None);
+        // The server itself soon writes the status of some kinds, such as FlowSchemas.
+        string version = $"resourceVersionMatch=Exact&resourceVersion={put.Value!.Header.Revision}";
         string group = kind.Group.Length == 0 ? "/api" : $"/apis/{kind.Group}";
         (int code, JsonNode list) = await _server!.SendAsync(
-            HttpMethod.Get, $"{group}/{kind.Version}/{kind.Plural}?fieldSelector=metadata.name%3D{Name}");
+            HttpMethod.Get, $"{group}/{kind.Version}/{kind.Plural}?fieldSelector=metadata.name%3D{Name}&{version}");
         Assert.That(code, Is.EqualTo(200), list.ToJsonString());
         var written = (KubernetesObject)ObjectJson.Read(kind, sample.Json);
         ObjectDefaults.Apply(written);
