@@ -279,7 +279,9 @@ internal sealed partial class Http2Connection
     {
         Require(frame.Stream == 0);
         Require(payload.Length == sizeof(long), Http2Error.FrameSize);
-        if (!frame.IsAcknowledgement)
+        // .NET's client takes an acknowledgement after the second GOAWAY for a protocol error (dotnet/runtime,
+        // Http2StreamWindowManager.cs: RttEstimator).
+        if (!frame.IsAcknowledgement && Volatile.Read(ref _isClosed) == 0)
         {
             Sender.Acknowledge(payload);
         }

@@ -254,6 +254,9 @@ internal sealed partial class Http2Connection
     {
         SendGoAway(Http2Error.None);
         await Sender.DrainAsync();
+        // Let the client close first: .NET's drops a status that it has already received if the connection ends before
+        // it has finished its own side of the stream.
+        await Task.WhenAny(_finished.Task, Task.Delay(RetryDelays.UntilOthersAct, Options.Time));
         StopReading();
     }
 
