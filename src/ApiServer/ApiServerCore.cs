@@ -37,6 +37,7 @@ namespace Keelson.ApiServer;
 internal sealed class ApiServerCore : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private readonly ServerLoops _loops;
     private readonly NodeClient _nodes;
     private readonly ProxyVerb _proxy;
     private readonly WebhookCaller _caller;
@@ -67,6 +68,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         ApiServerOptions options, IKeyValueStore store, HttpServer server, TimeProvider time, ILogger logger)
     {
         _time = time;
+        _loops = new ServerLoops(time, logger, _stop.Token);
         ServedKinds kinds = _served = KindTable.Create(time, options.EventLife);
         _encryption = new ResourceEncryption(options.Encryption, kinds, () => _metrics!.Meter, time, logger);
         var storage = new ObjectStorage(store, time) { Transformer = _encryption };
@@ -279,7 +281,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private async Task StartAsync()
     {
         await _encryption.StartAsync();
-        _running = Task.WhenAll(_encryption.RunAsync(_stop.Token), _custom.RunAsync(_stop.Token));
+        _running = Task.WhenAll(_encryption.RunAsync(_loops), _custom.RunAsync(_stop.Token));
         _hub.Start();
         // Some default roles belong to these namespaces.
         await SystemObjects.CreateAsync(Writer, _served, _time);
@@ -287,9 +289,14 @@ internal sealed class ApiServerCore : IAsyncDisposable
         await _access.StartAsync();
         await Task.WhenAll(_trust.WriteAsync(_stop.Token), _flows.RestoreAsync(_stop.Token));
         _running = Task.WhenAll(
-            _running, _sources.RunAsync(_stop.Token), _flows.RunAsync(_stop.Token),
-            _limits.RunAsync(_time, _stop.Token), _counts.RunAsync(_time, _stop.Token),
-            _compactor.RunAsync(_stop.Token), _trust.RunAsync(_time, _stop.Token),
-            _dynamic.RunAsync(Writer, _stop.Token), _audit?.RunAsync(_stop.Token) ?? Task.CompletedTask);
+            _running,
+            _sources.RunAsync(_loops),
+            _flows.RunAsync(_loops),
+            _loops.RunAsync(stop => _limits.RunAsync(_time, stop)),
+            _loops.RunAsync(stop => _counts.RunAsync(_time, stop)),
+            _loops.RunAsync(_compactor.RunAsync),
+            _loops.RunAsync(stop => _trust.RunAsync(_time, stop)),
+            _dynamic.RunAsync(Writer, _loops),
+            _audit is null ? Task.CompletedTask : _loops.RunAsync(_audit.RunAsync));
     }
 }

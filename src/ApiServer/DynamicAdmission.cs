@@ -7,6 +7,7 @@ using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Webhooks;
 using Keelson.Objects.AdmissionregistrationV1;
+using Keelson.Rpc.Server;
 
 namespace Keelson.ApiServer;
 
@@ -54,9 +55,9 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
         ];
     }
 
-    public Task RunAsync(ObjectWriter writer, CancellationToken stop) =>
-        Task.WhenAll(
-            _events.RunAsync(writer, stop), ChecksTypes ? _statuses.RunAsync(writer, stop) : Task.CompletedTask);
+    public Task RunAsync(ObjectWriter writer, ServerLoops loops) => Task.WhenAll(
+        loops.RunAsync(stop => _events.RunAsync(writer, stop)),
+        ChecksTypes ? loops.RunAsync(stop => _statuses.RunAsync(writer, stop)) : Task.CompletedTask);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
         Mutates && Submit(request) is { } submission ? _webhooks.MutateAsync(submission, _builtIn) : default;

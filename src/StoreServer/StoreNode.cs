@@ -318,23 +318,24 @@ public sealed class StoreNode : IAsyncDisposable
         };
         var calls = new ClientCalls(router, observer, gate, UnsentAnswers);
         _servers = await NodeServers.StartAsync(_options, _tls?.Clients, calls, http, _logger);
+        var loops = new ServerLoops(TimeProvider.System, _logger, _stopping.Token);
         _background = Task.WhenAll(
-            StartCompacting(store), gate.RunAsync(_stopping.Token), history.RunAsync(_stopping.Token),
-            _keys?.RunAsync(_stopping.Token) ?? Task.CompletedTask,
-            _tracer?.RunAsync(_stopping.Token) ?? Task.CompletedTask);
+            StartCompacting(store, loops), loops.RunAsync(gate.RunAsync), history.RunAsync(loops),
+            _keys?.RunAsync(loops) ?? Task.CompletedTask,
+            _tracer is null ? Task.CompletedTask : loops.RunAsync(_tracer.RunAsync));
         _health.Set("", HealthCheckResponse.Types.ServingStatus.Serving);
         _logger.Ready(identity.Member.ToString(), Addresses);
     }
 
     private Task ServeUnlessRemovedAsync() => Removed.IsCompleted ? Task.CompletedTask : ServeAsync();
 
-    private Task StartCompacting(ServedStore store)
+    private Task StartCompacting(ServedStore store, ServerLoops loops)
     {
         string? fault = CompactionPolicy.Parse(
             _options.AutoCompactionMode, _options.AutoCompactionRetention, out CompactionPolicy policy);
         Invariant.Require(fault is null);
         return policy.IsOn
-            ? new AutoCompactor(store, policy, TimeProvider.System, _logger).RunAsync(_stopping.Token)
+            ? loops.RunAsync(new AutoCompactor(store, policy, TimeProvider.System, _logger).RunAsync)
             : Task.CompletedTask;
     }
 

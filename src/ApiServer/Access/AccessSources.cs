@@ -2,6 +2,7 @@ using Keelson.ApiServer.Access.Delegation;
 using Keelson.ApiServer.Access.Oidc;
 using Keelson.ApiServer.Access.Options;
 using Keelson.Rpc.Certificates;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Access;
@@ -30,23 +31,16 @@ internal sealed class AccessSources(AccessOptions options, Authority users, Time
         : options.AllowsAnonymous != false && !options.AuthorizationModes.Contains(AuthorizerStep.AlwaysAllow);
 
     /// <summary>Polls their files and keys for changes until the server stops.</summary>
-    public Task RunAsync(CancellationToken stop) => Task.WhenAll(
-        Issuers is null ? Task.CompletedTask : RepeatAsync(Issuers.PollAsync, stop),
-        Authorizers is null ? Task.CompletedTask : RepeatAsync(Authorizers.PollAsync, stop));
+    public Task RunAsync(ServerLoops loops) => Task.WhenAll(
+        Issuers is null ? Task.CompletedTask : loops.RunAsync(stop => RepeatAsync(Issuers.PollAsync, stop)),
+        Authorizers is null ? Task.CompletedTask : loops.RunAsync(stop => RepeatAsync(Authorizers.PollAsync, stop)));
 
     private async Task RepeatAsync(Func<Task> poll, CancellationToken stop)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await poll().WaitAsync(stop);
-                await Task.Delay(Interval, time, stop);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The server is stopping.
+            await poll().WaitAsync(stop);
+            await Task.Delay(Interval, time, stop);
         }
     }
 }

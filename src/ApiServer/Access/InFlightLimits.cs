@@ -50,17 +50,10 @@ internal sealed class InFlightLimits(int readsMax, int writesMax)
     public async Task RunAsync(TimeProvider time, CancellationToken cancellation)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
-        try
+        while (await timer.WaitForNextTickAsync(cancellation))
         {
-            while (await timer.WaitForNextTickAsync(cancellation))
-            {
-                Reads.EndSecond();
-                Writes.EndSecond();
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The server is stopping.
+            Reads.EndSecond();
+            Writes.EndSecond();
         }
     }
 

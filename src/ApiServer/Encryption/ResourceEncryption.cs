@@ -5,6 +5,7 @@ using Keelson.ApiServer.Encryption.Kms;
 using Keelson.ApiServer.Logging;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Encryption;
@@ -75,9 +76,11 @@ internal sealed class ResourceEncryption : IValueTransformer
         }
     }
 
-    public Task RunAsync(CancellationToken stop) => _options is null ? Task.CompletedTask : Task.WhenAll(
-        RepeatAsync(PollAsync, Tick, stop),
-        _options.Reloads ? RepeatAsync(ReloadAsync, _options.ReloadInterval, stop) : Task.CompletedTask);
+    public Task RunAsync(ServerLoops loops) => _options is null ? Task.CompletedTask : Task.WhenAll(
+        loops.RunAsync(stop => RepeatAsync(PollAsync, Tick, stop)),
+        _options.Reloads
+            ? loops.RunAsync(stop => RepeatAsync(ReloadAsync, _options.ReloadInterval, stop))
+            : Task.CompletedTask);
 
     /// <summary>
     /// A file that is invalid, or names a plugin that does not work, changes nothing (apiserver,
@@ -138,16 +141,9 @@ internal sealed class ResourceEncryption : IValueTransformer
     private async Task RepeatAsync(Func<Task> work, TimeSpan interval, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(interval, _time);
-        try
+        while (await timer.WaitForNextTickAsync(stop))
         {
-            while (await timer.WaitForNextTickAsync(stop))
-            {
-                await work().WaitAsync(stop);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The server is stopping.
+            await work().WaitAsync(stop);
         }
     }
 

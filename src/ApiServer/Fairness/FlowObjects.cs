@@ -7,6 +7,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Objects.FlowcontrolV1;
+using Keelson.Rpc.Server;
 using Keelson.Validation.Cluster;
 using Microsoft.Extensions.Logging;
 
@@ -74,17 +75,8 @@ internal sealed class FlowObjects : IAdmissionPlugin
         await WriteStatusesAsync(stop);
     }
 
-    public async Task RunAsync(CancellationToken stop)
-    {
-        try
-        {
-            await Task.WhenAll(EnsureDefaultsAsync(stop), SyncStatusesAsync(stop));
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The server is stopping.
-        }
-    }
+    public Task RunAsync(ServerLoops loops) =>
+        Task.WhenAll(loops.RunAsync(EnsureDefaultsAsync), loops.RunAsync(SyncStatusesAsync));
 
     private void Apply()
     {

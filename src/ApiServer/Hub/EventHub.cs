@@ -2,6 +2,7 @@ using Keelson.ApiServer.Logging;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Hub;
@@ -95,7 +96,11 @@ internal sealed class EventHub : IAsyncDisposable
         }
     }
 
-    public void Start() => _running = Task.WhenAll(RunAsync(), TickAsync());
+    public void Start()
+    {
+        var loops = new ServerLoops(_time, _logger, _stopping.Token);
+        _running = Task.WhenAll(loops.RunAsync(RunAsync), loops.RunAsync(TickAsync));
+    }
 
     /// <summary>Waits until the hub has reached a revision; false after the timeout.</summary>
     public ValueTask<bool> WaitAsync(Revision revision, TimeSpan timeout, CancellationToken cancellation) =>
@@ -113,19 +118,14 @@ internal sealed class EventHub : IAsyncDisposable
     /// <summary>
     /// Watches again after the last event whenever the watch ends: the store may have restarted, or replaced its state.
     /// </summary>
-    private async Task RunAsync()
+    private async Task RunAsync(CancellationToken cancellation)
     {
-        while (!_stopping.IsCancellationRequested)
+        // After a failure, a batch may have been distributed in part: the hub must begin anew.
+        Volatile.Write(ref _reached, 0);
+        while (true)
         {
-            try
-            {
-                await FollowAsync(_stopping.Token);
-                await Task.Delay(RetryDelays.UntilReady, _time, _stopping.Token);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
+            await FollowAsync(cancellation);
+            await Task.Delay(RetryDelays.UntilReady, _time, cancellation);
         }
     }
 
@@ -294,22 +294,15 @@ internal sealed class EventHub : IAsyncDisposable
     }
 
     /// <summary>One timer for the deadlines of all watchers.</summary>
-    private async Task TickAsync()
+    private async Task TickAsync(CancellationToken cancellation)
     {
         using var timer = new PeriodicTimer(Tick, _time);
-        try
+        while (await timer.WaitForNextTickAsync(cancellation))
         {
-            while (await timer.WaitForNextTickAsync(_stopping.Token))
+            foreach (KindFeed feed in _feeds.Values)
             {
-                foreach (KindFeed feed in _feeds.Values)
-                {
-                    feed.Log.WakeDue(Now);
-                }
+                feed.Log.WakeDue(Now);
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // The hub is stopping.
         }
     }
 }

@@ -26,18 +26,11 @@ internal sealed class ObjectCounts(Meter meter, ObjectStorage storage, KindCatal
     public async Task RunAsync(TimeProvider time, CancellationToken cancellation)
     {
         using var timer = new PeriodicTimer(Interval, time);
-        try
+        do
         {
-            do
-            {
-                await CountAsync(cancellation);
-            }
-            while (await timer.WaitForNextTickAsync(cancellation));
+            await CountAsync(cancellation);
         }
-        catch (OperationCanceledException)
-        {
-            // The server is stopping.
-        }
+        while (await timer.WaitForNextTickAsync(cancellation));
     }
 
     private async ValueTask CountAsync(CancellationToken cancellation)

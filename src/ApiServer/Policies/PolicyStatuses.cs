@@ -26,26 +26,19 @@ internal sealed class PolicyStatuses
 
     public async Task RunAsync(ObjectWriter writer, CancellationToken stop)
     {
-        try
+        await foreach (bool _ in _wake.Reader.ReadAllAsync(stop))
         {
-            await foreach (bool _ in _wake.Reader.ReadAllAsync(stop))
+            bool isDone = true;
+            foreach (ValidatingAdmissionPolicy policy in _policies.In("").Where(IsUnchecked))
             {
-                bool isDone = true;
-                foreach (ValidatingAdmissionPolicy policy in _policies.In("").Where(IsUnchecked))
-                {
-                    isDone &= await WriteAsync(policy.Metadata.Name, writer, stop);
-                }
-
-                if (!isDone)
-                {
-                    await Task.Delay(RetryDelays.AfterLastingFailure, _services.Time, stop);
-                    Wake();
-                }
+                isDone &= await WriteAsync(policy.Metadata.Name, writer, stop);
             }
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The server is stopping.
+
+            if (!isDone)
+            {
+                await Task.Delay(RetryDelays.AfterLastingFailure, _services.Time, stop);
+                Wake();
+            }
         }
     }
 

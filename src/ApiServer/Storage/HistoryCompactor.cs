@@ -51,16 +51,9 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
 
         TimeSpan period = Interval / ChecksPerInterval;
         using var timer = new PeriodicTimer(period > PeriodMin ? period : PeriodMin, time);
-        try
+        while (await timer.WaitForNextTickAsync(cancellation))
         {
-            while (await timer.WaitForNextTickAsync(cancellation))
-            {
-                await CheckAsync(cancellation);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The server is stopping.
+            await CheckAsync(cancellation);
         }
     }
 

@@ -51,17 +51,10 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
             User = UserInfo.Server,
             Cancellation = stop,
         };
-        try
+        await foreach (Event one in _waiting.Reader.ReadAllAsync(stop))
         {
-            await foreach (Event one in _waiting.Reader.ReadAllAsync(stop))
-            {
-                // If the event cannot be stored, the log still has the message.
-                await writer.CreateAsync(one, request);
-            }
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The server is stopping.
+            // If the event cannot be stored, the log still has the message.
+            await writer.CreateAsync(one, request);
         }
     }
 

@@ -1,4 +1,5 @@
 using Keelson.Rpc;
+using Keelson.Rpc.Server;
 using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Access;
 using Keelson.StoreServer.Gateway;
@@ -50,8 +51,8 @@ internal sealed class KeysService : IDisposable
     public void Follow(StoreState state) => _waits.Follow(state);
 
     /// <summary>Runs until the node stops.</summary>
-    public Task RunAsync(CancellationToken stopping) =>
-        Task.WhenAll(_writer.RunAsync(stopping), _waits.RunAsync(stopping), _sweeper.RunAsync(stopping));
+    public Task RunAsync(ServerLoops loops) => Task.WhenAll(
+        loops.RunAsync(_writer.RunAsync), loops.RunAsync(_waits.RunAsync), loops.RunAsync(_sweeper.RunAsync));
 
     public void Dispose()
     {

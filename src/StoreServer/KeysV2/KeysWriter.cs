@@ -87,7 +87,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
                 await WriteAsync(Take());
             }
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             _waiting.Writer.Complete();
             while (_waiting.Reader.TryRead(out PendingWrite? write))

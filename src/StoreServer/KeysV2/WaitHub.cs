@@ -90,17 +90,10 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
     /// <summary>Runs until the node stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await _signal.WaitAsync(stopping);
-                Poll();
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // Requests end by themselves then.
+            await _signal.WaitAsync(stopping);
+            Poll();
         }
     }
 

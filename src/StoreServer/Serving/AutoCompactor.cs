@@ -50,16 +50,9 @@ internal sealed class AutoCompactor
     public async Task RunAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(TimerPeriod.Of(Interval), _time);
-        try
+        while (await timer.WaitForNextTickAsync(stopping))
         {
-            while (await timer.WaitForNextTickAsync(stopping))
-            {
-                await StepAsync();
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The node stops.
+            await StepAsync();
         }
     }
 

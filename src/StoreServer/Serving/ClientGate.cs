@@ -68,20 +68,13 @@ internal sealed class ClientGate(
     public async Task RunAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(electionTimeout, time);
-        try
+        while (await timer.WaitForNextTickAsync(stopping))
         {
-            while (await timer.WaitForNextTickAsync(stopping))
+            _electionTimeouts = member.Replica.Status.Leader.Value == 0 ? _electionTimeouts + 1 : 0;
+            if (_electionTimeouts == ElectionTimeoutsMax)
             {
-                _electionTimeouts = member.Replica.Status.Leader.Value == 0 ? _electionTimeouts + 1 : 0;
-                if (_electionTimeouts == ElectionTimeoutsMax)
-                {
-                    EndStreams();
-                }
+                EndStreams();
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // The node stops.
         }
     }
 

@@ -1,6 +1,7 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Raft;
+using Keelson.Rpc.Server;
 using Keelson.Store;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
@@ -41,12 +42,13 @@ internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogge
     }
 
     /// <summary>Runs until the node stops.</summary>
-    public Task RunAsync(CancellationToken stopping) => Task.WhenAll(
-        RepeatAsync(store.Options.CorruptCheckTime, static _ => default(Revision), stopping),
-        RepeatAsync(
+    public Task RunAsync(ServerLoops loops) => Task.WhenAll(
+        loops.RunAsync(stopping =>
+            RepeatAsync(store.Options.CorruptCheckTime, static _ => default(Revision), stopping)),
+        loops.RunAsync(stopping => RepeatAsync(
             store.Options.ChecksCompactedHistory ? store.Options.CompactHashCheckTime : TimeSpan.Zero,
             FindCompaction,
-            stopping));
+            stopping)));
 
     /// <summary>The compact revision, if it has not been compared.</summary>
     private Revision? FindCompaction(StoreState state)
@@ -65,20 +67,13 @@ internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogge
         }
 
         using var timer = new PeriodicTimer(TimerPeriod.Of(interval), time);
-        try
+        while (await timer.WaitForNextTickAsync(stopping))
         {
-            while (await timer.WaitForNextTickAsync(stopping))
+            // The leader alone compares, or all would raise the same alarm.
+            if (store.Replica.Status.Role == RaftRole.Leader && find(store.Engine.State) is { } revision)
             {
-                // The leader alone compares, or all would raise the same alarm.
-                if (store.Replica.Status.Role == RaftRole.Leader && find(store.Engine.State) is { } revision)
-                {
-                    await CheckAsync(revision, stopping);
-                }
+                await CheckAsync(revision, stopping);
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // The node stops.
         }
     }
 

@@ -75,6 +75,21 @@ public sealed class ObjectFollowerTests
         Assert.That(standing, Is.EqualTo(before));
     }
 
+    [Test]
+    public async Task Hub_ThatMeetsABug_BeginsAnew()
+    {
+        await _server.GrantAsync("clusterrole new\n get urls: /new");
+        Revision last = await PutAsync("/registry/last", "");
+        _store.Taken = () =>
+        {
+            _store.Taken = static () => { };
+            throw new InvalidOperationException("a bug");
+        };
+        _store.Interrupt(EtcdErrors.ServerStopped);
+        Assert.That(await _hub.WaitAsync(last, TestTimeout, CancellationToken.None), Is.True);
+        Assert.That(Has("new"));
+    }
+
     // Invalid objects can be written by others; all watches depend on the hub.
     [Test]
     public async Task Hub_WithPolicyThatMakesNoSense_GoesOn([Values] bool hasForgotten)

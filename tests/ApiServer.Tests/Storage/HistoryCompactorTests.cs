@@ -172,7 +172,9 @@ public sealed class HistoryCompactorTests
             Interval = TimeSpan.FromMilliseconds(10),
             Written = static () => 0,
         };
-        await Assert.DoesNotThrowAsync(() => compactor.RunAsync(new CancellationToken(canceled: true)));
+        await Assert.ThatAsync(
+            () => compactor.RunAsync(new CancellationToken(canceled: true)),
+            Throws.InstanceOf<OperationCanceledException>());
     }
 
     private HistoryCompactor Create(Func<long>? written = null, IKeyValueStore? store = null) => new(

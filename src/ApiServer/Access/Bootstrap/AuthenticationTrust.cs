@@ -50,17 +50,10 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
     /// <summary>Restores it if somebody deletes it, until the server stops.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stop)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await Task.Delay(Interval, time, stop);
-                await WriteAsync(stop);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The server is stopping.
+            await Task.Delay(Interval, time, stop);
+            await WriteAsync(stop);
         }
     }
 
