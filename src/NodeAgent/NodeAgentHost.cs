@@ -63,6 +63,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Allocatable = options.Node.Allocatable,
             Services = options.Services,
             WaitForServices = options.WaitForServices,
+            IsolatePod = options.IsolatePod,
             RuntimeName = version.Name,
             Addresses = options.Node.Addresses,
         };

@@ -39,6 +39,10 @@ public sealed record NodeAgentOptions
     /// <summary>Completes when <see cref="Services"/> has been filled for the first time.</summary>
     public Func<CancellationToken, Task> WaitForServices { get; init; } = static _ => Task.CompletedTask;
 
+    /// <summary>Completes when the network policies that select a pod hold for the given addresses.</summary>
+    public Func<Pod, IReadOnlyList<string>, CancellationToken, Task> IsolatePod { get; init; } =
+        static (_, _, _) => Task.CompletedTask;
+
     /// <summary>Normal events are not recorded.</summary>
     public bool RecordsOnlyWarnings { get; init; }
 

@@ -53,6 +53,8 @@ internal sealed class MachineNode : IAsyncDisposable
                 Pods = new NodePods(options.Pods),
                 Services = options.Services.Lister,
                 WaitForServices = cancellation => options.Services.WaitForVersionAsync(0, cancellation),
+                IsolatePod = (pod, addresses, cancellation) =>
+                    node._network?.IsolateAsync(pod, addresses, cancellation) ?? Task.CompletedTask,
                 Runtime = node._runtime,
                 Prober = node._prober,
                 Node = MachineDescription.Read([address]) with { Cloud = options.Cloud },

@@ -8,4 +8,16 @@ namespace Keelson.Network.Policies;
 /// <param name="Pods">Of all nodes.</param>
 /// <param name="Namespaces">With their labels.</param>
 internal sealed record PolicyInputs(
-    IReadOnlyList<NetworkPolicy> Policies, IReadOnlyList<Pod> Pods, IReadOnlyList<Namespace> Namespaces);
+    IReadOnlyList<NetworkPolicy> Policies, IReadOnlyList<Pod> Pods, IReadOnlyList<Namespace> Namespaces)
+{
+    /// <summary>Replaces what the API server says of these pods, and of earlier holders of their addresses.</summary>
+    /// <param name="own">Pods with the addresses that their sandboxes have now.</param>
+    public PolicyInputs With(IReadOnlyList<Pod> own)
+    {
+        HashSet<string> uids = [.. own.Select(static one => one.Metadata.Uid)];
+        HashSet<string> taken = [.. own.Where(PodAddresses.IsInNetwork).Select(static one => one.Status.PodIP)];
+        bool IsCurrent(Pod pod) => !uids.Contains(pod.Metadata.Uid) && !taken.Contains(pod.Status.PodIP);
+
+        return this with { Pods = [.. own, .. Pods.Where(IsCurrent)] };
+    }
+}

@@ -47,13 +47,16 @@ internal sealed class PolicyPlan
         ];
     }
 
+    /// <summary>Whether the policy is about the pod.</summary>
+    public static bool Selects(NetworkPolicy policy, Pod pod) => policy.Metadata.Namespace == pod.Metadata.Namespace
+        && LabelSelectors.Matches(policy.Spec.PodSelector, pod.Metadata.Labels);
+
     private IEnumerable<(Pod Pod, IPAddress Address)> OwnPods =>
         _peers.Pods.Where(one => one.Pod.Spec.NodeName == _node.Name);
 
     private IEnumerable<NetworkPolicy> Isolating(Pod pod, Direction direction) =>
         from policy in _policies[pod.Metadata.Namespace]
-        where policy.Spec.PolicyTypes?.Contains(direction.Type) == true
-            && LabelSelectors.Matches(policy.Spec.PodSelector, pod.Metadata.Labels)
+        where policy.Spec.PolicyTypes?.Contains(direction.Type) == true && Selects(policy, pod)
         select policy;
 
     /// <summary>What the node itself sends passes neither chain, so probes reach every pod.</summary>

@@ -47,6 +47,10 @@ internal sealed record AgentContext
     /// <summary>Completes when <see cref="Services"/> has been filled for the first time.</summary>
     public Func<CancellationToken, Task> WaitForServices { get; init; } = static _ => Task.CompletedTask;
 
+    /// <summary>Completes when the network policies that select a pod hold for the given addresses.</summary>
+    public Func<Pod, IReadOnlyList<string>, CancellationToken, Task> IsolatePod { get; init; } =
+        static (_, _, _) => Task.CompletedTask;
+
     public required PodEvents Events { get; init; }
 
     public CsiDrivers Drivers { get; } = new();

@@ -26,6 +26,7 @@ public sealed class NodeNetwork : IAsyncDisposable
     private readonly ProxyMetrics _metrics = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly NameServer? _names;
+    private readonly ProxyInputs _inputs;
     private readonly PodNetwork _pods;
     private readonly ServiceProxy _proxy;
     private readonly BalancerAnnouncer? _balancers;
@@ -38,7 +39,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         PodNetworkMode mode = Enum.Parse<PodNetworkMode>(options.PodNetwork, ignoreCase: true);
         SharedInformer<Node> nodes = mode != PodNetworkMode.None ? options.Informers.For<Node>()
             : options.Informers.For<Node>("", new ListOptions { FieldSelector = $"metadata.name={options.NodeName}" });
-        var inputs = new ProxyInputs(options, nodes);
+        _inputs = new ProxyInputs(options, nodes);
         _names = options.NameServer is { } address ? StartNames(address) : null;
         _pods = new PodNetwork(new PodNetworkOptions
         {
@@ -47,11 +48,11 @@ public sealed class NodeNetwork : IAsyncDisposable
             Nodes = nodes,
             CniFolders = options.CniFolders,
             DataDirectory = options.DataDirectory,
-            OwnerChanged = inputs.Wake,
+            OwnerChanged = _inputs.Wake,
             Time = options.Time,
             Logger = options.Logger,
         });
-        _proxy = new ServiceProxy(options, inputs, NameServer, () => _pods.IsOurs, _metrics);
+        _proxy = new ServiceProxy(options, _inputs, NameServer, () => _pods.IsOurs, _metrics);
         _balancers = options.HasServices ? new BalancerAnnouncer(options) : null;
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }
@@ -71,6 +72,10 @@ public sealed class NodeNetwork : IAsyncDisposable
             network._balancers is { } balancers ? network.UntilStoppedAsync(balancers.RunAsync) : Task.CompletedTask);
         return network;
     }
+
+    /// <summary>Completes when the policies that select a pod hold for the addresses of its sandbox.</summary>
+    public Task IsolateAsync(Pod pod, IReadOnlyList<string> addresses, CancellationToken cancellation) =>
+        _inputs.IsolateAsync(pod, addresses, cancellation);
 
     /// <summary>Rules, routes and links stay, so that pods and their connections go on.</summary>
     public async ValueTask DisposeAsync()

@@ -26,6 +26,9 @@ internal sealed class ContainerStart(
 {
     private const string HookFailed = "PostStartHookError";
 
+    /// <summary>Writing the rules of thousands of Services takes seconds.</summary>
+    private static readonly TimeSpan IsolationTimeout = TimeSpan.FromSeconds(30);
+
     private readonly ImagePulls _images = new(agent, reader);
     private readonly LogFiles _logs = new(agent.Settings);
 
@@ -62,6 +65,7 @@ internal sealed class ContainerStart(
             PodInputs inputs = await ReadInputsAsync(now, container, sandbox, cancellation);
             ContainerConfig config = AddFiles(
                 now, container, ContainerConfigs.Of(now.Pod, container, attempt, image, inputs), inputs);
+            await IsolateAsync(now.Pod, ready, cancellation);
             // The pod may have been resized while this container did not run.
             limits.Follow(now.Pod);
             reason = "CreateContainerError";
@@ -96,6 +100,30 @@ internal sealed class ContainerStart(
             Namespaces = sandbox.Namespaces with { TargetContainerId = TargetOf(now, container) },
             SeccompFolder = Path.Combine(agent.Settings.DataDirectory, "seccomp"),
         };
+    }
+
+    /// <summary>
+    /// Policies must hold from a container's first instant (kubernetes.io, Network Policies: "Pod lifecycle"). A static
+    /// pod does not wait, because it may be the API server that has them.
+    /// </summary>
+    private async Task IsolateAsync(Pod pod, RuntimeSandbox sandbox, CancellationToken cancellation)
+    {
+        if (pod.Spec.HostNetwork || StaticPodAnnotations.IsStatic(pod))
+        {
+            return;
+        }
+
+        using var timeout = new CancellationTokenSource(IsolationTimeout, agent.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
+        {
+            await agent.IsolatePod(pod, sandbox.Addresses, linked.Token);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new ConfigException(
+                "the node has not applied the pod's network policies: see its log, or set --network-policy=false");
+        }
     }
 
     /// <summary>The container whose processes a debugger sees; empty for none.</summary>

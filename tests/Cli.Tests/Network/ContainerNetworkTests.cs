@@ -1,6 +1,11 @@
+using System.Text;
+using Keelson.Client;
 using Keelson.NodeAgent.Tests.Containers;
 using Keelson.NodeAgent.Tests.Network;
+using Keelson.Objects;
+using Keelson.Objects.AdmissionregistrationV1;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.NetworkingV1;
 using Keelson.Objects.RbacV1;
 
 namespace Keelson.Cli.Tests.Network;
@@ -69,6 +74,42 @@ internal sealed class ContainerNetworkTests
     }
 
     [Test]
+    public async Task APodWithANewSandbox_IsIsolated_BeforeTheApiServerHasItsAddress()
+    {
+        await _cluster.Client.CreateAsync(new NetworkPolicy
+        {
+            Metadata = { Namespace = "default", Name = "guarded" },
+            Spec = { PodSelector = new() { MatchLabels = new() { ["app"] = "guarded" } }, PolicyTypes = ["Egress"] },
+        });
+        // Keeps the node from reporting the new address before the container has ended.
+        await CreateAsync<ValidatingAdmissionPolicy>(
+            "'matchConstraints':{'objectSelector':{'matchLabels':{'app':'guarded'}},'resourceRules':[{'apiGroups':[''],"
+            + "'apiVersions':['v1'],'operations':['UPDATE'],'resources':['pods/status']}]},"
+            + "'validations':[{'expression':'!has(object.spec.nodeName) || "
+            + "object.status.phase in [\\\"Succeeded\\\",\\\"Failed\\\"]'}]");
+        await CreateAsync<ValidatingAdmissionPolicyBinding>("'policyName':'guarded','validationActions':['Deny']");
+        using KeelsonProcess node = StartNode();
+        string call = $"busybox timeout 1 busybox nc {PacketCluster.RouterAddress} 6443 -e busybox true";
+        await RunAsync("free", $"until {call}; do sleep 0.1; done", "Succeeded");
+
+        // As after a reboot: the status has the address of an earlier sandbox.
+        Pod guarded = await _cluster.Client.CreateAsync(PodOf("guarded", $"! {call}", node: ""));
+        guarded.Status = new() { PodIP = "10.244.1.200" };
+        await _cluster.Client.UpdateStatusAsync(guarded);
+        var binding = new ApiRequest(ApiVerb.Create, Pod.Definition)
+        {
+            Namespace = "default",
+            Name = "guarded",
+            Subresource = "binding",
+            Body = new Binding { Metadata = { Name = "guarded" }, Target = { Name = "real" } },
+        };
+        await _cluster.Client.Connection.SendAsync(binding, CancellationToken.None);
+
+        Pod ended = await UntilAsync("guarded", "Succeeded", "Failed");
+        Assert.That(ended.Status.Phase, Is.EqualTo("Succeeded"), "its call must get no answer");
+    }
+
+    [Test]
     public async Task ANodeThatMayNotReadForTheNetwork_SaysSo_AndRegisters()
     {
         await _cluster.Client.DeleteAsync(
@@ -79,6 +120,19 @@ internal sealed class ContainerNetworkTests
         Assert.That(await node.WaitForLineAsync("provides no pod network"), Does.Contain("cannot impersonate"));
         await node.WaitForLineAsync("node real is registered");
     }
+
+    private static Pod PodOf(string name, string script, string node) => new()
+    {
+        Metadata = { Namespace = "default", Name = name, Labels = new() { ["app"] = name } },
+        Spec =
+        {
+            NodeName = node,
+            RestartPolicy = "Never",
+            AutomountServiceAccountToken = false,
+            TerminationGracePeriodSeconds = 1,
+            Containers = [new() { Name = "main", Image = TestContainerd.Image, Command = ["sh", "-c", script] }],
+        },
+    };
 
     private KeelsonProcess StartNode()
     {
@@ -100,21 +154,24 @@ internal sealed class ContainerNetworkTests
     /// <summary>Returns the pod when it is in the phase.</summary>
     private async Task<Pod> RunAsync(string name, string script, string phase)
     {
-        Pod pod = await _cluster.Client.CreateAsync(new Pod
-        {
-            Metadata = { Namespace = "default", Name = name },
-            Spec =
-            {
-                NodeName = "real",
-                RestartPolicy = "Never",
-                AutomountServiceAccountToken = false,
-                TerminationGracePeriodSeconds = 1,
-                Containers = [new() { Name = "main", Image = TestContainerd.Image, Command = ["sh", "-c", script] }],
-            },
-        });
+        await _cluster.Client.CreateAsync(PodOf(name, script, "real"));
+        return await UntilAsync(name, phase);
+    }
+
+    private async Task<Pod> UntilAsync(string name, params string[] phases)
+    {
+        Pod pod = null!;
         await _cluster.UntilAsync(
-            async () => (pod = await _cluster.Client.GetAsync<Pod>("default", name)).Status.Phase, () => Is.EqualTo(
-                phase));
+            async () => (pod = await _cluster.Client.GetAsync<Pod>("default", name)).Status.Phase,
+            () => Is.AnyOf(phases));
         return pod;
+    }
+
+    /// <param name="spec">The inside of the spec, as JSON with single quotes.</param>
+    private Task<T> CreateAsync<T>(string spec)
+        where T : KubernetesObject, IDescribedKind
+    {
+        string json = $"{{'metadata':{{'name':'guarded'}},'spec':{{{spec}}}}}".Replace('\'', '"');
+        return _cluster.Client.CreateAsync((T)ObjectJson.Read(T.Definition, Encoding.UTF8.GetBytes(json)));
     }
 }

@@ -89,6 +89,21 @@ internal sealed class PolicyRuleTests
     }
 
     [Test]
+    public void ANewSandbox_IsIsolated_EvenIfItsAddressIsListedForAnotherPod()
+    {
+        Pod listed = Make.Pod("web", "10.244.1.9");
+        Pod moved = Make.Pod("web", Web);
+        Pod earlier = Make.Pod("free", Web);
+        (listed.Metadata.Uid, moved.Metadata.Uid, earlier.Metadata.Uid) = ("web", "web", "free");
+        earlier.Metadata.Namespace = "kube-system";
+        earlier.Metadata.CreationTimestamp = DateTimeOffset.UnixEpoch;
+        _node.Rules.SetPolicies(new PolicyInputs([DenyAll()], [earlier, listed], Spaces).With([moved]));
+
+        Assert.That(_node.Send("10.244.2.1", Web, 80), Is.EqualTo(["drop"]));
+        Assert.That(_node.Send("10.244.2.1", "10.244.1.9", 80), Is.EqualTo(["10.244.1.9:80"]));
+    }
+
+    [Test]
     public void WhenTheLastPolicyGoes_PacketsPassAtOnce()
     {
         Set(DenyAll(), Make.Pod("web", Web));

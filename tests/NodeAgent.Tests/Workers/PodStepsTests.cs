@@ -71,6 +71,17 @@ public sealed class PodStepsTests
     }
 
     [Test]
+    public async Task Container_WhosePoliciesAreNotApplied_IsNotCreated_AndSaysWhy()
+    {
+        AgentContext agent = _agent with { IsolatePod = static (_, _, _) => throw new OperationCanceledException() };
+        _steps = new PodSteps(agent, change => _memory = change(_memory));
+        await RunAsync(Limited(1000), new PodStep.RunSandbox(0));
+        await RunAsync(Limited(1000), new PodStep.StartContainer("main", 0, default));
+        Assert.That(await _agent.Runtime.ListContainersAsync("", default), Is.Empty);
+        Assert.That(_memory["main"].Fault?.Message, Does.Contain("network policies"));
+    }
+
+    [Test]
     public async Task Group_IsWrittenAgain_OnlyForOtherLimits_OrAnotherSandbox()
     {
         await RunAsync(Limited(1000), new PodStep.RunSandbox(0));

@@ -17,6 +17,7 @@ internal sealed class ProxyInputs
     private readonly ServiceSlices? _byService;
     private readonly SharedInformer<Node> _nodes;
     private readonly SharedInformer<NetworkPolicy>? _policies;
+    private readonly SandboxAddresses? _sandboxes;
     private readonly Lock _lock = new();
     private SharedInformer<Pod>? _pods;
     private SharedInformer<Namespace>? _namespaces;
@@ -45,6 +46,7 @@ internal sealed class ProxyInputs
         {
             _policies = options.Informers.For<NetworkPolicy>();
             _policies.AddHandler(new ChangeHandler<NetworkPolicy>(_ => MarkPolicies()));
+            _sandboxes = options.OwnPods is { } own ? new SandboxAddresses(own.Lister) : null;
         }
     }
 
@@ -65,6 +67,28 @@ internal sealed class ProxyInputs
     /// <summary>Returns when something has changed since the last <see cref="Plan"/>, or after the time.</summary>
     public Task WaitAsync(TimeSpan timeout, CancellationToken cancellation) =>
         Volatile.Read(ref _changed).WaitAsync(otherwise: false, timeout, _options.Time, cancellation);
+
+    /// <summary>Takes a sandbox's addresses. If a policy selects its pod, waits until the rules have them.</summary>
+    public async Task IsolateAsync(Pod pod, IReadOnlyList<string> addresses, CancellationToken cancellation)
+    {
+        if (_policies is null || _sandboxes is null || addresses.Count == 0)
+        {
+            return;
+        }
+
+        Task written = _sandboxes.Assign(pod, addresses);
+        await ((IInformer)_policies).WaitForSyncAsync(cancellation);
+        IReadOnlyList<NetworkPolicy> policies = _policies.Lister.List();
+        if (policies.Count > 0 && !written.IsCompleted)
+        {
+            MarkPolicies();
+            bool isIsolated = policies.Any(one => PolicyPlan.Selects(one, pod));
+            await (isIsolated ? written.WaitAsync(cancellation) : Task.CompletedTask);
+        }
+    }
+
+    /// <summary>The kernel has the rules of the last <see cref="Plan"/>.</summary>
+    public void MarkWritten() => _sandboxes?.MarkWritten();
 
     /// <summary>Ends the wait.</summary>
     public void Wake() => Mark(static all => all.HasNodes = true);
@@ -161,6 +185,8 @@ internal sealed class ProxyInputs
         IReadOnlyList<NetworkPolicy> policies = _policies?.Lister.List() ?? [];
         if (policies.Count == 0)
         {
+            // Releases pods that wait for a policy that has been deleted.
+            _sandboxes?.TakeForPlan();
             return new PolicyInputs([], [], []);
         }
 
@@ -171,7 +197,8 @@ internal sealed class ProxyInputs
             return null;
         }
 
-        return new PolicyInputs(policies, _pods.Lister.List(), _namespaces!.Lister.List());
+        return new PolicyInputs(policies, _pods.Lister.List(), _namespaces!.Lister.List())
+            .With(_sandboxes?.TakeForPlan() ?? []);
     }
 
     private void MarkHostPorts(Pod pod)

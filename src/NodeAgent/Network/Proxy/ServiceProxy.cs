@@ -151,6 +151,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
             await WriteAsync(cancellation);
         }
 
+        _inputs.MarkWritten();
         Health.EndWriting(_tables.SelectMany(static one => one.Rules.Services.HealthChecks));
         _metrics.CountSync(Time.GetElapsedTime(start), Health.LastWritten);
         await _relays.SetAsync(_tables.SelectMany(static one => one.Rules.Services.Relays).ToHashSet());

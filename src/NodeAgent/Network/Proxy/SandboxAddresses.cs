@@ -1,0 +1,74 @@
+using Keelson.Client;
+using Keelson.Client.Caches;
+
+namespace Keelson.NodeAgent.Network.Proxy;
+
+/// <summary>
+/// The addresses that the node's own pods have now, and whether the kernel's rules have them. The API server learns of
+/// a new sandbox only after its containers have started, and not at all during an outage.
+/// </summary>
+/// <param name="pods">Contains the node's pods.</param>
+internal sealed class SandboxAddresses(ILister<Pod> pods)
+{
+    private readonly Lock _lock = new();
+    private readonly List<Assignment> _assignments = [];
+    private Assignment[] _planned = [];
+
+    /// <returns>Completes when rules with these addresses have been written.</returns>
+    public Task Assign(Pod pod, IReadOnlyList<string> addresses)
+    {
+        lock (_lock)
+        {
+            if (_assignments.Find(one => one.Uid == pod.Metadata.Uid && one.Addresses.SequenceEqual(addresses))
+                is not { } assignment)
+            {
+                _assignments.RemoveAll(one =>
+                    one.Uid == pod.Metadata.Uid || one.Addresses.Intersect(addresses).Any() || Find(one) is null);
+                _assignments.Add(assignment = new Assignment(ObjectKey.Of(pod), pod.Metadata.Uid, addresses));
+            }
+
+            return assignment.Written.Task;
+        }
+    }
+
+    /// <summary>The pods with these addresses in their status, for the rules that are written next.</summary>
+    public List<Pod> TakeForPlan()
+    {
+        lock (_lock)
+        {
+            _planned = [.. _assignments];
+        }
+
+        return
+        [
+            .. from one in _planned
+               let pod = Find(one)
+               where pod is not null
+               select WithAddresses(pod, one.Addresses),
+        ];
+    }
+
+    /// <summary>The kernel has the rules of the last plan.</summary>
+    public void MarkWritten() => Array.ForEach(_planned, static one => one.Written.TrySetResult());
+
+    private static Pod WithAddresses(Pod pod, IReadOnlyList<string> addresses) => new()
+    {
+        Metadata = pod.Metadata,
+        Spec = pod.Spec,
+        Status =
+        {
+            Phase = pod.Status.Phase,
+            PodIP = addresses[0],
+            PodIPs = [.. addresses.Select(static one => new PodIP { Ip = one })],
+        },
+    };
+
+    private Pod? Find(Assignment assignment) =>
+        pods.Find(assignment.Key.Namespace, assignment.Key.Name) is { } pod && pod.Metadata.Uid == assignment.Uid
+            ? pod : null;
+
+    private sealed record Assignment(ObjectKey Key, string Uid, IReadOnlyList<string> Addresses)
+    {
+        public TaskCompletionSource Written { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}
