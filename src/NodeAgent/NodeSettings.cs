@@ -24,7 +24,7 @@ public sealed record NodeSettings
     /// <summary>The folder with static pod manifests; empty for none.</summary>
     public string StaticPodDirectory { get; init; } = "";
 
-    /// <summary>How old the contents of ConfigMaps, Secrets and others may get in volumes.</summary>
+    /// <summary>How old the contents of ConfigMaps, Secrets and others may get in volumes, and for restarts.</summary>
     public TimeSpan VolumeRefreshPeriod { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a call to a CSI driver, or the wait for an attachment, may take.</summary>

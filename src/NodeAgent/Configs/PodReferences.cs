@@ -1,3 +1,5 @@
+using Keelson.NodeAgent.Situation;
+
 namespace Keelson.NodeAgent.Configs;
 
 /// <summary>The ConfigMaps and Secrets that a pod's spec names.</summary>
@@ -9,11 +11,19 @@ internal static class PodReferences
             .Concat((container.Env ?? []).Select(static one => one.ValueFrom?.ConfigMapKeyRef?.Name))
             .OfType<string>().Distinct();
 
-    /// <inheritdoc cref="ConfigMapsOf"/>
+    /// <inheritdoc cref="ConfigMapsOf(Container)"/>
     public static IEnumerable<string> SecretsOf(Container container) =>
         (container.EnvFrom ?? []).Select(static one => one.SecretRef?.Name)
             .Concat((container.Env ?? []).Select(static one => one.ValueFrom?.SecretKeyRef?.Name))
             .OfType<string>().Distinct();
+
+    /// <summary>The ConfigMaps that the start of any container needs.</summary>
+    public static IEnumerable<string> ConfigMapsOf(PodSpec spec) =>
+        ContainerRules.AllOf(spec).SelectMany(ConfigMapsOf).Distinct();
+
+    /// <summary>The Secrets that the start of any container needs, for variables or to pull its image.</summary>
+    public static IEnumerable<string> SecretsOf(PodSpec spec) =>
+        ContainerRules.AllOf(spec).SelectMany(SecretsOf).Union(PullSecretsOf(spec));
 
     public static IEnumerable<string> PullSecretsOf(PodSpec spec) =>
         (spec.ImagePullSecrets ?? []).Select(static one => one.Name).Where(static name => name.Length > 0).Distinct();

@@ -144,7 +144,7 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
         {
             return await reader.FindAsync<Secret>(pod, name, cancellation);
         }
-        catch (Exception exception) when (exception is ApiException || ApiException.IsTransient(exception))
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {
             return null;
         }

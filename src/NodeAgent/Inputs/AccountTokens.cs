@@ -69,7 +69,7 @@ internal sealed class AccountTokens(AgentContext agent)
         {
             return (TokenRequest)await agent.Client.Connection.SendAsync(request, cancellation);
         }
-        catch (Exception exception) when (exception is ApiException || ApiException.IsTransient(exception))
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {
             throw new ConfigException($"failed to fetch token: {exception.Message}");
         }

@@ -11,7 +11,7 @@ namespace Keelson.NodeAgent.Inputs;
 /// </summary>
 internal sealed class InputsReader(AgentContext agent)
 {
-    private readonly Dictionary<(KindDescription Kind, string Name), KubernetesObject?> _last = [];
+    private readonly Dictionary<(KindDescription Kind, string Name), LastRead> _last = [];
 
     /// <summary>For the environment of a container.</summary>
     public async Task<PodInputs> ReadAsync(PodSituation now, Container container, CancellationToken cancellation)
@@ -47,21 +47,30 @@ internal sealed class InputsReader(AgentContext agent)
             SeenAt = now.SeenAt,
         };
 
-    /// <summary>Reads what a restart of any container would need, so that it is at hand in an outage.</summary>
-    public async Task RefreshAsync(Pod pod, CancellationToken cancellation)
+    /// <summary>
+    /// Reads what a restart of any container would need, so that it is at hand in an outage. Skips what was read within
+    /// the last period, for a volume or a start.
+    /// </summary>
+    /// <returns>When to call it again.</returns>
+    public async Task<DateTimeOffset> RefreshAsync(Pod pod, CancellationToken cancellation)
     {
-        Container[] containers = [.. ContainerRules.AllOf(pod.Spec)];
-        IEnumerable<string> secrets = containers.SelectMany(PodReferences.SecretsOf)
-            .Union(PodReferences.PullSecretsOf(pod.Spec));
+        TimeSpan period = agent.Settings.VolumeRefreshPeriod;
+        bool IsDue(KindDescription kind, string name) =>
+            !_last.TryGetValue((kind, name), out LastRead last) || last.At + period <= agent.Clock.Now;
+
         try
         {
-            await ReadAsync<ConfigMap>(pod, containers.SelectMany(PodReferences.ConfigMapsOf).Distinct(), cancellation);
-            await ReadAsync<Secret>(pod, secrets, cancellation);
+            await ReadAsync<ConfigMap>(
+                pod, PodReferences.ConfigMapsOf(pod.Spec).Where(one => IsDue(ConfigMap.Definition, one)), cancellation);
+            await ReadAsync<Secret>(
+                pod, PodReferences.SecretsOf(pod.Spec).Where(one => IsDue(Secret.Definition, one)), cancellation);
         }
-        catch (Exception exception) when (exception is ApiException || ApiException.IsTransient(exception))
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {
             // A restart reports what it cannot read.
         }
+
+        return agent.Clock.Now + period;
     }
 
     /// <returns>Null if the pod's namespace has no such object.</returns>
@@ -71,14 +80,15 @@ internal sealed class InputsReader(AgentContext agent)
         (KindDescription, string) key = (T.Definition, name);
         try
         {
-            _last[key] = await agent.Client.FindAsync<T>(pod.Metadata.Namespace, name, cancellation);
+            T? found = await agent.Client.FindAsync<T>(pod.Metadata.Namespace, name, cancellation);
+            _last[key] = new LastRead(found, agent.Clock.Now);
         }
         catch (Exception exception) when (ApiException.IsTransient(exception) && _last.ContainsKey(key))
         {
             // The last answer stands.
         }
 
-        return (T?)_last[key];
+        return (T?)_last[key].Found;
     }
 
     /// <summary>The API server's own service, which for most pods is in another namespace.</summary>
@@ -100,4 +110,6 @@ internal sealed class InputsReader(AgentContext agent)
 
         return found;
     }
+
+    private readonly record struct LastRead(KubernetesObject? Found, DateTimeOffset At);
 }

@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Status;
@@ -38,6 +39,7 @@ internal static class PodPlanner
         {
             AddContainers(draft, sandbox, isInitialized: InitPlan.Add(draft, sandbox) == InitProgress.Done);
             Prune(draft);
+            AddRefresh(draft);
         }
 
         draft.Resync(situation.Memory.Resize.Delay?.Reason == ResizeDelay.Deferred
@@ -66,6 +68,7 @@ internal static class PodPlanner
         else if (isReleased && now.HasFinished && !mayDelete)
         {
             VolumePlan.AddClearing(draft);
+            SandboxPlan.AddRelease(draft);
         }
 
         return new PodPlan
@@ -93,6 +96,20 @@ internal static class PodPlanner
         if (isInitialized)
         {
             MainPlan.Add(draft, sandbox);
+        }
+    }
+
+    /// <summary>Comes last, so that no start waits for it.</summary>
+    private static void AddRefresh(PlanDraft draft)
+    {
+        PodSituation now = draft.Situation;
+        if (now.Memory.RefreshInputsAt > now.Now)
+        {
+            draft.Resync(now.Memory.RefreshInputsAt);
+        }
+        else if (now.KeepsFiles && PodReferences.ConfigMapsOf(now.Spec).Concat(PodReferences.SecretsOf(now.Spec)).Any())
+        {
+            draft.Add(new PodStep.RefreshInputs());
         }
     }
 

@@ -22,6 +22,9 @@ internal abstract record PodStep
     /// <summary>Removes the pod's files.</summary>
     public sealed record RemoveVolumes : PodStep;
 
+    /// <summary>Reads the objects that a restart of a container would need.</summary>
+    public sealed record RefreshInputs : PodStep;
+
     public sealed record RunSandbox(int Attempt) : PodStep;
 
     public sealed record StopSandbox(string Id) : PodStep;

@@ -37,6 +37,15 @@ internal static class SandboxPlan
         draft.Add(new PodStep.RunSandbox(now.Runtime.Sandboxes is [var newest, ..] ? newest.Attempt + 1 : 0));
     }
 
+    /// <summary>For a finished pod. A sandbox that ended by itself holds its address until it is stopped.</summary>
+    public static void AddRelease(PlanDraft draft)
+    {
+        if (draft.Situation.Runtime.Sandboxes is [var last, ..] && last.Id != draft.Situation.Memory.StoppedSandbox)
+        {
+            draft.Add(new PodStep.StopSandbox(last.Id));
+        }
+    }
+
     /// <summary>A pod whose work is done needs no further sandbox.</summary>
     private static bool IsNeeded(PodSituation now)
     {

@@ -18,6 +18,12 @@ internal sealed record PodMemory
     /// <summary>The pod has finished, and its volumes are gone. Its containers and logs stay.</summary>
     public bool AreVolumesCleared { get; init; }
 
+    /// <summary>When to read again the objects that a restart needs; null if they were never read.</summary>
+    public DateTimeOffset? RefreshInputsAt { get; init; }
+
+    /// <summary>The sandbox that was stopped last. One that ended by itself looks the same at the runtime.</summary>
+    public string StoppedSandbox { get; init; } = "";
+
     /// <summary>Why the last sandbox could not be made; null if it could.</summary>
     public StartFault? SandboxFault { get; init; }
 

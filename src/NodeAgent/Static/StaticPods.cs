@@ -28,7 +28,7 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
                 {
                     await MirrorReporter.DeleteAsync(agent.Client, mirror, cancellation);
                 }
-                catch (Exception exception) when (exception is ApiException or HttpRequestException)
+                catch (Exception exception) when (ApiException.IsFailedRequest(exception))
                 {
                     agent.Logger.PodSyncFailed(mirror.Metadata.Name, exception.Message);
                 }

@@ -92,7 +92,7 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
         {
             await new NodeAttachments(agent).ReportAsync(cancellation);
         }
-        catch (Exception exception) when (exception is ApiException or HttpRequestException)
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {
             // The node's next status report catches up.
             agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
@@ -129,7 +129,7 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
         {
             agent.Events.Warning(source.Volume.Pod, "", reason, VolumeException.TextOf(source.Volume, exception));
         }
-        catch (Exception exception) when (exception is ApiException or HttpRequestException)
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {
             agent.Logger.PodSyncFailed(PodIdentity.Of(source.Volume.Pod).ToString(), exception.Message);
         }

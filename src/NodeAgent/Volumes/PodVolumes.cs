@@ -40,11 +40,6 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
             hasFailed |= root is null;
         }
 
-        if (isInUse && now.KeepsFiles && !hasFailed)
-        {
-            await reader.RefreshAsync(now.Pod, cancellation);
-        }
-
         bool areReady = !hasFailed || now.Memory.Volumes?.AreReady == true;
         bool showObjects = now.KeepsFiles && volumes.Any(VolumeFiles.IsWrittenByAgent);
         int failures = hasFailed ? (now.Memory.Volumes?.Failures ?? 0) + 1 : 0;
@@ -72,14 +67,17 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             int failures = now.Memory.Volumes is { IsReleasing: true } before ? before.Failures + 1 : 1;
-            agent.Events.Warning(now.Pod, "", "FailedUnmount", $"UnmountVolume.TearDown failed: {exception.Message}");
+            WarnOfFailedUnmount(now.Pod, exception);
             released = new VolumeMemory(false, RetryTimeAfter(failures)) { IsReleasing = true, Failures = failures };
         }
 
         remember(memory => memory with { Volumes = released });
     }
 
-    /// <summary>Removes the volumes that end with the pod. A failure is retried when the pod is deleted.</summary>
+    /// <summary>
+    /// Removes the folders of all volumes. Plans release first, so only those that end with the pod are left. A failure
+    /// is retried when the pod is deleted.
+    /// </summary>
     public void Clear(Pod pod)
     {
         try
@@ -88,7 +86,7 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
         }
         catch (IOException exception)
         {
-            agent.Events.Warning(pod, "", "FailedUnmount", $"UnmountVolume.TearDown failed: {exception.Message}");
+            WarnOfFailedUnmount(pod, exception);
         }
 
         remember(static memory => memory with { AreVolumesCleared = true });
@@ -126,6 +124,9 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
     }
 
     private PodFolder FolderOf(Pod pod) => new(agent.Settings.DataDirectory, pod.Metadata.Uid);
+
+    private void WarnOfFailedUnmount(Pod pod, Exception exception) =>
+        agent.Events.Warning(pod, "", "FailedUnmount", $"UnmountVolume.TearDown failed: {exception.Message}");
 
     private DateTimeOffset RetryTimeAfter(int failures) =>
         agent.Clock.Now + RetryDelays.Growing.AfterFailures(failures);

@@ -13,6 +13,8 @@ namespace Keelson.NodeAgent.Workers;
 internal sealed class PodSteps
 {
     private readonly AgentContext _agent;
+    private readonly Action<Func<PodMemory, PodMemory>> _remember;
+    private readonly InputsReader _reader;
     private readonly SandboxStart _sandbox;
     private readonly ContainerStart _start;
     private readonly ContainerStop _stop;
@@ -23,14 +25,15 @@ internal sealed class PodSteps
     public PodSteps(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
     {
         var limits = new PodLimits(agent);
-        var reader = new InputsReader(agent);
         _agent = agent;
+        _remember = remember;
+        _reader = new InputsReader(agent);
         _sandbox = new SandboxStart(agent, limits, remember);
-        _start = new ContainerStart(agent, reader, _sandbox, limits, remember);
+        _start = new ContainerStart(agent, _reader, _sandbox, limits, remember);
         _stop = new ContainerStop(agent);
         _resize = new ContainerResize(agent, limits, remember);
         _logs = new LogFiles(agent.Settings);
-        _volumes = new PodVolumes(agent, reader, remember);
+        _volumes = new PodVolumes(agent, _reader, remember);
     }
 
     public async Task RunAsync(PodSituation now, IReadOnlyList<PodStep> steps, CancellationToken cancellation)
@@ -75,10 +78,15 @@ internal sealed class PodSteps
                 _agent.Cgroups.Remove(now.Pod.Metadata.Uid);
                 await _volumes.RemoveAsync(now.Pod, cancellation);
                 return true;
+            case PodStep.RefreshInputs:
+                DateTimeOffset next = await _reader.RefreshAsync(now.Pod, cancellation);
+                _remember(memory => memory with { RefreshInputsAt = next });
+                return true;
             case PodStep.RunSandbox run:
                 return await _sandbox.RunAsync(now.Pod, run.Attempt, cancellation);
             case PodStep.StopSandbox stop:
                 await _agent.Runtime.StopPodSandboxAsync(stop.Id, cancellation);
+                _remember(memory => memory with { StoppedSandbox = stop.Id });
                 return true;
             case PodStep.RemoveSandbox remove:
                 await _agent.Runtime.RemovePodSandboxAsync(remove.Id, cancellation);

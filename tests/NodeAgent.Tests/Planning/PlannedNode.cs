@@ -146,6 +146,7 @@ internal sealed class PlannedNode(Pod pod)
             case PodStep.StopSandbox stop:
                 Log.Add("stop sandbox");
                 Stop(one => one.Id == stop.Id);
+                Memory = Memory with { StoppedSandbox = stop.Id };
                 break;
             case PodStep.RemoveSandbox remove:
                 Runtime = Runtime with { Sandboxes = [.. Runtime.Sandboxes.Where(one => one.Id != remove.Id)] };

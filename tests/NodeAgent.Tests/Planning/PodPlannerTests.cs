@@ -34,7 +34,7 @@ public sealed class PodPlannerTests
         node.Settle();
         node.LoseSandbox();
         node.Settle();
-        Assert.That(node.Log, Is.EqualTo(["sandbox", "start main 0", "stop main 30"]));
+        Assert.That(node.Log, Is.EqualTo(["sandbox", "start main 0", "stop main 30", "stop sandbox"]));
     }
 
     [Test]
@@ -177,6 +177,17 @@ public sealed class PodPlannerTests
         node.IsDeleted = true;
         Assert.That(node.Settle().IsOver);
         Assert.That(node.Log.Skip(2), Is.EqualTo(new[] { "stop main 7", "stop sandbox" }));
+    }
+
+    [Test]
+    public void FinishedPod_WhoseSandboxEndedByItself_GivesItsAddressBack()
+    {
+        var node = new PlannedNode(TestPods.Of($"{OneContainer},'restartPolicy':'Never'"));
+        node.Settle();
+        node.Restart();
+        node.Settle();
+        Assert.That(node.Status.Phase, Is.EqualTo("Failed"));
+        Assert.That(node.Log, Is.EqualTo(["sandbox", "start main 0", "stop sandbox"]));
     }
 
     [Test]

@@ -39,11 +39,12 @@ public sealed class OutageTests
 
         _reads = 0;
         await using NodeAgentHost agent = await StartAgentAsync(cluster);
-        await TestClaims.UntilAsync(() => _reads > 0);
+        // More than once: a restart must not get the values of long ago.
+        await TestClaims.UntilAsync(() => _reads > 1);
         _isAway = true;
-        // A volume's refresh fails first.
+        // A refresh fails first.
         int before = _reads;
-        await TestClaims.UntilAsync(() => _reads > before || pod.Spec.Volumes is null);
+        await TestClaims.UntilAsync(() => _reads > before);
         async Task<RuntimeContainer> LatestAsync() =>
             (await RuntimePod.ReadAsync(_runtime, pod.Metadata.Uid, default)).Latest("main")!;
 
