@@ -13,7 +13,7 @@ internal sealed class AutoscalerPlan
 {
     /// <summary>
     /// The delay of one extra sync after scaling. Upstream has none, so its status shows the old replica count for a
-    /// whole interval. Scaling rates are not affected.
+    /// whole interval. Only the bounds can make it scale.
     /// </summary>
     private static readonly TimeSpan ResyncDelay = TimeSpan.FromSeconds(4);
 
@@ -34,6 +34,11 @@ internal sealed class AutoscalerPlan
     public ScaleHistory History { get; private set; }
 
     private HorizontalPodAutoscalerSpec Spec => _before.Spec;
+
+    /// <summary>What is left of the interval that began with the last scaling; null if nothing is.</summary>
+    private TimeSpan? Pause => History.Changes is [.., var last] && _now.Elapsed - last.At < _options.Interval
+        ? _options.Interval - (_now.Elapsed - last.At)
+        : null;
 
     /// <summary>
     /// A target with zero replicas is left alone; one outside the bounds is scaled regardless of metrics.
@@ -99,9 +104,15 @@ internal sealed class AutoscalerPlan
         var limits = new ScaleLimits(Spec, current, History, _now.Elapsed, _options);
         (int stable, ScaleCondition stabilized) = limits.Stabilize(proposed);
         (int desired, ScaleCondition limited) = limits.Limit(stable);
-        History = History.WithProposal(proposed, _now.Elapsed, limits.Window);
         Set(stabilized);
         Set(limited);
+        if (Pause is not null)
+        {
+            // The metrics still show the load from before the scaling, which would be answered a second time.
+            return (current, "");
+        }
+
+        History = History.WithProposal(proposed, _now.Elapsed, limits.Window);
         return (
             desired,
             proposed > current ? $"{highest.Name} above target" : proposed < current ? "All metrics below target" : "");
@@ -180,12 +191,12 @@ internal sealed class AutoscalerPlan
         };
     }
 
-    private Plan Finish(Write[] writes) =>
-        new() { Writes = [.. writes, .. StatusWrites(_after)], Reports = _reports, RequeueAfter = UntilNextSync() };
-
-    private TimeSpan UntilNextSync() => History.Changes is [.., var last] && _now.Elapsed - last.At < _options.Interval
-        ? _options.Interval - (_now.Elapsed - last.At)
-        : _options.Interval;
+    private Plan Finish(Write[] writes) => new()
+    {
+        Writes = [.. writes, .. StatusWrites(_after)],
+        Reports = _reports,
+        RequeueAfter = Pause ?? _options.Interval,
+    };
 
     private Write[] StatusWrites(HorizontalPodAutoscaler after)
     {

@@ -42,9 +42,7 @@ internal sealed class ScaleLimits(
     public (int Replicas, ScaleCondition Why) Limit(int replicas)
     {
         int min = spec.MinReplicas ?? 1;
-        long doubled = 2 * history.ReplicasBefore(options.Interval, now, current);
-        long upper =
-            spec.Behavior?.ScaleUp is { } up ? LimitOf(up, sign: 1) : Math.Max(current, Math.Max(doubled, GrowthMin));
+        long upper = spec.Behavior?.ScaleUp is { } up ? LimitOf(up, sign: 1) : Math.Max(2L * current, GrowthMin);
         long lower = spec.Behavior?.ScaleDown is { } down ? LimitOf(down, sign: -1) : min;
         return replicas > Math.Min(upper, spec.MaxReplicas)
             ? upper < spec.MaxReplicas

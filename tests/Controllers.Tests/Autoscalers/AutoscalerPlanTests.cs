@@ -89,6 +89,25 @@ public sealed class AutoscalerPlanTests
         Assert.That(web.Reasons, Is.EqualTo("ReadyForNewScale ValidMetricFound TooManyReplicas"));
     }
 
+    [Test]
+    public void OneReading_TakesPodsAway_OnlyOnceInAnInterval()
+    {
+        var web = new ScaledWeb(10, static spec => spec.Behavior = Window(0));
+        Assert.That(
+            Sizes(web, looks: 4, () => web.Reconcile(string.Join(' ', Enumerable.Repeat(25, web.Replicas)))),
+            Is.EqualTo("5 at 0, 3 at 15"));
+    }
+
+    [Test]
+    public void Value_ThatLagsBehindNewPods_AddsNoMore_NowOrLater()
+    {
+        var web = new ScaledWeb(2, static spec => spec.Metrics = [Queue("External", "Value")]);
+        Plan Look() => web.Reconcile(
+            string.Join(' ', Enumerable.Repeat("-", web.Replicas)),
+            new MetricReading { Milli = web.Now < Samples.Now.AddSeconds(10) ? 1500 : 1000 });
+        Assert.That(Sizes(web, looks: 5, Look), Is.EqualTo("3 at 0"));
+    }
+
     [TestCase("Max", "5 at 0, 8 at 60, 10 at 120")]
     [TestCase("Min", "3 at 0, 5 at 60, 8 at 120")]
     [TestCase("Disabled", "")]
@@ -141,12 +160,14 @@ public sealed class AutoscalerPlanTests
         Assert.That(web.Reconcile(load).Writes, Is.Empty);
     }
 
+    private static string Sizes(ScaledWeb web, int load, int looks) => Sizes(web, looks, () => web.Reconcile(load));
+
     /// <summary>Each change, with its second.</summary>
-    private static string Sizes(ScaledWeb web, int load, int looks) => string.Join(
+    private static string Sizes(ScaledWeb web, int looks, Func<Plan> reconcile) => string.Join(
         ", ",
         from look in Enumerable.Range(0, looks)
         let second = (web.Now - Samples.Now).TotalSeconds
-        from change in web.Reconcile(load).Writes.OfType<Write.Scale>()
+        from change in reconcile().Writes.OfType<Write.Scale>()
         select $"{change.Replicas} at {second}");
 
     private static HorizontalPodAutoscalerBehavior Window(int seconds) =>
