@@ -52,11 +52,17 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
         return plan;
     }
 
+    /// <summary>
+    /// An autoscaler whose target has no replicas scales nothing, so it competes with no other for the same pods
+    /// (kubernetes, pkg/controller/podautoscaler/horizontal.go: validateAndParseSelector is not reached).
+    /// </summary>
     private static IReadOnlyList<LabelRequirement>? SelectorOf(Measurement measured)
     {
         try
         {
-            return measured.Scale?.Status.Selector is { Length: > 0 } text ? LabelSelectorText.Parse(text) : null;
+            return measured.Scale is { Spec.Replicas: > 0, Status.Selector: { Length: > 0 } text }
+                ? LabelSelectorText.Parse(text)
+                : null;
         }
         catch (FormatException)
         {
@@ -86,7 +92,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
 
     /// <param name="Autoscaler">As of the last sync.</param>
     /// <param name="At">A timestamp.</param>
-    /// <param name="Selector">Of its target's pods; null if it has none.</param>
+    /// <param name="Selector">Of its target's pods; null if it has none, or no replicas.</param>
     /// <param name="Measured">Null once a plan has used it.</param>
     private sealed record SyncState(
         HorizontalPodAutoscaler Autoscaler, long At, IReadOnlyList<LabelRequirement>? Selector, Measurement? Measured)

@@ -47,7 +47,7 @@ internal sealed class AutoscalerPlan
         scale.Spec.Replicas >= Math.Max(1, spec.MinReplicas ?? 1) && scale.Spec.Replicas <= spec.MaxReplicas;
 
     /// <param name="measured">Just now.</param>
-    /// <param name="pods">Null if there is no scale, or its selector is missing or wrong.</param>
+    /// <param name="pods">Null if there is no scale, it has no replicas, or its selector is missing or wrong.</param>
     public Plan Of(Measurement measured, ScaledPods? pods)
     {
         if (measured.Scale is not { } scale)

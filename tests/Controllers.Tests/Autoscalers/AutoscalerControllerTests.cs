@@ -1,4 +1,5 @@
 using Keelson.Controllers.Tests.World;
+using Keelson.Objects.AppsV1;
 using Keelson.Objects.AutoscalingV2;
 using Keelson.Objects.CoreV1;
 
@@ -12,16 +13,8 @@ public sealed class AutoscalerControllerTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         await cluster.CreateAsync(Samples.Deployment(1), "dock");
-        HorizontalPodAutoscaler autoscaler = await cluster.CreateAsync(
-            new HorizontalPodAutoscaler
-            {
-                Metadata = { Name = "auto" },
-                Spec =
-                {
-                    ScaleTargetRef = { ApiVersion = "apps/v1", Kind = "Deployment", Name = "web" }, MaxReplicas = 5,
-                },
-            },
-            "dock");
+        await AddStoppedTwinAsync(cluster);
+        HorizontalPodAutoscaler autoscaler = await cluster.CreateAsync(Autoscaler("auto", "web"), "dock");
         await TestCluster.UntilAsync("the fault in a condition", async () =>
             (await cluster.Client.GetAsync<HorizontalPodAutoscaler>("dock", "auto")).Status.Conditions is
             [
@@ -33,5 +26,24 @@ public sealed class AutoscalerControllerTests
 
         await TestCluster.UntilAsync(
             "three pods", async () => (await cluster.Client.ListAsync<Pod>("dock")).Items.Count == 3);
+    }
+
+    private static HorizontalPodAutoscaler Autoscaler(string name, string target) => new()
+    {
+        Metadata = { Name = name },
+        Spec = { ScaleTargetRef = { ApiVersion = "apps/v1", Kind = "Deployment", Name = target }, MaxReplicas = 5 },
+    };
+
+    /// <summary>Its autoscaler selects the same pods, but is no rival: its target has no replicas.</summary>
+    private static async Task AddStoppedTwinAsync(TestCluster cluster)
+    {
+        Deployment twin = Samples.Deployment(0);
+        twin.Metadata.Name = "twin";
+        await cluster.CreateAsync(twin, "dock");
+        await cluster.CreateAsync(Autoscaler("stopped", "twin"), "dock");
+        await TestCluster.UntilAsync("a pod, and a disabled autoscaler", async () =>
+            (await cluster.Client.ListAsync<Pod>("dock")).Items.Count == 1
+            && (await cluster.Client.GetAsync<HorizontalPodAutoscaler>("dock", "stopped")).Status.Conditions
+                is [_, { Reason: "ScalingDisabled" }]);
     }
 }
