@@ -49,7 +49,11 @@ internal static class AttachPlan
             else if (holders.Count == 0 || IsForManyNodes(use.Volume))
             {
                 holders.Add(use.Node);
-                writes.Add(new Write.Create(AttachmentFor(use)) { Refused = Failure(use, Report.Detail) });
+                writes.Add(new Write.Create(AttachmentFor(use))
+                {
+                    Group = use.Node,
+                    Refused = Failure(use, Report.Detail),
+                });
             }
             else
             {

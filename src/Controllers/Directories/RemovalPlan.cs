@@ -52,7 +52,7 @@ internal static class RemovalPlan
             .SelectMany(static volume => volume.Metadata.DeletionTimestamp is null
                 ? [new Write.Delete(volume) { IsOfThisVersion = true }]
                 : Release(volume));
-        return new Plan { Writes = [.. RequestRemoval(node, requests, due), .. kept, .. ended] };
+        return new Plan { Writes = [.. Apart([.. RequestRemoval(node, requests, due), .. kept, .. ended])] };
     }
 
     /// <summary>
@@ -64,6 +64,9 @@ internal static class RemovalPlan
         && volume.Spec.ClaimRef is { Uid.Length: > 0 } named
         && (claimOf(named) is not { } claim || claim.Metadata.Uid != named.Uid
             || (claim.Spec.VolumeName.Length > 0 && claim.Spec.VolumeName != volume.Metadata.Name));
+
+    /// <summary>A policy that refuses the write to one object must not keep the node's other volumes.</summary>
+    private static IEnumerable<Write> Apart(Write[] writes) => writes.Select(static write => write.Apart());
 
     private static bool KeepsData(PersistentVolume volume) =>
         volume.Spec.PersistentVolumeReclaimPolicy != "Delete" || volume.Spec.ClaimRef is not { Uid.Length: > 0 };
@@ -82,7 +85,7 @@ internal static class RemovalPlan
         Write[] absent = givenUp.Length == 0 ? [] : [new Write.ConfirmAbsence(new Node { Metadata = { Name = name } })];
         return new Plan
         {
-            Writes = [.. kept, .. absent, .. givenUp],
+            Writes = [.. absent, .. Apart([.. kept, .. givenUp])],
             Reports =
             [
                 .. due.Where(static volume => volume.Metadata.DeletionTimestamp is null)

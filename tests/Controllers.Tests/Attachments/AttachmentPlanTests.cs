@@ -49,6 +49,18 @@ public sealed class AttachmentPlanTests
         Assert.That(AttachPlan.Of(uses, there, memory, Samples.Now).Plan.Reports, Is.Empty, "each is said once");
     }
 
+    [Test]
+    public async Task RefusedAttachment_KeepsASharedVolumeFromNoOtherNode()
+    {
+        PersistentVolume volume = AttachmentSamples.Volume("ReadWriteMany");
+        VolumeUse[] uses =
+            [new(AttachmentSamples.PodOn("a", "one"), volume), new(AttachmentSamples.PodOn("b", "two"), volume)];
+        Plan plan = AttachPlan.Of(uses, [], new Dictionary<string, string>(), Samples.Now).Plan;
+        Assert.That(
+            await RefusingServer.RequestsOfAsync(plan, $"Create {uses[0].AttachmentName}"),
+            Has.Member($"Create {uses[1].AttachmentName}"));
+    }
+
     [TestCase("attached needed", 0, "list 1", null)]
     [TestCase("attached needed listed", 0, "", null)]
     [TestCase("asked needed", 0, "", null)]

@@ -88,6 +88,22 @@ public sealed class DirectoryPlanTests
     public void Volume_OfANodeThatIsGone_WaitsUnlessAUserDeletesIt(string volume, string expected) =>
         Assert.That(VolumeSamples.Describe(RemovalOf(null, volume)), Is.EqualTo(expected));
 
+    [TestCase(true, "", "Delete a", "Delete b")]
+    [TestCase(true, " ending", "Update a", "Update b")]
+    [TestCase(true, "", "Patch", "Delete b")]
+    [TestCase(false, " ending", "Update a", "Update b")]
+    public async Task RefusedWrite_KeepsNoOtherVolume(bool hasNode, string state, string refused, string expected)
+    {
+        Node node = Able();
+        foreach (string name in new[] { "a", "b", "withdrawn" })
+        {
+            node.Metadata.Annotations![NodeDirectories.RemovalPrefix + name] = NodeDirectories.Done;
+        }
+
+        Plan plan = RemovalOf(hasNode ? node : null, $"{Released}{state}; b{Released[1..]}{state}");
+        Assert.That(await RefusingServer.RequestsOfAsync(plan, refused), Has.Member(expected));
+    }
+
     [Test]
     public void Requests_AreBounded()
     {
