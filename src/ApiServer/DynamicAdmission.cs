@@ -5,6 +5,7 @@ using Keelson.ApiServer.Outbound;
 using Keelson.ApiServer.Policies;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Webhooks;
 using Keelson.Objects.AdmissionregistrationV1;
 using Keelson.Rpc.Server;
@@ -76,11 +77,29 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
     {
         var inspection = new Inspection(submission, _services);
         StatusError? refusal = await _policies.ValidateAsync(inspection) ?? await _webhooks.ValidateAsync(inspection);
-        if (refusal is not null)
+        if (refusal is not null && submission.Attempt is { ReliesOnCache: true } attempt
+            && await IsCurrentAsync(attempt))
         {
-            submission.Attempt?.MarkFinal();
+            attempt.MarkFinal();
         }
 
         return refusal;
+    }
+
+    /// <summary>
+    /// Plugins may have completed the object from an outdated cache, which only another attempt would refresh.
+    /// </summary>
+    private async ValueTask<bool> IsCurrentAsync(AdmissionRequest attempt)
+    {
+        foreach ((ReadOnlyMemory<byte> key, Revision expected) in attempt.Guards)
+        {
+            ApiResult<KeyResult> read = await _services.Storage.ReadAsync(key, attempt.Write.Cancellation);
+            if (!read.IsOK || (read.Value.Stored?.ModRevision ?? default) != expected)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 }

@@ -257,6 +257,25 @@ public sealed class WebhookRequestTests : AdmissionFixture
     }
 
     [Test]
+    public async Task Denial_OfAPodFromAnAccountThatHasChanged_IsNotTheLastWord()
+    {
+        const string Space = "/api/v1/namespaces/kube-public";
+        const string Pod = """
+            {"metadata":{"generateName":"a-"},
+             "spec":{"serviceAccountName":"puller","containers":[{"name":"c","image":"i"}]}}
+            """;
+        await CreateAsync($"{Space}/serviceaccounts", """{"metadata":{"name":"puller"}}""");
+        await AddAsync(Validating, "v", Rule("pods"), Denial, """
+            {"matchConditions":[{"name":"c","expression":"!has(object.spec.imagePullSecrets)"}]}
+            """);
+        Reply first = await SendAsync("POST", $"{Space}/pods", Pod);
+        Reply second = await SendAsync("POST", $"{Space}/pods", Pod);
+        await SendAsync("PATCH", $"{Space}/serviceaccounts/puller", """{"imagePullSecrets":[{"name":"r"}]}""");
+        Assert.That((first.Code, second.Code, Requests.Length), Is.EqualTo((400, 400, 2)));
+        await CreateAsync($"{Space}/pods", Pod);
+    }
+
+    [Test]
     public async Task ValidatingWebhooks_AreCalledAtOnce_AndAllWarn()
     {
         var both = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
