@@ -210,11 +210,12 @@ public ref struct JsonObjectReader
         ? System.Text.Encoding.ASCII.GetString(_json.ValueSpan)
         : Text();
 
+    /// <summary>Bytes as Go reads them: a string in base64, or an array of numbers.</summary>
     public byte[] Base64()
     {
-        if (IsNull)
+        if (IsNull || IsArray)
         {
-            return [];
+            return IsNull ? [] : ByteArray();
         }
 
         // The value may be a secret with a typing error, so the message does not show it.
@@ -298,6 +299,18 @@ public ref struct JsonObjectReader
         }
 
         return true;
+    }
+
+    private byte[] ByteArray()
+    {
+        List<byte> bytes = [];
+        while (NextElement())
+        {
+            bytes.Add(IsNumber && _json.TryGetByte(out byte one) ? one
+                : throw new ObjectFormatException("expected a number from 0 to 255", Offset));
+        }
+
+        return [.. bytes];
     }
 
     private void CopyTokens(JsonWriter writer)

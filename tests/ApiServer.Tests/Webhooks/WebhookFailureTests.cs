@@ -33,6 +33,7 @@ public sealed class WebhookFailureTests : AdmissionFixture
     [TestCase(Mutating, """{"response":{"uid":"UID","allowed":true}}""", "Kind=AdmissionReview, got /, Kind=")]
     [TestCase(Mutating, "\"allowed\":true,\"patch\":\"W10=\"", "response.patch but not response.patchType")]
     [TestCase(Mutating, "\"allowed\":true,\"patch\":\"e30=\",\"patchType\":\"JSONPatch\"", "undecodable patch")]
+    [TestCase(Mutating, "\"allowed\":true,\"patch\":[256]", "expected a number from 0 to 255")]
     [TestCase(Validating, "\"allowed\":true,\"patch\":\"W10=\"", "validating webhook may not return response.patch")]
     [TestCase(Validating, "HUGE", "the answer is longer than 8388608 bytes")]
     public async Task WrongAnswer_IsAFailure_WhichThePolicyDecidesOn(string kind, string answer, string expected)

@@ -204,6 +204,20 @@ public sealed class WebhookRequestTests : AdmissionFixture
             Is.EqualTo([$"\"{text}\""]));
     }
 
+    /// <summary>Rust's kube sends numbers, and some base64 encoders break lines. Go reads both.</summary>
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task Patch_MayBeAListOfBytes_OrLinesOfBase64(bool isList)
+    {
+        byte[] patch = """[{"op":"add","path":"/data","value":{"a":"long enough for a second line"}}]"""u8.ToArray();
+        string lines = Convert.ToBase64String(patch, Base64FormattingOptions.InsertLineBreaks);
+        string sent = isList ? $"[{string.Join(',', patch)}]" : $"\"{lines.ReplaceLineEndings("\\n")}\\n\"";
+        await AddAsync(Mutating, "m", Rule("configmaps"), $$"""
+            "allowed":true,"status":{},"patchType":"JSONPatch","patch":{{sent}}
+            """);
+        Assert.That((string?)(await CreateAsync(Maps, Unnamed))["data"]!["a"], Does.StartWith("long"));
+    }
+
     [Test]
     public async Task Scale_AndTheOptionsOfAConnection_CanBeChanged()
     {
