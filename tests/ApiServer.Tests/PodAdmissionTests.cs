@@ -106,6 +106,44 @@ public sealed class PodAdmissionTests
         Assert.That((code, (string?)body["message"]), Is.EqualTo((403, $"pods \"refused\" is forbidden: {why}")));
     }
 
+    [TestCase("true")]
+    [TestCase("True")]
+    public async Task UnlistedSecret_IsRefused_InEnvFromAndEphemeralContainers(string setting)
+    {
+        string name = $"only-{(int)setting[0]}";
+        await CreateAsync("/api/v1/namespaces/default/serviceaccounts", $$"""
+            {"metadata":{"name":"{{name}}","annotations":{"kubernetes.io/enforce-mountable-secrets":"{{setting}}"} },
+             "secrets":[{"name":"ok"}]}
+            """);
+        static string Uses(string secret) =>
+            $$"""[{"name":"c-{{secret}}","image":"i","envFrom":[{"secretRef":{"name":"{{secret}}"} }]}]""";
+        string account = $"\"serviceAccountName\":\"{name}\",";
+        (_, JsonNode created) =
+            await _server.SendAsync(HttpMethod.Post, Pods, PodOf(name, $"{account}\"initContainers\":{Uses("no")},"));
+        Assert.That((string?)created["message"], Does.Contain("init container c-no with envFrom referencing"));
+
+        await CreatePodAsync(name, account);
+        Task<(int, JsonNode)> DebugAsync(string secret) => _server.SendAsync(
+            HttpMethod.Put,
+            $"{Pods}/{name}/ephemeralcontainers",
+            PodOf(name, $"\"ephemeralContainers\":{Uses(secret)},"));
+        (_, JsonNode debugged) = await DebugAsync("no");
+        (int code, _) = await DebugAsync("ok");
+        Assert.That((string?)debugged["message"], Does.Contain("ephemeral container c-no with envFrom referencing"));
+        Assert.That(code, Is.EqualTo(200));
+    }
+
+    [Test]
+    public async Task MirrorPod_WithAPullSecret_IsRefused()
+    {
+        (_, JsonNode body) = await _server.SendAsync(HttpMethod.Post, Pods, """
+            {"metadata":{"name":"m","annotations":{"kubernetes.io/config.mirror":"a"}},
+             "spec":{"imagePullSecrets":[{"name":"s"}],"nodeName":"n","containers":[{"name":"c","image":"i"}]}}
+            """);
+        Assert.That(
+            (string?)body["message"], Is.EqualTo("pods \"m\" is forbidden: a mirror pod may not reference secrets"));
+    }
+
     /// <summary>What admission remembers of an account must not outlive a change of it.</summary>
     [Test]
     public async Task ChangedAccount_CountsForTheNextPod()

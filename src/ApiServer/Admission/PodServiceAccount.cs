@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Admission;
 /// Every pod runs as a service account: containers get its token, and the pod its secrets for image registries
 /// (kubernetes, plugin/pkg/admission/serviceaccount).
 /// </summary>
-internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names) : PodPlugin
+internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names) : PodPlugin, IAdmissionPlugin
 {
     private const string DefaultAccount = "default";
     private const string VolumePrefix = "kube-api-access-";
@@ -25,6 +25,11 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
 
     private readonly ObjectLookup<ServiceAccount> _accounts = new(storage);
 
+    ValueTask<StatusError?> IAdmissionPlugin.ValidateAsync(AdmissionRequest request) =>
+        request is { Value: Pod pod, Write.Subresource: "ephemeralcontainers" }
+            ? CheckEphemeralAsync(pod, request)
+            : default;
+
     protected override async ValueTask<StatusError?> CreateAsync(Pod pod, AdmissionRequest request)
     {
         if (IsMirror(pod))
@@ -33,22 +38,14 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
         }
 
         PodSpec spec = pod.Spec;
-        string name = spec.ServiceAccountName.Length > 0 ? spec.ServiceAccountName : DefaultAccount;
-        string ns = request.Write.Namespace;
-        ApiResult<Found<ServiceAccount>> found = await _accounts.FindAsync(request, ns, name);
+        ApiResult<ServiceAccount> found = await FindAsync(pod, request);
         if (!found.IsOK)
         {
             return found.Error;
         }
 
-        ServiceAccount? account = found.Value.Value ?? (name == DefaultAccount ? Missing : null);
-        if (account is null)
-        {
-            return Refuse(
-                pod, $"error looking up service account {ns}/{name}: serviceaccount \"{name}\" not found");
-        }
-
-        (spec.ServiceAccountName, spec.ServiceAccount) = (name, name);
+        ServiceAccount account = found.Value;
+        spec.ServiceAccountName = spec.ServiceAccount = AccountOf(pod);
         if (spec.AutomountServiceAccountToken ?? account.AutomountServiceAccountToken ?? true)
         {
             MountToken(spec, (request.PreviousValue as Pod)?.Spec);
@@ -64,11 +61,31 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
 
     private static StatusError? CheckMirror(Pod pod) =>
         pod.Spec.ServiceAccountName.Length > 0 ? Refuse(pod, "a mirror pod may not reference service accounts")
-        : MountableSecrets.NamesIn(pod.Spec).Any() ? Refuse(pod, "a mirror pod may not reference secrets")
+        : PodObjects.SecretsOf(pod.Spec).Any() ? Refuse(pod, "a mirror pod may not reference secrets")
         : null;
+
+    private static string AccountOf(Pod pod) =>
+        pod.Spec.ServiceAccountName.Length > 0 ? pod.Spec.ServiceAccountName : DefaultAccount;
 
     private static Volume? TokenVolumeOf(PodSpec? spec) =>
         spec?.Volumes?.Find(static volume => volume.Name.StartsWith(VolumePrefix, StringComparison.Ordinal));
+
+    private async ValueTask<ApiResult<ServiceAccount>> FindAsync(Pod pod, AdmissionRequest request)
+    {
+        (string ns, string name) = (request.Write.Namespace, AccountOf(pod));
+        ApiResult<Found<ServiceAccount>> found = await _accounts.FindAsync(request, ns, name);
+        return !found.IsOK ? found.Error
+            : (found.Value.Value ?? (name == DefaultAccount ? Missing : null)) is { } account ? account
+            : Refuse(pod, $"error looking up service account {ns}/{name}: serviceaccount \"{name}\" not found");
+    }
+
+    private async ValueTask<StatusError?> CheckEphemeralAsync(Pod pod, AdmissionRequest request)
+    {
+        ApiResult<ServiceAccount> found = await FindAsync(pod, request);
+        return !found.IsOK ? found.Error
+            : MountableSecrets.CheckEphemeral(pod.Spec, found.Value) is { } fault ? Refuse(pod, fault)
+            : null;
+    }
 
     /// <summary>Containers that have something else at the path keep it.</summary>
     private void MountToken(PodSpec spec, PodSpec? earlier)
