@@ -178,6 +178,27 @@ public sealed class WebhookRequestTests : AdmissionFixture
     }
 
     [Test]
+    public async Task Version_ThatIsNoLongerServed_StillBringsItsWebhook()
+    {
+        const string Schema = """ "schema":{"openAPIV3Schema":{"type":"object"}} """;
+        const string Rafts = "/apis/sea.example/v2/rafts";
+        await CreateAsync("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", $$"""
+            {"metadata":{"name":"rafts.sea.example"},"spec":{"group":"sea.example","scope":"Cluster",
+             "names":{"kind":"Raft","plural":"rafts"},
+             "versions":[{"name":"v1","served":false,"storage":false,{{Schema}} },
+              {"name":"v2","served":true,"storage":true,{{Schema}} }]} }
+            """);
+        await UntilAsync(async () => (await SendAsync("GET", Rafts)).Code == 200);
+        await AddAsync(Mutating, "m", Rule("rafts", version: "v1"), Patch("""
+            [{"op":"add","path":"/metadata/labels","value":{"a":"b"}}]
+            """));
+        JsonNode made =
+            await CreateAsync(Rafts, """{"apiVersion":"sea.example/v2","kind":"Raft","metadata":{"name":"r"}}""");
+        Assert.That(Requests.Select(static one => $"{one["object"]!["apiVersion"]}"), Is.EqualTo(["sea.example/v1"]));
+        Assert.That($"{made["apiVersion"]} {made["metadata"]!["labels"]!["a"]}", Is.EqualTo("sea.example/v2 b"));
+    }
+
+    [Test]
     public async Task Ingress_HasTheDefaultClass_BeforeWebhooksSeeIt()
     {
         const string Group = "/apis/networking.k8s.io/v1";
