@@ -22,24 +22,29 @@ internal sealed class ObjectLookup<T>(ObjectStorage storage)
 
     public async ValueTask<ApiResult<Found<T>>> FindAsync(AdmissionRequest request, string ns, string name)
     {
-        byte[] key = ObjectKeys.Of(T.Definition, ns, name);
-        string text = $"{ns}/{name}";
-        if (!request.IsRetry && !request.Write.IsDryRun && _known.TryGetValue(text, out Known? known))
+        if (!request.IsRetry && !request.Write.IsDryRun && _known.TryGetValue($"{ns}/{name}", out Known? known))
         {
-            request.RequireCached(key, known.Revision);
+            request.RequireCached(ObjectKeys.Of(T.Definition, ns, name), known.Revision);
             return known.Found;
         }
 
+        return await ReadAsync(request, ns, name);
+    }
+
+    /// <summary>Asks the store, for decisions that a retry cannot take back.</summary>
+    public async ValueTask<ApiResult<Found<T>>> ReadAsync(AdmissionRequest request, string ns, string name)
+    {
+        byte[] key = ObjectKeys.Of(T.Definition, ns, name);
         ApiResult<KeyResult> read = await storage.ReadAsync(key, request.Write.Cancellation);
         if (!read.IsOK)
         {
             return read.Error;
         }
 
-        known = read.Value.Stored is { } stored
+        Known known = read.Value.Stored is { } stored
             ? new Known(new Found<T>((T)Form.Decode(stored.Value.Span, stored.ModRevision)), stored.ModRevision)
             : new Known(new Found<T>(null), default);
-        Remember(text, known);
+        Remember($"{ns}/{name}", known);
         request.Require(key, known.Revision);
         return known.Found;
     }

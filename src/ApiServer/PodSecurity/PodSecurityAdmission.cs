@@ -63,6 +63,37 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
             ? $"PodSecurity \"{level}\": {string.Join<Violation>(", ", found)}"
             : null;
 
+    private static Findings Judge(ObjectMeta metadata, PodSpec spec, Namespace? ns, AdmissionRequest request)
+    {
+        (SecurityLevel enforce, SecurityLevel warn) = SecurityLevel.Of(ns?.Metadata.Labels, null);
+        bool isPod = request.Value is Pod;
+        return new Findings(
+            enforce,
+            isPod ? Describe(metadata, spec, enforce) : null,
+            isPod && warn == enforce ? null : Describe(metadata, spec, warn),
+            request.Write.Audit is null ? null : Describe(metadata, spec, SecurityLevel.OfAudit(ns?.Metadata.Labels)));
+    }
+
+    private static StatusError? Report(Findings found, AdmissionRequest request)
+    {
+        if (request.Value is Pod)
+        {
+            request.Write.Audit?.Annotate("pod-security.kubernetes.io/enforce-policy", $"{found.Enforced}");
+        }
+
+        if (found.Audited is { } violations)
+        {
+            request.Write.Audit?.Annotate("pod-security.kubernetes.io/audit-violations", $"would violate {violations}");
+        }
+
+        if (found is { Fault: null, Warning: { } warning })
+        {
+            request.Warn($"would violate {warning}");
+        }
+
+        return found.Fault is null ? null : request.Forbid($"violates {found.Fault}");
+    }
+
     private static string Summarize(IGrouping<string, string> pods)
     {
         int others = pods.Count() - 1;
@@ -75,37 +106,15 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
         ApiResult<Found<Namespace>> ns = request.FoundNamespace is { } known
             ? known
             : await _namespaces.FindAsync(request, "", request.Write.Namespace);
-        if (!ns.IsOK)
+        Findings? found = ns.IsOK ? Judge(metadata, spec, ns.Value.Value, request) : null;
+        if (request.ReliesOnCache && (found?.Fault ?? found?.Warning ?? found?.Audited) is not null)
         {
-            return ns.Error;
+            // Warnings and audit annotations stay when the write is retried, so they must not come from old labels.
+            ns = await _namespaces.ReadAsync(request, "", request.Write.Namespace);
+            found = ns.IsOK ? Judge(metadata, spec, ns.Value.Value, request) : null;
         }
 
-        (SecurityLevel enforce, SecurityLevel warn) = SecurityLevel.Of(ns.Value.Value?.Metadata.Labels, null);
-        bool isPod = request.Value is Pod;
-        if (request.Write.Audit is { } notes)
-        {
-            if (isPod)
-            {
-                notes.Annotate("pod-security.kubernetes.io/enforce-policy", $"{enforce}");
-            }
-
-            if (Describe(metadata, spec, SecurityLevel.OfAudit(ns.Value.Value?.Metadata.Labels)) is { } violations)
-            {
-                notes.Annotate("pod-security.kubernetes.io/audit-violations", $"would violate {violations}");
-            }
-        }
-
-        if (isPod && Describe(metadata, spec, enforce) is { } fault)
-        {
-            return request.Forbid($"violates {fault}");
-        }
-
-        if (!(isPod && warn == enforce) && Describe(metadata, spec, warn) is { } warning)
-        {
-            request.Warn($"would violate {warning}");
-        }
-
-        return null;
+        return found is null ? ns.Error : Report(found, request);
     }
 
     private async ValueTask<StatusError?> CheckAsync(Namespace ns, Namespace? before, AdmissionRequest request)
@@ -165,4 +174,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
             request.Warn(pods);
         }
     }
+
+    /// <summary>What violates the levels for enforcement, warnings and auditing; null for each that is met.</summary>
+    private sealed record Findings(SecurityLevel Enforced, string? Fault, string? Warning, string? Audited);
 }

@@ -43,6 +43,18 @@ public sealed class PodSecurityTests : AdmissionFixture
     }
 
     [Test]
+    public async Task LowerLevel_EndsTheWarningsAtOnce()
+    {
+        const string Templates = $"{Spaces}/w/podtemplates";
+        const string Template = $$"""{"metadata":{"generateName":"t"},"template":{ {{PodSpec}} } }""";
+        await CreateAsync(Spaces, $$"""{"metadata":{"name":"w","labels":{"{{Label}}":"restricted"} } }""");
+        Reply strict = await SendAsync("POST", Templates, Template);
+        await SendAsync("PATCH", $"{Spaces}/w", $$"""{"metadata":{"labels":{"{{Label}}":"baseline"} } }""");
+        Reply relaxed = await SendAsync("POST", Templates, Template);
+        Assert.That((strict.Warnings.Length, relaxed.Code, relaxed.Warnings.Length), Is.EqualTo((1, 201, 0)));
+    }
+
+    [Test]
     public async Task HigherLevel_WarnsOfExistingPods_WhichKeepTheirImagesAndContainers()
     {
         const string Pod = $"{Spaces}/n/pods/p";
