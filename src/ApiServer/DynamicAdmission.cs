@@ -51,7 +51,7 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
         _builtIn = new AdmissionChain(builtIn);
         return
         [
-            .. builtIn, new ParameterAccess(_services, _policies.Policies), this,
+            .. builtIn, new ParameterAccess(_services, _policies.Policies), this, new RepeatedOwners(),
             _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings,
         ];
     }

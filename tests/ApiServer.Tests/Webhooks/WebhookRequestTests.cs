@@ -252,6 +252,28 @@ public sealed class WebhookRequestTests : AdmissionFixture
     }
 
     [Test]
+    public async Task RepeatedOwner_FromClientOrWebhook_IsStoredOnce()
+    {
+        const string Owner = """{"apiVersion":"v1","kind":"Pod","name":"p","uid":"u","controller":true}""";
+        const string Other = """{"apiVersion":"v1","kind":"Pod","name":"q","uid":"v"}""";
+        Reply sent = await SendAsync("POST", Maps, $$"""
+            {"metadata":{"name":"owned","ownerReferences":[{{Owner}},{{Other}},{{Owner}}]} }
+            """);
+        await AddAsync(Mutating, "m", Rule("configmaps"), Patch($$"""
+            [{"op":"add","path":"/metadata/ownerReferences/-","value":{{Other}} }]
+            """));
+        Reply patched = await SendAsync("PATCH", $"{Maps}/owned", "{}");
+        foreach (Reply reply in (Reply[])[sent, patched])
+        {
+            Assert.That(reply.Message, Is.Empty);
+            Assert.That(
+                reply.Body["metadata"]!["ownerReferences"]!.AsArray().Select(static one => (string?)one!["uid"]),
+                Is.EqualTo(["u", "v"]));
+            Assert.That(reply.Warnings, Has.One.Contains("duplicate entries"));
+        }
+    }
+
+    [Test]
     public async Task Change_BringsDefaults_TheServersPlugins_AndThoseThatAskForIt_Again()
     {
         const string Again = """{"reinvocationPolicy":"IfNeeded"}""";
