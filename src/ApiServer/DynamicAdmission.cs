@@ -66,9 +66,16 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
         Validates && Submit(request) is { } submission ? ValidateAsync(submission) : default;
 
-    public async ValueTask<StatusError?> ReviewAsync(Submission submission) =>
-        (Mutates ? await _webhooks.MutateAsync(submission, _builtIn) : null)
-        ?? (Validates ? await ValidateAsync(submission) : null);
+    public async ValueTask<StatusError?> ReviewAsync(Submission submission)
+    {
+        if (submission.Value is KubernetesObject sent)
+        {
+            ObjectDefaults.Apply(sent);
+        }
+
+        return (Mutates ? await _webhooks.MutateAsync(submission, _builtIn) : null)
+            ?? (Validates ? await ValidateAsync(submission) : null);
+    }
 
     private static Submission? Submit(AdmissionRequest request) =>
         request.Write.PathKind.Group == ValidatingAdmissionPolicy.Definition.Group ? null : Submission.Of(request);

@@ -76,6 +76,14 @@ public sealed class WebhookRequestTests : AdmissionFixture
     }
 
     [Test]
+    public async Task TokenRequest_IsShownWithItsDefaults()
+    {
+        await AddAsync(Validating, "v", Rule("*/token"));
+        await CreateAsync($"{Default}/serviceaccounts/s/token", "{}");
+        Assert.That((int?)Requests.Single()["object"]!["spec"]!["expirationSeconds"], Is.EqualTo(3600));
+    }
+
+    [Test]
     public async Task Eviction_IsNoDeletionAndNoUpdate_AndLogsAreNoConnection()
     {
         await CreateAsync($"{Default}/pods", $$"""{"metadata":{"name":"e"},{{PodSpec}} }""");
