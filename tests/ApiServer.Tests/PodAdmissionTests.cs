@@ -84,6 +84,22 @@ public sealed class PodAdmissionTests
         });
     }
 
+    [Test]
+    public async Task WiderToleration_OfPodOrRuntimeClass_ReplacesTheNarrowerOne()
+    {
+        await CreateAsync("/apis/node.k8s.io/v1/runtimeclasses", """
+            {"metadata":{"name":"edge"},"handler":"edge","scheduling":{"tolerations":[
+             {"key":"node.kubernetes.io/unreachable","operator":"Exists","effect":"NoExecute"},
+             {"key":"a","operator":"Equal","value":"b"},{"key":"c","operator":"Exists"}]}}
+            """);
+        JsonNode spec = await CreatePodAsync("edge", """
+            "runtimeClassName":"edge","tolerations":[{"key":"a","operator":"Exists"},{"key":"c","operator":"Exists"}],
+            """);
+        Assert.That(
+            spec["tolerations"]!.AsArray().Select(static one => $"{one!["key"]} {one["tolerationSeconds"]}"),
+            Is.EqualTo(["a ", "c ", "node.kubernetes.io/not-ready 300", "node.kubernetes.io/unreachable "]));
+    }
+
     [TestCase(
         "\"serviceAccountName\":\"none\",",
         "error looking up service account default/none: serviceaccount \"none\" not found")]

@@ -62,15 +62,38 @@ internal sealed class PodRuntimeClass(ObjectStorage storage) : PodPlugin
             }
         }
 
-        foreach (Toleration toleration in scheduling?.Tolerations ?? [])
+        if (scheduling is not null)
         {
-            pod.Spec.Tolerations ??= [];
-            if (!pod.Spec.Tolerations.Exists(own => own.DeepEquals(toleration)))
-            {
-                pod.Spec.Tolerations.Add(toleration.Clone());
-            }
+            IEnumerable<Toleration> added = (scheduling.Tolerations ?? []).Select(static one => one.Clone());
+            pod.Spec.Tolerations = Widest([.. pod.Spec.Tolerations ?? [], .. added]);
         }
 
         return null;
     }
+
+    /// <summary>
+    /// The first toleration that fits a taint decides on eviction, so a narrower one would hide a wider one. Of equal
+    /// ones the first stays (kubernetes, pkg/util/tolerations).
+    /// </summary>
+    private static List<Toleration> Widest(Toleration[] all)
+    {
+        List<Toleration> kept = [];
+        foreach ((int index, Toleration one) in all.Index())
+        {
+            if (!kept.Exists(earlier => earlier.DeepEquals(one) || Includes(earlier, one))
+                && !all.Skip(index + 1).Any(later => !later.DeepEquals(one) && Includes(later, one)))
+            {
+                kept.Add(one);
+            }
+        }
+
+        return kept;
+    }
+
+    private static bool Includes(Toleration wide, Toleration narrow) =>
+        (wide.Key == narrow.Key || wide is { Key: "", Operator: "Exists" })
+        && (wide.Effect.Length == 0 || wide.Effect == narrow.Effect)
+        && (wide is not { Effect: "NoExecute", TolerationSeconds: { } seconds } || narrow.TolerationSeconds <= seconds)
+        && (wide.Operator == "Exists"
+            || (wide.Operator is "" or "Equal" && narrow.Operator == "Equal" && wide.Value == narrow.Value));
 }
