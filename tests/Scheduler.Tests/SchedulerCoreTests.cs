@@ -303,12 +303,12 @@ public sealed class SchedulerCoreTests
         return (_scheduler.Next(Now) as Decision.Bind)?.Node;
     }
 
-    /// <summary>The next decision if nothing else changes; null if there is none.</summary>
+    /// <summary>The next decision if nothing else changes; null if there is none within a minute.</summary>
     private Decision? WaitForNext()
     {
         TimeSpan now = Now;
         Decision? next;
-        while ((next = _scheduler.Next(now)) is null && _scheduler.NextIn(now) is { } pause)
+        while ((next = _scheduler.Next(now)) is null && _scheduler.NextIn(now) is { TotalMinutes: < 1 } pause)
         {
             now += pause;
         }

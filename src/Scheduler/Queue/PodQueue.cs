@@ -10,6 +10,9 @@ internal sealed class PodQueue
     /// <summary>Even without a change that may help, pods are tried again after this time.</summary>
     private static readonly TimeSpan UnschedulableMax = TimeSpan.FromMinutes(5);
 
+    /// <summary>The least time between two searches for such pods, each of which reads the whole queue.</summary>
+    private static readonly TimeSpan FlushInterval = TimeSpan.FromSeconds(30);
+
     private readonly Dictionary<string, QueuedPod> _pods = new(StringComparer.Ordinal);
 
     // Lazy deletion: a pod that has moved on stays in its old heap until it reaches the top.
@@ -20,6 +23,9 @@ internal sealed class PodQueue
     private readonly HashSet<QueuedPod> _claimants = [];
 
     private long _sequence;
+
+    /// <summary>When to look for pods that have been unschedulable for too long; null if none is.</summary>
+    private TimeSpan? _flushAt;
 
     public int Count => _pods.Count;
 
@@ -70,6 +76,11 @@ internal sealed class PodQueue
     /// </summary>
     public QueuedPod? Take(TimeSpan now)
     {
+        if (_flushAt <= now)
+        {
+            Flush(now);
+        }
+
         while (_backoff.TryPeek(out QueuedPod? due, out TimeSpan until) && until <= now)
         {
             _backoff.Dequeue();
@@ -112,7 +123,7 @@ internal sealed class PodQueue
                 known[queued.Profile] = helped;
             }
 
-            if (helped || now - queued.UnschedulableAt >= UnschedulableMax)
+            if (helped)
             {
                 Ready(queued, now);
             }
@@ -123,6 +134,7 @@ internal sealed class PodQueue
     public void AddUnschedulable(QueuedPod queued, TimeSpan now)
     {
         queued.MarkUnschedulable(now);
+        _flushAt ??= now + UnschedulableMax;
         if (PodClaims.HasAny(queued.Pod))
         {
             _claimants.Add(queued);
@@ -142,10 +154,28 @@ internal sealed class PodQueue
     }
 
     /// <summary>How long until a pod that is not ready now may become ready; null if none is waiting.</summary>
-    public TimeSpan? NextIn(TimeSpan now) =>
-        _active.Count > 0 ? TimeSpan.Zero
-        : _backoff.TryPeek(out _, out TimeSpan until) ? until > now ? until - now : TimeSpan.Zero
-        : null;
+    public TimeSpan? NextIn(TimeSpan now)
+    {
+        TimeSpan? next = _backoff.TryPeek(out _, out TimeSpan until) && !(_flushAt < until) ? until : _flushAt;
+        return _active.Count > 0 || next < now ? TimeSpan.Zero : next - now;
+    }
+
+    private void Flush(TimeSpan now)
+    {
+        _flushAt = null;
+        foreach (QueuedPod queued in _pods.Values.Where(static pod => pod.Queue == QueueKind.Unschedulable))
+        {
+            TimeSpan due = queued.UnschedulableAt + UnschedulableMax;
+            if (due <= now)
+            {
+                Ready(queued, now);
+            }
+            else if (!(_flushAt < due))
+            {
+                _flushAt = due > now + FlushInterval ? due : now + FlushInterval;
+            }
+        }
+    }
 
     private void Ready(QueuedPod queued, TimeSpan now)
     {
