@@ -37,7 +37,13 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     private readonly HashSet<ObjectKey> _claims = [];
 
     private bool _hasStorageGrown;
-    private bool _havePodsChanged;
+
+    /// <summary>Pods have come or gone, or nodes have joined or left the domains in which pods are counted.</summary>
+    private bool _haveNeighboursChanged;
+
+    /// <summary>An anti-affinity that kept pods from a whole domain may have ended.</summary>
+    private bool _mayAnyNodeFit;
+
     private TimeSpan _wokenAt;
 
     public Func<IReadOnlyList<PodDisruptionBudget>> Budgets { get; init; } = static () => [];
@@ -47,16 +53,34 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
 
     public int Waiting => _queue.Count;
 
-    public void PutNode(Node node) => _freedNodes.Add(_cluster.Nodes.Put(node));
+    public void PutNode(Node node)
+    {
+        long before = _cluster.Nodes.Version;
+        int slot = _cluster.Nodes.Put(node);
+        _freedNodes.Add(slot);
+        if (_cluster.Nodes.Changed[slot] > before)
+        {
+            NodeChanged(slot);
+        }
+    }
 
     public void RemoveNode(string node)
     {
-        _cluster.Nodes.Remove(node);
+        if (_cluster.Nodes.Remove(node) is { } slot)
+        {
+            NodeChanged(slot);
+        }
+
         _reservations.TouchNode(node);
     }
 
-    public void PutNamespace(string ns, IReadOnlyDictionary<string, string>? labels) =>
-        _cluster.Counts.PutNamespace(ns, labels);
+    public void PutNamespace(string ns, IReadOnlyDictionary<string, string>? labels)
+    {
+        if (_cluster.Counts.PutNamespace(ns, labels))
+        {
+            (_haveNeighboursChanged, _mayAnyNodeFit) = (true, true);
+        }
+    }
 
     public void ClaimChanged(ObjectKey claim)
     {
@@ -87,8 +111,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         else if (pod.Spec.NodeName.Length > 0)
         {
             Forget(uid);
-            _cluster.Put(pod, _cluster.ProfileOf(pod, SiblingsOf(pod)), pod.Spec.NodeName);
-            _havePodsChanged = true;
+            PutBound(pod);
         }
         else if (pod.Metadata.DeletionTimestamp is not null || pod.Spec.SchedulerName != name)
         {
@@ -166,7 +189,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             ready = left > TimeSpan.Zero ? left : TimeSpan.Zero;
         }
 
-        if (!_havePodsChanged || _queue.Count == 0)
+        if (!_haveNeighboursChanged || _queue.Count == 0)
         {
             return ready;
         }
@@ -174,6 +197,23 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         // The next check of pending changes may wake a pod.
         TimeSpan wake = _wokenAt + WakeInterval - now;
         return ready < wake ? ready : wake > TimeSpan.Zero ? wake : TimeSpan.Zero;
+    }
+
+    private static bool HasAntiAffinity(PodProfile pod) => pod.Needs.PodAffinity.AntiAffinity.Length > 0;
+
+    private void PutBound(Pod pod)
+    {
+        LabelSelector? siblings = SiblingsOf(pod);
+        PodProfile profile = _cluster.ProfileOf(pod, siblings);
+        if (_cluster.FindPod(pod.Metadata.Uid) is { } before
+            && (_cluster.Nodes.Names[before.Node] != pod.Spec.NodeName
+                || (before.Profile != profile && !before.Profile.Needs.Matches(pod, siblings))))
+        {
+            Release(before);
+        }
+
+        _cluster.Put(pod, profile, pod.Spec.NodeName);
+        _haveNeighboursChanged = true;
     }
 
     private Decision? EndReservation(TimeSpan now)
@@ -332,10 +372,25 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     {
         if (_cluster.RemovePod(uid) is { } row)
         {
-            _freedNodes.Add(row.Node);
-            _claims.UnionWith(PodClaims.KeysOf(row.Pod));
-            _havePodsChanged = true;
+            Release(row);
         }
+    }
+
+    /// <summary>The pod is no longer there as it was, which may help those that wait.</summary>
+    private void Release(PodRow row)
+    {
+        _freedNodes.Add(row.Node);
+        _claims.UnionWith(PodClaims.KeysOf(row.Pod));
+        _haveNeighboursChanged = true;
+        _mayAnyNodeFit |= HasAntiAffinity(row.Profile);
+    }
+
+    /// <summary>The node has come or gone, or has other labels or taints.</summary>
+    private void NodeChanged(int node)
+    {
+        _freedNodes.Add(node);
+        _haveNeighboursChanged = true;
+        _mayAnyNodeFit |= _cluster.Nodes.Pods[node].Exists(static row => HasAntiAffinity(row.Profile));
     }
 
     /// <summary>Requeues the unschedulable pods that the changes since the last check may help.</summary>
@@ -349,11 +404,11 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             _hasStorageGrown = false;
         }
 
-        if (_freedNodes.Count > 0 || _havePodsChanged)
+        if (_freedNodes.Count > 0 || _haveNeighboursChanged)
         {
             _queue.Wake(MayFit, now);
             _freedNodes.Clear();
-            _havePodsChanged = false;
+            (_haveNeighboursChanged, _mayAnyNodeFit) = (false, false);
         }
     }
 
@@ -366,13 +421,18 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
 
         // Rules about other pods can be satisfied by a change on any node.
-        if (_havePodsChanged && (pod.Needs.RequiredSpread.Length > 0 || pod.Needs.PodAffinity.Affinity.Length > 0))
+        if (_haveNeighboursChanged
+            && (pod.Needs.RequiredSpread.Length > 0 || pod.Needs.PodAffinity.Affinity.Length > 0))
         {
             return true;
         }
 
         NodeFilter[] filters = NodeFilters.For(pod, _cluster);
-        return _freedNodes.Any(node =>
+        // Anti-affinity bars whole domains, so a change on one node can open another.
+        IEnumerable<int> nodes = _mayAnyNodeFit || (_freedNodes.Count > 0 && HasAntiAffinity(pod))
+            ? Enumerable.Range(0, _cluster.Nodes.Length)
+            : _freedNodes;
+        return nodes.Any(node =>
             _cluster.Nodes.Objects[node] is not null && Array.TrueForAll(filters, filter => filter.Admits(node)));
     }
 }

@@ -5,6 +5,14 @@ namespace Keelson.Scheduler.Tests;
 /// <summary>Goal: a pod that fits nowhere goes on as soon as it can, by itself or by preemption.</summary>
 public sealed class WaitingPodTests
 {
+    private const string Cordoned = "'unschedulable':true";
+
+    private const string AwayFromWeb = """
+        'affinity':{'podAntiAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':[
+        {'topologyKey':'topology.kubernetes.io/zone','labelSelector':{'matchLabels':{'app':'web'}},
+        'namespaceSelector':{'matchExpressions':[{'key':'exempt','operator':'DoesNotExist'}]}}]}}
+        """;
+
     private SchedulerCore _scheduler = null!;
     private TimeSpan _now;
 
@@ -23,7 +31,65 @@ public sealed class WaitingPodTests
         Assert.That(_now - start, Is.EqualTo(TimeSpan.FromMinutes(10)));
     }
 
+    [TestCase(true, "pod")]
+    [TestCase(true, "pod label")]
+    [TestCase(true, "node")]
+    [TestCase(true, "node label")]
+    [TestCase(true, "namespace label")]
+    [TestCase(false, "pod")]
+    [TestCase(false, "node")]
+    [TestCase(false, "node label")]
+    [TestCase(false, "namespace label")]
+    public void AntiAffinity_EndsForTheWholeZone(bool isOwnRule, string change)
+    {
+        AddNodes(Samples.Node("a", labels: "zone=1", spec: Cordoned), Samples.Node("b", labels: "zone=1"));
+        Pod web = Samples.Pod();
+        Pod shy = Samples.Pod(spec: AwayFromWeb, labels: "app=db");
+        Pod rival = Run(isOwnRule ? web : shy, "a").Clone();
+        Hold(isOwnRule ? shy : web);
+        rival.Metadata.Labels = null;
+        Action apply = change switch
+        {
+            "pod" => () => _scheduler.RemovePod(rival.Metadata.Uid),
+            "pod label" => () => _scheduler.PutPod(rival, _now),
+            "node" => () => _scheduler.RemoveNode("a"),
+            "node label" => () => AddNodes(Samples.Node("a", labels: "zone=2", spec: Cordoned)),
+            _ => () => _scheduler.PutNamespace("default", new Dictionary<string, string> { ["exempt"] = "" }),
+        };
+        apply();
+        Assert.That((WaitForNext() as Decision.Bind)?.Node, Is.EqualTo("b"));
+    }
+
+    [Test]
+    public void Spread_NoLongerWaitsForAZoneThatIsGone([Values] bool isDeleted)
+    {
+        AddNodes(Samples.Node("a", labels: "zone=1", spec: Cordoned), Samples.Node("b", labels: "zone=2"));
+        Run(Samples.Pod(), "b");
+        Hold(Samples.Pod(spec: """
+            'topologySpreadConstraints':[{'maxSkew':1,'topologyKey':'topology.kubernetes.io/zone',
+            'whenUnsatisfiable':'DoNotSchedule','labelSelector':{'matchLabels':{'app':'web'}}}]
+            """));
+        if (isDeleted)
+        {
+            _scheduler.RemoveNode("a");
+        }
+        else
+        {
+            AddNodes(Samples.Node("a", spec: Cordoned));
+        }
+
+        Assert.That((WaitForNext() as Decision.Bind)?.Node, Is.EqualTo("b"));
+    }
+
     private void AddNodes(params Node[] nodes) => Array.ForEach(nodes, _scheduler.PutNode);
+
+    private Pod Run(Pod pod, string node)
+    {
+        Pod bound = pod.Clone();
+        bound.Spec.NodeName = node;
+        _scheduler.PutPod(bound, _now);
+        return bound;
+    }
 
     private void Hold(Pod pod)
     {

@@ -90,11 +90,12 @@ internal sealed class NodeTable
     }
 
     /// <summary>Removes a node. Its slot remains while pods name it.</summary>
-    public void Remove(string name)
+    /// <returns>The slot that it had; null if it was not known.</returns>
+    public int? Remove(string name)
     {
         if (!_slots.TryGetValue(name, out int slot) || Objects[slot] is not { } node)
         {
-            return;
+            return null;
         }
 
         Objects[slot] = null;
@@ -102,6 +103,7 @@ internal sealed class NodeTable
         Changed[slot] = ++Version;
         ReplaceImages(node, null);
         ReleaseIfEmpty(slot);
+        return slot;
     }
 
     public void Add(PodRow pod)

@@ -75,7 +75,8 @@ internal sealed class PodCounts
     /// <summary>Labels of namespaces decide which pods belong to a group: all is counted again.</summary>
     /// <param name="name">Of the namespace.</param>
     /// <param name="labels">Null if it is gone.</param>
-    public void PutNamespace(string name, IReadOnlyDictionary<string, string>? labels)
+    /// <returns>Whether the labels have changed.</returns>
+    public bool PutNamespace(string name, IReadOnlyDictionary<string, string>? labels)
     {
         labels ??= new Dictionary<string, string>();
         IReadOnlyDictionary<string, string> before =
@@ -83,10 +84,11 @@ internal sealed class PodCounts
         _namespaces[name] = labels;
         if (before.Count == labels.Count && before.All(label => labels.GetValueOrDefault(label.Key) == label.Value))
         {
-            return;
+            return false;
         }
 
         ForgetGroups();
+        return true;
     }
 
     private static void Count(PodRow pod, int sign)
