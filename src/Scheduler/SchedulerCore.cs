@@ -432,7 +432,10 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         IEnumerable<int> nodes = _mayAnyNodeFit || (_freedNodes.Count > 0 && HasAntiAffinity(pod))
             ? Enumerable.Range(0, _cluster.Nodes.Length)
             : _freedNodes;
-        return nodes.Any(node =>
-            _cluster.Nodes.Objects[node] is not null && Array.TrueForAll(filters, filter => filter.Admits(node)));
+        var preemption = new Preemption(_cluster, budgets: [], volumes: []);
+        return nodes.Any(Admits) || _freedNodes.Any(node => preemption.CanMakeRoom(pod, filters, node));
+
+        bool Admits(int node) =>
+            _cluster.Nodes.Objects[node] is not null && Array.TrueForAll(filters, filter => filter.Admits(node));
     }
 }

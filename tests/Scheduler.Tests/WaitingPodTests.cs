@@ -81,6 +81,29 @@ public sealed class WaitingPodTests
         Assert.That((WaitForNext() as Decision.Bind)?.Node, Is.EqualTo("b"));
     }
 
+    [Test]
+    public void ImportantPod_Preempts_WhenAnEqualHasLeft()
+    {
+        AddNodes(Samples.Node("a", cpu: "2"));
+        Pod equal = Run(Samples.Pod("cpu=1", "'priority':9"), "a");
+        Pod lesser = Run(Samples.Pod("cpu=1"), "a");
+        Hold(Samples.Pod("cpu=2", "'priority':9"));
+        AddNodes(Samples.Node("a", cpu: "2"));
+        Assert.That(WaitForNext(), Is.Null, "a heartbeat changes nothing");
+        _scheduler.RemovePod(equal.Metadata.Uid);
+        Assert.That((WaitForNext() as Decision.Preempt)?.Victims.Single().Pod, Is.SameAs(lesser));
+    }
+
+    [Test]
+    public void ImportantPod_Preempts_WhenAFullNodeIsUncordoned()
+    {
+        AddNodes(Samples.Node("a", cpu: "1", spec: Cordoned));
+        Run(Samples.Pod("cpu=1"), "a");
+        Hold(Samples.Pod("cpu=1", "'priority':9"));
+        AddNodes(Samples.Node("a", cpu: "1"));
+        Assert.That(WaitForNext(), Is.TypeOf<Decision.Preempt>());
+    }
+
     private void AddNodes(params Node[] nodes) => Array.ForEach(nodes, _scheduler.PutNode);
 
     private Pod Run(Pod pod, string node)

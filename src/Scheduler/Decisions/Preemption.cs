@@ -37,8 +37,7 @@ internal sealed class Preemption(
                 continue;
             }
 
-            // As in the message, the first rule that refuses the node counts.
-            if (Array.Find(filters, filter => !filter.Admits(node))?.IsResolvable(node) == false)
+            if (!IsResolvable(filters, node))
             {
                 CountReason("Preemption is not helpful for scheduling");
             }
@@ -50,6 +49,14 @@ internal sealed class Preemption(
 
         return plans.Order(PreemptionPlan.ByCost).FirstOrDefault();
     }
+
+    /// <summary>Whether the pod would fit on the node if pods of lower priority left.</summary>
+    public bool CanMakeRoom(PodProfile pod, NodeFilter[] filters, int node) =>
+        IsResolvable(filters, node) && Try(pod, node) is not null;
+
+    /// <summary>Whether removing pods may help. As in the message, the first rule that refuses counts.</summary>
+    public bool IsResolvable(NodeFilter[] filters, int node) => cluster.Nodes.Objects[node] is not null
+        && Array.Find(filters, filter => !filter.Admits(node))?.IsResolvable(node) != false;
 
     /// <summary>For the pod's message; after a search that found nothing.</summary>
     public string Explain() => $"preemption: {FitReport.Write(cluster.Nodes.Count, _reasons)}";
