@@ -93,17 +93,7 @@ public sealed class PodScheduler
     }
 
     /// <summary>The decision could not be written.</summary>
-    private void Fail(Decision decision)
-    {
-        if (decision is Decision.Bind)
-        {
-            _changes.Put(
-                $"failed/{decision.Pod.Metadata.Uid}", scheduler => scheduler.BindFailed(decision.Pod, Now));
-        }
-        else if (decision is Decision.Reserve { Reservation: var reservation })
-        {
-            _changes.Put(
-                $"unreserved/{decision.Pod.Metadata.Uid}", scheduler => scheduler.ReserveFailed(reservation, Now));
-        }
-    }
+    private void Fail(Decision decision) => _changes.Put(
+        $"failed/{decision.GetType().Name}/{decision.Pod.Metadata.Uid}",
+        scheduler => scheduler.WriteFailed(decision, Now));
 }

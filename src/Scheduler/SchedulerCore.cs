@@ -136,6 +136,23 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         RemoveNomination(uid);
     }
 
+    /// <summary>The decision could not be written, or only in part.</summary>
+    public void WriteFailed(Decision decision, TimeSpan now)
+    {
+        switch (decision)
+        {
+            case Decision.Bind:
+                BindFailed(decision.Pod, now);
+                break;
+            case Decision.Reserve reserve:
+                ReserveFailed(reserve.Reservation, now);
+                break;
+            case Decision.Preempt or Decision.Wait:
+                _queue.Wake(decision.Pod.Metadata.Uid, now);
+                break;
+        }
+    }
+
     /// <summary>The pod could not be bound: it is tried again after a backoff.</summary>
     public void BindFailed(Pod pod, TimeSpan now)
     {

@@ -104,6 +104,18 @@ public sealed class WaitingPodTests
         Assert.That(WaitForNext(), Is.TypeOf<Decision.Preempt>());
     }
 
+    [TestCase(0, typeof(Decision.Wait))]
+    [TestCase(9, typeof(Decision.Preempt))]
+    public void Decision_ThatWasNotWritten_IsMadeAgain(int priority, Type expected)
+    {
+        AddNodes(Samples.Node("a", cpu: "1"));
+        Run(Samples.Pod("cpu=1"), "a");
+        _scheduler.PutPod(Samples.Pod("cpu=1", $"'priority':{priority}"), _now);
+        _scheduler.WriteFailed(_scheduler.Next(_now)!, _now);
+        Assert.That(_scheduler.Next(_now), Is.Null, "it backs off");
+        Assert.That(WaitForNext(), Is.TypeOf(expected));
+    }
+
     private void AddNodes(params Node[] nodes) => Array.ForEach(nodes, _scheduler.PutNode);
 
     private Pod Run(Pod pod, string node)

@@ -109,6 +109,15 @@ internal sealed class PodQueue
         Ready(queued, now);
     }
 
+    /// <summary>If the pod is unschedulable, it is tried again.</summary>
+    public void Wake(string uid, TimeSpan now)
+    {
+        if (Find(uid) is { Queue: QueueKind.Unschedulable } queued)
+        {
+            Ready(queued, now);
+        }
+    }
+
     /// <summary>The cluster has changed: pods that it may help are tried again.</summary>
     /// <param name="helps">Called once for pods with the same needs.</param>
     /// <param name="now">The time.</param>
