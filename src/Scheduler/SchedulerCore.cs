@@ -331,8 +331,9 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             return new Decision.Wait(queued.Pod, reason);
         }
 
+        var preemption = new Preemption(_cluster, Budgets(), volumes);
         string? obstacle = !queued.Profile.Needs.MayPreempt ? "preemptionPolicy=Never."
-            : AreVictimsTerminating(queued) ? "a terminating pod on the nominated node."
+            : AwaitsVictims(queued, preemption, filters) ? "a terminating pod on the nominated node."
             : null;
         if (obstacle is not null)
         {
@@ -343,7 +344,6 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             };
         }
 
-        var preemption = new Preemption(_cluster, Budgets(), volumes);
         int first = (int)(random.Next() % (ulong)nodes.Length);
         if (preemption.Find(queued.Profile, filters, first) is not { } plan)
         {
@@ -367,10 +367,15 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
     }
 
-    private bool AreVictimsTerminating(QueuedPod queued) =>
+    /// <summary>
+    /// Waiting is of no use on a node that the pod cannot have anyway, and where that is because it has died, the
+    /// victims never leave (scheduler, plugins/defaultpreemption: PodEligibleToPreemptOthers).
+    /// </summary>
+    private bool AwaitsVictims(QueuedPod queued, Preemption preemption, NodeFilter[] filters) =>
         _nominated.TryGetValue(queued.Uid, out PodRow? own)
+        && preemption.IsResolvable(filters, own.Node)
         && _cluster.Nodes.Pods[own.Node].Exists(
-            other => other.IsTerminating && other.Priority < queued.Profile.Needs.Priority);
+            other => other.IsPreempted && other.Priority < queued.Profile.Needs.Priority);
 
     /// <summary>The pod has left the queue.</summary>
     private void Forget(string uid)

@@ -116,6 +116,35 @@ public sealed class WaitingPodTests
         Assert.That(WaitForNext(), Is.TypeOf(expected));
     }
 
+    [Test]
+    public void Preemptor_WhoseNodeIsLost_MakesRoomElsewhere([Values] bool isDeleted)
+    {
+        FillNodes();
+        Terminate(Preempt(Samples.Pod("cpu=1", "'priority':9")).Victims.Single().Pod);
+        AddNodes(Samples.Node("a", cpu: "1"));
+        Assert.That((WaitForNext() as Decision.Wait)?.Node, Is.EqualTo("a"), "its victim still has time");
+        if (isDeleted)
+        {
+            _scheduler.RemoveNode("a");
+        }
+        else
+        {
+            AddNodes(Samples.Node("a", cpu: "1", spec: "'taints':[{'key':'unreachable','effect':'NoSchedule'}]"));
+        }
+
+        Assert.That((WaitForNext() as Decision.Preempt)?.Node, Is.EqualTo("b"));
+    }
+
+    [Test]
+    public void Preemptor_WhoseRoomWasTaken_DoesNotWaitForAPodThatIsNoVictim()
+    {
+        FillNodes();
+        Terminate(Run(Samples.Pod(), "a"), isVictim: false);
+        _scheduler.RemovePod(Preempt(Samples.Pod("cpu=1", "'priority':9")).Victims.Single().Uid);
+        Run(Samples.Pod("cpu=1", "'priority':10"), "a");
+        Assert.That((WaitForNext() as Decision.Preempt)?.Node, Is.EqualTo("b"));
+    }
+
     private void AddNodes(params Node[] nodes) => Array.ForEach(nodes, _scheduler.PutNode);
 
     private Pod Run(Pod pod, string node)
@@ -131,6 +160,29 @@ public sealed class WaitingPodTests
         _scheduler.PutPod(pod, _now);
         Assert.That(_scheduler.Next(_now), Is.TypeOf<Decision.Wait>());
         Assert.That(WaitForNext(), Is.Null);
+    }
+
+    /// <summary>Two full nodes; preemption chooses a, whose pod is less important.</summary>
+    private void FillNodes()
+    {
+        AddNodes(Samples.Node("a", cpu: "1"), Samples.Node("b", cpu: "1"));
+        Run(Samples.Pod("cpu=1", "'priority':1"), "a");
+        Run(Samples.Pod("cpu=1", "'priority':2"), "b");
+    }
+
+    private Decision.Preempt Preempt(Pod pod)
+    {
+        _scheduler.PutPod(pod, _now);
+        return (Decision.Preempt)_scheduler.Next(_now)!;
+    }
+
+    private void Terminate(Pod pod, bool isVictim = true)
+    {
+        Pod copy = pod.Clone();
+        copy.Metadata.DeletionTimestamp = DateTimeOffset.UnixEpoch;
+        copy.Status.Conditions =
+            isVictim ? [new() { Type = "DisruptionTarget", Status = "True", Reason = "PreemptionByScheduler" }] : null;
+        _scheduler.PutPod(copy, _now);
     }
 
     /// <summary>The next decision if nothing else changes; null if there is none in that time.</summary>
