@@ -125,8 +125,8 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         else
         {
             PodProfile profile = _cluster.ProfileOf(pod, SiblingsOf(pod));
+            UpdateNomination(pod, profile);
             _queue.Put(pod, profile, now);
-            RestoreNomination(pod, profile);
         }
     }
 
@@ -270,11 +270,27 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
         finally
         {
-            withdrawn.RemoveAll(row => row.Uid == queued.Uid);
-            withdrawn.ForEach(_cluster.Add);
-            if (_nominated.TryGetValue(queued.Uid, out PodRow? own))
+            PutBack(withdrawn, queued.Uid);
+        }
+    }
+
+    /// <summary>Reserves room again for the nominations that outlast a decision, and releases the rest.</summary>
+    private void PutBack(List<PodRow> withdrawn, string decided)
+    {
+        if (_nominated.TryGetValue(decided, out PodRow? own))
+        {
+            _cluster.Add(own);
+        }
+
+        foreach (PodRow row in withdrawn)
+        {
+            if (row.Uid != decided && _nominated.ContainsKey(row.Uid))
             {
-                _cluster.Add(own);
+                _cluster.Add(row);
+            }
+            else if (_cluster.FindPod(row.Uid)?.Node != row.Node)
+            {
+                Release(row);
             }
         }
     }
@@ -351,16 +367,39 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             return new Decision.Wait(queued.Pod, $"{reason} {FitReport.NoDevices} {preemption.Explain()}");
         }
 
-        _nominated[queued.Uid] = new PodRow(queued.Uid, queued.Profile, plan.Node) { Pod = queued.Pod };
+        Nominate(new PodRow(queued.Uid, queued.Profile, plan.Node) { Pod = queued.Pod }, now);
         return new Decision.Preempt(queued.Pod, nodes.Names[plan.Node], plan.Victims, reason);
     }
 
-    /// <summary>Restores a nomination from an earlier run of the scheduler.</summary>
-    private void RestoreNomination(Pod pod, PodProfile profile)
+    /// <summary>
+    /// Less important pods that were nominated for the node may not fit beside this one, so they start over
+    /// (scheduler, framework/preemption: prepareCandidate).
+    /// </summary>
+    private void Nominate(PodRow pod, TimeSpan now)
     {
-        string node = pod.Status.NominatedNodeName;
-        if (node.Length > 0 && !_nominated.ContainsKey(pod.Metadata.Uid))
+        foreach (PodRow other in _nominated.Values.Where(
+            other => other.Node == pod.Node && other.Priority < pod.Priority).ToArray())
         {
+            _nominated.Remove(other.Uid);
+            _queue.Wake(other.Uid, now);
+        }
+
+        _nominated[pod.Uid] = pod;
+    }
+
+    /// <summary>
+    /// Lets a nomination follow its pod, or takes one over from an earlier leader. A status that was seen before does
+    /// not count: the nomination may have been dropped since.
+    /// </summary>
+    private void UpdateNomination(Pod pod, PodProfile profile)
+    {
+        string named = pod.Status.NominatedNodeName;
+        string node = _nominated.TryGetValue(pod.Metadata.Uid, out PodRow? own) ? _cluster.Nodes.Names[own.Node]
+            : named == _queue.Find(pod.Metadata.Uid)?.Pod.Status.NominatedNodeName ? ""
+            : named;
+        if (node.Length > 0)
+        {
+            _cluster.RemovePod(pod.Metadata.Uid);
             var row = new PodRow(pod.Metadata.Uid, profile, _cluster.Nodes.SlotOf(node)) { Pod = pod };
             _nominated[row.Uid] = row;
             _cluster.Add(row);

@@ -145,6 +145,50 @@ public sealed class WaitingPodTests
         Assert.That((WaitForNext() as Decision.Preempt)?.Node, Is.EqualTo("b"));
     }
 
+    [Test]
+    public void Preemptor_ThatHasChanged_TakesItsRoom()
+    {
+        AddNodes(Samples.Node("a", cpu: "1"));
+        Pod victim = Run(Samples.Pod("cpu=1"), "a");
+        Pod pod = Preempt(Samples.Pod("cpu=1", "'priority':9")).Pod.Clone();
+        Terminate(victim);
+        pod.Metadata.Labels!["tier"] = "front";
+        _scheduler.PutPod(pod, _now);
+        Assert.That(WaitForNext(), Is.TypeOf<Decision.Wait>());
+        _scheduler.RemovePod(victim.Metadata.Uid);
+        Assert.That(WaitForNext(), Is.TypeOf<Decision.Bind>());
+    }
+
+    [Test]
+    public void Room_OfAPreemptorThatWentElsewhere_GoesToTheNextPod()
+    {
+        AddNodes(Samples.Node("a", cpu: "3", labels: "disk=ssd"));
+        Terminate(Run(Samples.Pod("cpu=2"), "a"));
+        Preempt(Samples.Pod("cpu=2", "'priority':9"));
+        Hold(Samples.Pod("cpu=1", "'nodeSelector':{'disk':'ssd'}"));
+        AddNodes(Samples.Node("b", cpu: "2"));
+        Assert.That((WaitForNext() as Decision.Bind)?.Node, Is.EqualTo("b"));
+        Assert.That((WaitForNext() as Decision.Bind)?.Node, Is.EqualTo("a"));
+    }
+
+    [Test]
+    public void Preemptor_WhoseNodeGoesToAMoreImportantOne_MakesRoomElsewhere()
+    {
+        FillNodes();
+        Decision.Preempt first = Preempt(Samples.Pod("cpu=1", "'priority':5"));
+        Pod nominated = first.Pod.Clone();
+        nominated.Status.NominatedNodeName = first.Node;
+        _scheduler.PutPod(nominated, _now);
+        Terminate(first.Victims.Single().Pod);
+        Assert.That(Preempt(Samples.Pod("cpu=1", "'priority':9")).Node, Is.EqualTo("a"));
+        AddNodes(Samples.Node("a", cpu: "1"));
+        // Its status still names the node.
+        _scheduler.PutPod(nominated, _now);
+        Assert.That((WaitForNext() as Decision.Wait)?.Node, Is.EqualTo("a"), "the more important one stays");
+        var second = WaitForNext() as Decision.Preempt;
+        Assert.That((second?.Pod, second?.Node), Is.EqualTo((nominated, "b")));
+    }
+
     private void AddNodes(params Node[] nodes) => Array.ForEach(nodes, _scheduler.PutNode);
 
     private Pod Run(Pod pod, string node)
