@@ -189,6 +189,38 @@ public sealed class WaitingPodTests
         Assert.That((second?.Pod, second?.Node), Is.EqualTo((nominated, "b")));
     }
 
+    [Test]
+    public void Room_OfAShrinkingPod_IsFreeOnceItsNodeSaysSo()
+    {
+        AddNodes(Samples.Node("a", cpu: "2"));
+        Pod pod = Samples.Pod("cpu=1");
+        Run(Holding(pod, "2"), "a");
+        Hold(Samples.Pod("cpu=1"));
+        Run(Holding(pod, "1"), "a");
+        Assert.That(WaitForNext(), Is.TypeOf<Decision.Bind>());
+    }
+
+    [TestCase("Infeasible", true)]
+    [TestCase("Deferred", false)]
+    public void Room_ForAGrowingPod_IsKeptUnlessItsNodeRefuses(string reason, bool isFree)
+    {
+        AddNodes(Samples.Node("a", cpu: "2"));
+        Pod pod = Holding(Samples.Pod("cpu=100"), "1");
+        Run(pod, "a");
+        Hold(Samples.Pod("cpu=1"));
+        pod.Status.Conditions = [new() { Type = "PodResizePending", Status = "True", Reason = reason }];
+        Run(pod, "a");
+        Assert.That(WaitForNext() is Decision.Bind, Is.EqualTo(isFree));
+    }
+
+    private static Pod Holding(Pod pod, string cpu)
+    {
+        Pod copy = pod.Clone();
+        copy.Status.ContainerStatuses =
+            [new() { Name = "main", Resources = new() { Requests = new() { ["cpu"] = Quantity.Parse(cpu) } } }];
+        return copy;
+    }
+
     private void AddNodes(params Node[] nodes) => Array.ForEach(nodes, _scheduler.PutNode);
 
     private Pod Run(Pod pod, string node)
