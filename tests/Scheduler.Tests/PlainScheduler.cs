@@ -183,8 +183,8 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
                 other => Has(wish.Term.LabelSelector, other)))
             + running.Sum(one => Preferences(one.Pod).Where(wish => Has(wish.Term.LabelSelector, pod)
                 && PodsNear(node, wish.Term.TopologyKey).Contains(one.Pod)).Sum(wish => wish.Weight)))];
-        long highest = Math.Max(0, sums.Max());
-        long lowest = Math.Min(0, sums.Min());
+        long highest = sums.Max();
+        long lowest = sums.Min();
         return highest == lowest
             ? new long[sums.Length]
             : [.. sums.Select(sum => (long)(100 * ((double)(sum - lowest) / (highest - lowest))))];

@@ -289,6 +289,22 @@ public sealed class SchedulerCoreTests
         }));
     }
 
+    [Test]
+    public void PreferredAntiAffinity_KeepsItsWeight_WhenEveryNodeHasReplicas()
+    {
+        AddNodes(Samples.Node("large", cpu: "64"), Samples.Node("small", cpu: "1"));
+        for (int index = 0; index < 11; index++)
+        {
+            _scheduler.PutPod(Samples.Pod("cpu=200m", $"'nodeName':'{(index < 6 ? "large" : "small")}'"), Now);
+        }
+
+        Pod pod = Samples.Pod(spec: """
+            'affinity':{'podAntiAffinity':{'preferredDuringSchedulingIgnoredDuringExecution':[{'weight':1,
+            'podAffinityTerm':{'topologyKey':'kubernetes.io/hostname','labelSelector':{'matchLabels':{'app':'web'}}}}]}}
+            """);
+        Assert.That(Place(pod), Is.EqualTo("small"));
+    }
+
     private void AddNodes(params Node[] nodes)
     {
         foreach (Node node in nodes)

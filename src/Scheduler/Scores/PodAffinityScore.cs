@@ -48,8 +48,8 @@ internal sealed class PodAffinityScore : NodeScore
 
     public override void Score(ReadOnlySpan<int> nodes, Span<long> scores)
     {
-        long lowest = 0;
-        long highest = 0;
+        long lowest = long.MaxValue;
+        long highest = long.MinValue;
         for (int index = 0; index < nodes.Length; index++)
         {
             scores[index] = Sum(nodes[index]);
