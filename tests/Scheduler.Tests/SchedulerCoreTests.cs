@@ -305,6 +305,17 @@ public sealed class SchedulerCoreTests
         Assert.That(Place(pod), Is.EqualTo("small"));
     }
 
+    [TestCase("'initContainers':[{'name':'proxy','restartPolicy':'Always','resources':{'requests':{'cpu':'3'}}}]")]
+    [TestCase("'resources':{'requests':{'cpu':'3'}}")]
+    [TestCase("'overhead':{'cpu':'3'}")]
+    public void RequestsBesideThoseOfContainers_MakeANodeLessFree(string spec)
+    {
+        AddNodes(Samples.Node("a"), Samples.Node("b"));
+        _scheduler.PutPod(Samples.Pod(spec: $"'nodeName':'a',{spec}"), Now);
+        _scheduler.PutPod(Samples.Pod("cpu=1", "'nodeName':'b'"), Now);
+        Assert.That(Place(Samples.Pod()), Is.EqualTo("b"));
+    }
+
     private void AddNodes(params Node[] nodes)
     {
         foreach (Node node in nodes)
