@@ -316,6 +316,18 @@ public sealed class SchedulerCoreTests
         Assert.That(Place(Samples.Pod()), Is.EqualTo("b"));
     }
 
+    [Test]
+    public void Spread_WithAnEmptySelector_CountsNoPods()
+    {
+        AddNodes(Samples.Node("a"), Samples.Node("b", spec: Taint));
+        Assert.That(Place(Samples.Pod(labels: "app=db")), Is.EqualTo("a"));
+        Pod pod = Samples.Pod(spec: """
+            'topologySpreadConstraints':[{'maxSkew':1,'topologyKey':'kubernetes.io/hostname',
+            'whenUnsatisfiable':'DoNotSchedule','labelSelector':{}}]
+            """);
+        Assert.That(Place(pod), Is.EqualTo("a"));
+    }
+
     private void AddNodes(params Node[] nodes)
     {
         foreach (Node node in nodes)
