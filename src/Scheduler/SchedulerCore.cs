@@ -367,7 +367,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             return new Decision.Wait(queued.Pod, $"{reason} {FitReport.NoDevices} {preemption.Explain()}");
         }
 
-        Nominate(new PodRow(queued.Uid, queued.Profile, plan.Node) { Pod = queued.Pod }, now);
+        Nominate(new PodRow(queued.Uid, queued.Profile, plan.Node) { Pod = queued.Pod, IsNominated = true }, now);
         return new Decision.Preempt(queued.Pod, nodes.Names[plan.Node], plan.Victims, reason);
     }
 
@@ -400,7 +400,11 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         if (node.Length > 0)
         {
             _cluster.RemovePod(pod.Metadata.Uid);
-            var row = new PodRow(pod.Metadata.Uid, profile, _cluster.Nodes.SlotOf(node)) { Pod = pod };
+            var row = new PodRow(pod.Metadata.Uid, profile, _cluster.Nodes.SlotOf(node))
+            {
+                Pod = pod,
+                IsNominated = true,
+            };
             _nominated[row.Uid] = row;
             _cluster.Add(row);
         }

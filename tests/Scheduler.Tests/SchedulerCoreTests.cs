@@ -328,6 +328,31 @@ public sealed class SchedulerCoreTests
         Assert.That(Place(pod), Is.EqualTo("a"));
     }
 
+    [Test]
+    public void Affinity_OfTheFirstOfItsGroup_IgnoresPodsOutsideAllZones([Values("gone", "plain")] string node)
+    {
+        AddNodes(Samples.Node("a", labels: "zone=1"), Samples.Node("plain"));
+        _scheduler.PutPod(Samples.Pod(spec: $"'nodeName':'{node}'"), Now);
+        Pod pod = Samples.Pod(spec: $$"""
+            'affinity':{'podAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':[
+            {'topologyKey':'{{Zone}}','labelSelector':{'matchLabels':{'app':'web'} } }]} }
+            """);
+        Assert.That(Place(pod), Is.EqualTo("a"));
+    }
+
+    [Test]
+    public void Affinity_IsNotSatisfiedByANominatedPod()
+    {
+        AddNodes(Samples.Node("a", cpu: "1"));
+        Assert.That(Place(Samples.Pod("cpu=1")), Is.EqualTo("a"));
+        Assert.That(Place(Samples.Pod("cpu=1", "'priority':9", "app=db")), Is.Null);
+        Pod pod = Samples.Pod(spec: """
+            'affinity':{'podAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':[
+            {'topologyKey':'kubernetes.io/hostname','labelSelector':{'matchLabels':{'app':'db'}}}]}}
+            """);
+        Assert.That(Place(pod), Is.Null);
+    }
+
     private void AddNodes(params Node[] nodes)
     {
         foreach (Node node in nodes)

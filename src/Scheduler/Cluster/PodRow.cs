@@ -8,6 +8,9 @@ internal sealed record PodRow(string Uid, PodProfile Profile, int Node)
 {
     public required Pod Pod { get; init; }
 
+    /// <summary>Room is kept for it, but it may yet go elsewhere.</summary>
+    public bool IsNominated { get; init; }
+
     /// <summary>It is being deleted.</summary>
     public bool IsTerminating => Pod.Metadata.DeletionTimestamp is not null;
 

@@ -18,9 +18,12 @@ internal abstract class PodTally
     /// <summary>Pods that are being deleted do not count.</summary>
     public virtual bool SkipsTerminating => false;
 
+    /// <inheritdoc cref="PodGroup.SkipsNominated"/>
+    public virtual bool SkipsNominated => false;
+
     public void Add(PodRow pod, int sign)
     {
-        if (SkipsTerminating && pod.IsTerminating)
+        if ((SkipsTerminating && pod.IsTerminating) || (SkipsNominated && pod.IsNominated))
         {
             return;
         }

@@ -24,8 +24,10 @@ internal sealed class PodAffinityFilter : NodeFilter
         if (affinity.Length > 0)
         {
             PodTally matching = counts.Of([.. affinity.Select(static term => term.Group)]);
-            _isFirst = matching.Total == 0 && counts.Has(matching, needs);
             _affinity = [.. affinity.Select(term => Sum(matching, term))];
+            // A pod on a node that is gone, or that lacks the labels, is in no domain that this one could join.
+            _isFirst = counts.Has(matching, needs)
+                && !Array.Exists(_affinity, static term => Array.Exists(term.Counts, static count => count > 0));
         }
         else
         {
