@@ -1,3 +1,4 @@
+using Keelson.Objects.PolicyV1;
 using Keelson.Scheduler.Decisions;
 
 namespace Keelson.Scheduler.Tests;
@@ -351,6 +352,22 @@ public sealed class SchedulerCoreTests
             {'topologyKey':'kubernetes.io/hostname','labelSelector':{'matchLabels':{'app':'db'}}}]}}
             """);
         Assert.That(Place(pod), Is.Null);
+    }
+
+    [Test]
+    public void Preemption_AmongManyNodes_FindsTheOneThatBreaksNoBudget()
+    {
+        PodDisruptionBudget budget = Samples.Read<PodDisruptionBudget>(
+            "{'metadata':{'namespace':'default'},'spec':{'selector':{'matchLabels':{'app':'db'}}}}");
+        _scheduler = new SchedulerCore("default-scheduler", new TestRandom(1)) { Budgets = () => [budget] };
+        for (int index = 0; index < 300; index++)
+        {
+            AddNodes(Samples.Node($"n{index}", cpu: "1"));
+            _scheduler.PutPod(Samples.Pod("cpu=1", $"'nodeName':'n{index}'", index == 150 ? "" : "app=db"), Now);
+        }
+
+        _scheduler.PutPod(Samples.Pod("cpu=1", "'priority':9"), Now);
+        Assert.That((_scheduler.Next(Now) as Decision.Preempt)?.Node, Is.EqualTo("n150"));
     }
 
     private void AddNodes(params Node[] nodes)

@@ -29,7 +29,9 @@ internal sealed class Preemption(
         NodeTable nodes = cluster.Nodes;
         int limit = Math.Max(CandidatesMin, nodes.Count / CandidatesDivisor);
         List<PreemptionPlan> plans = [];
-        for (int offset = 0; offset < nodes.Length && plans.Count < limit; offset++)
+        // The limit ends the search only once some plan breaks no budget.
+        bool canKeepBudgets = false;
+        for (int offset = 0; offset < nodes.Length && (plans.Count < limit || !canKeepBudgets); offset++)
         {
             int node = (first + offset) % nodes.Length;
             if (nodes.Objects[node] is null)
@@ -44,6 +46,7 @@ internal sealed class Preemption(
             else if (Try(pod, node) is { } plan)
             {
                 plans.Add(plan);
+                canKeepBudgets |= plan.Violations == 0;
             }
         }
 
