@@ -147,7 +147,11 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             case Decision.Reserve reserve:
                 ReserveFailed(reserve.Reservation, now);
                 break;
-            case Decision.Preempt or Decision.Wait:
+            case Decision.Preempt:
+                _queue.Find(decision.Pod.Metadata.Uid)?.Victims = null;
+                _queue.Wake(decision.Pod.Metadata.Uid, now);
+                break;
+            case Decision.Wait:
                 _queue.Wake(decision.Pod.Metadata.Uid, now);
                 break;
         }
@@ -368,6 +372,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
 
         Nominate(new PodRow(queued.Uid, queued.Profile, plan.Node) { Pod = queued.Pod, IsNominated = true }, now);
+        queued.Victims = [.. plan.Victims.Select(static victim => victim.Uid)];
         return new Decision.Preempt(queued.Pod, nodes.Names[plan.Node], plan.Victims, reason);
     }
 
@@ -417,8 +422,8 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     private bool AwaitsVictims(QueuedPod queued, Preemption preemption, NodeFilter[] filters) =>
         _nominated.TryGetValue(queued.Uid, out PodRow? own)
         && preemption.IsResolvable(filters, own.Node)
-        && _cluster.Nodes.Pods[own.Node].Exists(
-            other => other.IsPreempted && other.Priority < queued.Profile.Needs.Priority);
+        && _cluster.Nodes.Pods[own.Node].Exists(other => queued.Victims?.Contains(other.Uid) == true
+            || (other.IsPreempted && other.Priority < queued.Profile.Needs.Priority));
 
     /// <summary>The pod has left the queue.</summary>
     private void Forget(string uid)

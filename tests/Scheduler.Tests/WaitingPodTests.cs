@@ -146,6 +146,16 @@ public sealed class WaitingPodTests
     }
 
     [Test]
+    public void Preemptor_WhoseWritesAreSlow_ChoosesNoFurtherVictims()
+    {
+        FillNodes();
+        Preempt(Samples.Pod("cpu=1", "'priority':9"));
+        Run(Samples.Pod("cpu=1"), "c");
+        AddNodes(Samples.Node("c", cpu: "1"));
+        Assert.That((WaitForNext() as Decision.Wait)?.Node, Is.EqualTo("a"));
+    }
+
+    [Test]
     public void Preemptor_ThatHasChanged_TakesItsRoom()
     {
         AddNodes(Samples.Node("a", cpu: "1"));

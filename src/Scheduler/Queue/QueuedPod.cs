@@ -29,6 +29,9 @@ internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
 
     public QueueKind Queue { get; set; }
 
+    /// <summary>The uids of the pods that are being deleted for it, even if they do not show that yet.</summary>
+    public HashSet<string>? Victims { get; set; }
+
     /// <summary>Each consecutive failure doubles the backoff.</summary>
     public void BackOff(TimeSpan now)
     {

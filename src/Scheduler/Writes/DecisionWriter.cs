@@ -138,18 +138,20 @@ internal sealed class DecisionWriter : IAsyncDisposable
     private async Task DeleteAsync(PodRow victim, Decision.Preempt preempt)
     {
         Pod pod = victim.Pod;
+        bool isMarked = false;
         try
         {
             await SendAsync(PodStatusPatch.Preempted(pod, _options.Name, _options.Time));
+            isMarked = true;
             await _options.Client.DeleteAsync(pod, new Objects.MetaV1.DeleteOptions
             {
                 Preconditions = new Objects.MetaV1.Preconditions { Uid = pod.Metadata.Uid },
             });
             _events.Normal(pod, "Preempted", $"Preempted by pod {preempt.Pod.Metadata.Uid} on node {preempt.Node}");
         }
-        catch (ApiException exception) when (exception.IsNotFound || exception.IsConflict)
+        catch (ApiException exception) when (exception.IsNotFound || (exception.IsConflict && isMarked))
         {
-            // The pod is already gone.
+            // The pod is already gone, or its name belongs to another by now.
         }
     }
 
