@@ -112,6 +112,21 @@ public sealed class ObjectTests
         Assert.That((code, (string?)status["message"]), Is.EqualTo((400, message)));
     }
 
+    [TestCase("/api/v1/namespaces/default/services", """ "spec":{"ports":[{"port":80}]} """)]
+    [TestCase("/apis/coordination.k8s.io/v1/namespaces/default/leases", """ "spec":{} """)]
+    [TestCase("/apis/rbac.authorization.k8s.io/v1/clusterroles", """ "rules":[] """)]
+    public async Task Update_OfADeletedObject_DoesNotBringItBack(string collection, string content)
+    {
+        string path = $"{collection}/gone";
+        (int code, JsonNode read) =
+            await _server.SendAsync(HttpMethod.Put, path, $$"""{"metadata":{"name":"gone"},{{content}} }""");
+        Assert.That(code, Is.EqualTo(201), read.ToJsonString());
+        await _server.SendAsync(HttpMethod.Delete, path);
+        (code, JsonNode status) = await _server.SendAsync(HttpMethod.Put, path, read.ToJsonString());
+        Assert.That((code, (string?)status["reason"]), Is.EqualTo((409, "Conflict")));
+        Assert.That((await _server.SendAsync(HttpMethod.Get, path)).Code, Is.EqualTo(404));
+    }
+
     [Test]
     public async Task Delete_WithFinalizers_WaitsForTheLastOfThem()
     {

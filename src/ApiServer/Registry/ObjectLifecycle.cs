@@ -15,6 +15,12 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
     /// <summary>Whether a client's resourceVersion names a version.</summary>
     public static bool IsVersion(string version) => version is not ("" or "0");
 
+    /// <summary>The error for an update that was meant for an earlier object of the same name.</summary>
+    public static StatusError RefuseUid(WriteRequest request, string sent, string stored) => StatusErrors.Conflict(
+        request.PathKind,
+        request.Name,
+        $"Precondition failed: UID in precondition: {sent}, UID in object meta: {stored}");
+
     /// <summary>Checks the metadata that was sent, and resets the server's part of it.</summary>
     /// <param name="value">From the client, or from a plugin.</param>
     /// <param name="before">The stored object; null for a creation.</param>
@@ -84,10 +90,7 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
 
         if (metadata.Uid.Length > 0 && metadata.Uid != old.Uid)
         {
-            return StatusErrors.Conflict(
-                request.PathKind,
-                request.Name,
-                $"Precondition failed: UID in precondition: {metadata.Uid}, UID in object meta: {old.Uid}");
+            return RefuseUid(request, metadata.Uid, old.Uid);
         }
 
         metadata.GenerateName = old.GenerateName;

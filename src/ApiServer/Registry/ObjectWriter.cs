@@ -44,9 +44,10 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
             Change = before => mayReplace || HasOtherUid(value, before)
                 ? value.Clone()
                 : StatusErrors.NoVersion(request.PathKind, request.Name),
-            Create = strategy.CreatesOnUpdate && request.Subresource.Length == 0 ? () => WithoutVersion(value) : null,
+            Create = strategy.CreatesOnUpdate && request.Subresource.Length == 0 ? () => AsNew(value, request) : null,
         };
-        return WriteAsync(intent, request);
+        // An update with a uid never creates, so it needs no permission to.
+        return WriteAsync(intent, value.Metadata.Uid.Length > 0 ? request with { AuthorizeCreation = null } : request);
     }
 
     /// <summary>Changes an existing object.</summary>
@@ -69,8 +70,17 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
     private static bool HasOtherUid(KubernetesObject value, KubernetesObject before) =>
         value.Metadata.Uid.Length > 0 && value.Metadata.Uid != before.Metadata.Uid;
 
-    private static KubernetesObject WithoutVersion(KubernetesObject value)
+    /// <summary>
+    /// A uid means that the client has read an object which is deleted by now. It must not come back (apiserver,
+    /// pkg/registry/rest/update.go: Preconditions).
+    /// </summary>
+    private static ApiResult<KubernetesObject> AsNew(KubernetesObject value, WriteRequest request)
     {
+        if (value.Metadata.Uid.Length > 0)
+        {
+            return ObjectLifecycle.RefuseUid(request, value.Metadata.Uid, stored: "");
+        }
+
         KubernetesObject first = value.Clone();
         first.Metadata.ResourceVersion = "";
         return first;
