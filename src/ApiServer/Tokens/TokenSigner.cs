@@ -17,6 +17,9 @@ internal sealed class TokenSigner : IDisposable
 
     private const string Algorithm = SecurityAlgorithms.RsaSha256;
 
+    /// <summary>How far the clocks of servers may differ (kubernetes, pkg/serviceaccount/claims.go).</summary>
+    public static readonly TimeSpan Leeway = TimeSpan.FromMinutes(1);
+
     private static readonly byte[] LegacyIssuer = Encoding.UTF8.GetBytes($"\"{TokenSecrets.Issuer}\"");
 
     private readonly RSA _key;
@@ -133,6 +136,6 @@ internal sealed class TokenSigner : IDisposable
         DateTime? notBefore, DateTime? expires, SecurityToken token, TokenValidationParameters parameters)
     {
         DateTime now = _time.GetUtcNow().UtcDateTime;
-        return notBefore <= now && now < expires;
+        return notBefore <= now + Leeway && now < expires;
     }
 }
