@@ -5,8 +5,10 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Access;
 using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.Tests.Identity;
 using Keelson.ApiServer.Tokens;
 using Keelson.Etcd;
+using Keelson.Objects.AuthenticationV1;
 using Keelson.Rpc;
 
 namespace Keelson.ApiServer.Tests;
@@ -15,6 +17,7 @@ namespace Keelson.ApiServer.Tests;
 public sealed class ServiceAccountTokenTests
 {
     private const string Accounts = "/api/v1/namespaces/default/serviceaccounts";
+    private const string Pods = "/api/v1/namespaces/default/pods";
     private const string WhoAmI = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
 
     private TestApiServer _server = null!;
@@ -67,6 +70,37 @@ public sealed class ServiceAccountTokenTests
         JsonNode extra = answer["status"]!["userInfo"]!["extra"]!;
         Assert.That((string?)extra["authentication.kubernetes.io/pod-name"]![0], Is.EqualTo("sloop"));
         Assert.That(code, Is.EqualTo(401));
+    }
+
+    [TestCase("pods", 30)]
+    [TestCase("serviceaccounts", 0)]
+    public async Task Token_OfWhatIsDeletedButStays_EndsAMinuteAfterItsTime(string plural, int graceSeconds)
+    {
+        string name = $"stuck-{plural}";
+        string metadata = $$""" "metadata":{"name":"{{name}}","finalizers":["example.com/keeper"]} """;
+        await _server.SendAsync(HttpMethod.Post, Accounts, $"{{{metadata}}}");
+        await _server.SendAsync(HttpMethod.Post, Pods, $$"""
+            { {{metadata}},"spec":{"nodeName":"lost","serviceAccountName":"{{name}}",
+            "containers":[{"name":"a","image":"a"}]} }
+            """);
+        var time = new TestTime();
+        time.Advance(DateTimeOffset.UtcNow - time.GetUtcNow());
+        using var signer = new TokenSigner(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), time);
+        var storage = new ObjectStorage(_server.Store, TimeProvider.System);
+        var request = new TokenRequest { Spec = { BoundObjectRef = new() { Kind = "Pod", ApiVersion = "v1" } } };
+        request.Spec.BoundObjectRef.Name = name;
+        await new TokenIssuer(storage, signer, time).IssueAsync(request, "default", name, CancellationToken.None);
+        (_, JsonNode marked) = await _server.SendAsync(
+            HttpMethod.Delete, $"/api/v1/namespaces/default/{plural}/{name}?gracePeriodSeconds={graceSeconds}");
+        var end = (DateTimeOffset)marked["metadata"]!["deletionTimestamp"]!;
+        var authenticator = new ServiceAccountAuthenticator(storage, signer, time);
+        foreach ((int seconds, bool isValid) in new[] { (50, true), (61, false) })
+        {
+            time.Advance(end.AddSeconds(seconds) - time.GetUtcNow());
+            TokenAnswer? answer =
+                await authenticator.FindAsync(request.Status.Token, [TokenSigner.Issuer], CancellationToken.None);
+            Assert.That(answer!.User is not null, Is.EqualTo(isValid), $"after {seconds} s");
+        }
     }
 
     [Test]

@@ -91,7 +91,13 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
     {
         ApiResult<KubernetesObject> found =
             await _objects.ReadAsync(kind, kind.IsNamespaced ? ns : "", expected.Name, cancellation);
-        return found.IsOK && found.Value.Metadata.Uid == expected.Uid;
+        if (!found.IsOK || found.Value.Metadata.Uid != expected.Uid)
+        {
+            return false;
+        }
+
+        // A finalizer or a lost node can keep a deleted object stored for any length of time.
+        return found.Value.Metadata.DeletionTimestamp is not { } end || end >= time.GetUtcNow() - TokenSigner.Leeway;
     }
 
     private static UserInfo UserOf(VerifiedToken token)
