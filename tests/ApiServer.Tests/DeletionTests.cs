@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Keelson.ApiServer.Registry;
+using Keelson.Objects.CoreV1;
 
 namespace Keelson.ApiServer.Tests;
 
@@ -23,26 +25,39 @@ public sealed class DeletionTests
     public async Task Pod_OnANode_EndsInItsTimeOrSooner()
     {
         const string Path = $"{Core}/pods/slow";
-        await CreatePodAsync("slow", """ "nodeName":"n","terminationGracePeriodSeconds":20, """);
+        await CreatePodAsync("slow", """ "nodeName":"n","terminationGracePeriodSeconds":120, """);
         JsonNode marked = await ExpectAsync(200, HttpMethod.Delete, Path);
         DateTimeOffset end = (DateTimeOffset)marked["metadata"]!["deletionTimestamp"]!;
-        Assert.That(PeriodOf(marked), Is.EqualTo(20));
-        Assert.That(end - DateTimeOffset.UtcNow, Is.GreaterThan(TimeSpan.FromSeconds(10)));
+        Assert.That(PeriodOf(marked), Is.EqualTo(120));
+        Assert.That(end - DateTimeOffset.UtcNow, Is.GreaterThan(TimeSpan.FromSeconds(110)));
         Assert.That((int?)marked["metadata"]!["generation"], Is.EqualTo(2));
 
         // The kubelet still reports on the pod.
         marked["status"]!["phase"] = "Running";
         await ExpectAsync(200, HttpMethod.Put, $"{Path}/status", marked.ToJsonString());
-        JsonNode later = await ExpectAsync(200, HttpMethod.Delete, Path, """{"gracePeriodSeconds":60}""");
-        Assert.That(PeriodOf(later), Is.EqualTo(20));
-        JsonNode sooner = await ExpectAsync(200, HttpMethod.Delete, Path, """{"gracePeriodSeconds":5}""");
+        JsonNode later = await ExpectAsync(200, HttpMethod.Delete, Path, """{"gracePeriodSeconds":160}""");
+        Assert.That(PeriodOf(later), Is.EqualTo(120));
+        JsonNode sooner = await ExpectAsync(200, HttpMethod.Delete, Path, """{"gracePeriodSeconds":105}""");
         Assert.That(
             (PeriodOf(sooner), (DateTimeOffset)sooner["metadata"]!["deletionTimestamp"]!),
-            Is.EqualTo((5, end.AddSeconds(-15))));
+            Is.EqualTo((105, end.AddSeconds(-15))));
 
         JsonNode gone = await ExpectAsync(200, HttpMethod.Delete, Path, """{"gracePeriodSeconds":0}""");
         Assert.That((string?)gone["kind"], Is.EqualTo("Pod"));
         await ExpectAsync(404, HttpMethod.Get, Path);
+    }
+
+    [TestCase(700, 700, 700)]
+    [TestCase(30, 1, 600)]
+    [TestCase(0, 0, 600)]
+    public void Period_ShortenedAfterTenMinutes_DoesNotEndInThePast(long asked, long period, int end)
+    {
+        var pod = new Pod { Spec = { NodeName = "n", TerminationGracePeriodSeconds = 3600 } };
+        DateTimeOffset start = TestObjects.Now;
+        Deletion.Apply(pod, new(), new PodStrategy(), start);
+        Deletion.Apply(pod, new() { GracePeriodSeconds = asked }, new PodStrategy(), start.AddMinutes(10));
+        Assert.That(pod.Metadata.DeletionTimestamp, Is.EqualTo(start.AddSeconds(end)));
+        Assert.That(pod.Metadata.DeletionGracePeriodSeconds, Is.EqualTo(period));
     }
 
     /// <summary>No calendar has the end of such a period.</summary>

@@ -49,8 +49,10 @@ internal static class Deletion
                 return false;
             }
 
-            metadata.DeletionTimestamp = end - Seconds.ToTimeSpan(given) + Seconds.ToTimeSpan(shorter);
-            metadata.DeletionGracePeriodSeconds = asked;
+            // If the shorter period is over already, it ends now. One second leaves the removal to the node.
+            DateTimeOffset sooner = end - Seconds.ToTimeSpan(given) + Seconds.ToTimeSpan(shorter);
+            metadata.DeletionTimestamp = sooner < now ? now : sooner;
+            metadata.DeletionGracePeriodSeconds = sooner < now ? Math.Min(shorter, 1) : shorter;
             DependentFinalizers.Apply(metadata, options, strategy.Dependents);
             return asked == 0 && !strategy.HasFinalizers(value);
         }
