@@ -113,6 +113,23 @@ public sealed class NodeAccessTests
         }
     }
 
+    [Test]
+    public async Task Claim_NamedInTheStatusOfABoundPod_IsReadable()
+    {
+        const string Claim = "/apis/resource.k8s.io/v1/namespaces/default/resourceclaims/yawl-gpu";
+        await CreateAsync($"{Space}/pods", """
+            {"metadata":{"name":"yawl"},"spec":{"nodeName":"quay","containers":[{"name":"main","image":"x"}],
+            "resourceClaims":[{"name":"gpu","resourceClaimTemplateName":"gpu"}]}}
+            """);
+        Assert.That((await _quay.SendAsync(HttpMethod.Get, Claim)).Code, Is.EqualTo(403));
+        (_, JsonNode pod) = await _server.SendAsync(HttpMethod.Get, $"{Space}/pods/yawl");
+        pod["status"]!["resourceClaimStatuses"] = JsonNode.Parse("""[{"name":"gpu","resourceClaimName":"yawl-gpu"}]""");
+        (int code, _) = await _server.SendAsync(HttpMethod.Put, $"{Space}/pods/yawl/status", pod.ToJsonString());
+        Assert.That(code, Is.EqualTo(200));
+        // Only a node that may read the claim learns that it is missing.
+        Assert.That((await _quay.SendAsync(HttpMethod.Get, Claim)).Code, Is.EqualTo(404));
+    }
+
     [TestCase("POST", $"{Space}/pods", Pod,
         "pod does not have \"kubernetes.io/config.mirror\" annotation, node \"pier\" can only create mirror pods")]
     [TestCase("DELETE", $"{Space}/pods/ketch", "{}",

@@ -31,14 +31,15 @@ internal sealed class NodeLinks
 
     /// <summary>
     /// Whether a change cannot affect the links, so that the object need not be decoded. Most changes are pod status
-    /// updates: a bound pod gains references only through ephemeral containers, and an unbound pod has no links.
+    /// updates: a bound pod gains references only through ephemeral containers and generated resource claims, and an
+    /// unbound pod has no links.
     /// </summary>
     /// <param name="key">The object's key.</param>
     /// <param name="stored">Its bytes.</param>
     public bool CanSkip(string key, ReadOnlySpan<byte> stored) =>
         stored.StartsWith("{"u8) && key.StartsWith(PodPrefix, StringComparison.Ordinal)
         && (_pods.ContainsKey(key)
-            ? stored.IndexOf("\"ephemeralContainers\":"u8) < 0
+            ? stored.IndexOf("\"ephemeralContainers\":"u8) < 0 && stored.IndexOf("\"resourceClaimStatuses\":"u8) < 0
             : stored.IndexOf("\"nodeName\":"u8) < 0);
 
     public void Put(string key, KubernetesObject value)
