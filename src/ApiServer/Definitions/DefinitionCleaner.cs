@@ -20,8 +20,7 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
 {
     private const int ConcurrencyMax = 16;
 
-    private readonly ObjectWriter _direct =
-        new(services.Storage, new ObjectLifecycle(services.Time, services.Random), new AdmissionChain([]));
+    private readonly ObjectLifecycle _lifecycle = new(services.Time, services.Random);
 
     /// <summary>False while a definition waits for finalizers of its objects, or a write failed.</summary>
     public async Task<bool> CleanAllAsync(CancellationToken stop)
@@ -30,16 +29,20 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
         foreach (ServedDefinition one in catalog.All.Where(static one =>
             one.IsDeleted && one.Outline.Metadata.Finalizers?.Contains(DefinitionStrategy.Finalizer) == true))
         {
-            isDone &= (one.Versions is not { } versions || await EmptyAsync(versions, stop))
+            isDone &= (one.Versions is not { } versions || await EmptyAsync(one, versions, stop))
                 && await ReleaseAsync(one, stop);
         }
 
         return isDone;
     }
 
+    private ObjectWriter CreateWriter(params IAdmissionPlugin[] plugins) =>
+        new(services.Storage, _lifecycle, new AdmissionChain(plugins));
+
     /// <summary>True if no object is left.</summary>
-    private async Task<bool> EmptyAsync(CustomVersions versions, CancellationToken stop)
+    private async Task<bool> EmptyAsync(ServedDefinition one, CustomVersions versions, CancellationToken stop)
     {
+        ObjectWriter writer = CreateWriter(new UnchangedDefinition(one));
         // Each object is written back in the version that it has.
         Dictionary<string, ServedKind> kinds = versions.All.ToDictionary(
             static pair => pair.Key, pair => ServedDefinition.KindOf(pair.Value, new(versions.All, pair.Value)));
@@ -58,6 +61,7 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
             foreach (StoredValue[] some in page.Values.Chunk(ConcurrencyMax))
             {
                 bool[] gone = await Task.WhenAll(some.Select(stored => DeleteAsync(
+                    writer,
                     kinds.GetValueOrDefault(TypeMeta.Read(stored.Value.Span).ApiVersion)
                         ?? kinds[versions.Storage.ApiVersion],
                     Encoding.UTF8.GetString(stored.Key.Span)[prefix.Length..].Split('/'),
@@ -69,12 +73,14 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
         return isEmpty;
     }
 
+    /// <param name="writer">For this definition.</param>
     /// <param name="kind">In which the object is stored.</param>
     /// <param name="nameParts">The object's namespace, if it has one, and its name.</param>
     /// <param name="stop">Cancels it.</param>
-    private async Task<bool> DeleteAsync(ServedKind kind, string[] nameParts, CancellationToken stop)
+    private static async Task<bool> DeleteAsync(
+        ObjectWriter writer, ServedKind kind, string[] nameParts, CancellationToken stop)
     {
-        ApiResult<WriteResult> deleted = await _direct.DeleteAsync(
+        ApiResult<WriteResult> deleted = await writer.DeleteAsync(
             new DeleteOptions(),
             new WriteRequest(kind, nameParts.Length > 1 ? nameParts[0] : "", nameParts[^1])
             {
@@ -86,7 +92,7 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
 
     private async Task<bool> ReleaseAsync(ServedDefinition one, CancellationToken stop)
     {
-        ApiResult<WriteResult> written = await _direct.UpdateAsync(
+        ApiResult<WriteResult> written = await CreateWriter().UpdateAsync(
             stored =>
             {
                 var definition = (CustomResourceDefinition)stored.Clone();
@@ -102,5 +108,18 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
             },
             services.Write(CustomResourceDefinition.Definition, one.Name, stop) with { Subresource = "status" });
         return written.IsOK || written.Error.Reason == "NotFound";
+    }
+
+    /// <summary>
+    /// Another server may have finished the cleanup, and the objects may be those of a new definition by now. After a
+    /// lost race the object is left to the next pass, which begins with the catalog as it is then.
+    /// </summary>
+    private sealed class UnchangedDefinition(ServedDefinition one) : IAdmissionPlugin
+    {
+        public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
+        {
+            request.Require(ObjectKeys.Of(CustomResourceDefinition.Definition, "", one.Name), one.Revision);
+            return new(request.IsRetry ? request.Forbid("the object or its definition has changed") : null);
+        }
     }
 }

@@ -1,4 +1,11 @@
 using System.Text.Json.Nodes;
+using Keelson.ApiServer.Definitions;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
+using Keelson.Base.Identity;
+using Microsoft.Extensions.Logging.Abstractions;
 using static Keelson.ApiServer.Tests.Custom.TestDefinitions;
 
 namespace Keelson.ApiServer.Tests.Custom;
@@ -98,6 +105,25 @@ public sealed class DefinitionTests
     }
 
     [Test]
+    public async Task Cleanup_ByAServerThatLags_SparesTheObjectsOfTheNextDefinition()
+    {
+        string path = $"{TestDefinitions.Path}/widgets.late.test";
+        string widget = $"{Widgets("late")}/a";
+        await _server.InstallAsync(Define("late", Size));
+        await _server.ExpectAsync(201, HttpMethod.Post, Widgets("late"), Widget("late", "a", "{}"));
+        await _server.ExpectAsync(200, HttpMethod.Patch, widget, """{"metadata":{"finalizers":["a.b/c"]}}""");
+        await _server.ExpectAsync(200, HttpMethod.Delete, path);
+        DefinitionCleaner lagging = await CreateFrozenCleanerAsync();
+
+        await _server.ExpectAsync(200, HttpMethod.Patch, widget, """{"metadata":{"finalizers":null}}""");
+        await _server.UntilAsync(path, static (code, _) => code == 404);
+        await _server.InstallAsync(Define("late", Size));
+        await _server.ExpectAsync(201, HttpMethod.Post, Widgets("late"), Widget("late", "a", "{}"));
+        await lagging.CleanAllAsync(CancellationToken.None);
+        await _server.GetAsync(widget);
+    }
+
+    [Test]
     public async Task Definition_OfABuiltInResource_NeitherServesNorDeletesIt()
     {
         const string Name = "apiservices.apiregistration.k8s.io";
@@ -162,5 +188,25 @@ public sealed class DefinitionTests
         Assert.That(await RefuseAsync(400, $$"""{"a":{{Deep(5000)}} }"""), Does.Contain("depth"));
         await _server.ExpectAsync(
             201, HttpMethod.Post, $"{TestDefinitions.Path}?dryRun=All", With($$"""{"a":{{Deep(900)}} }"""));
+    }
+
+    /// <summary>The cleaner of a server that has read the present definitions and hears of no changes.</summary>
+    private async Task<DefinitionCleaner> CreateFrozenCleanerAsync()
+    {
+        TimeProvider time = TimeProvider.System;
+        var kinds = new KindCatalog(KindTable.Create(time));
+        var services = new DefinitionServices(
+            new ObjectStorage(_server.Store, time), kinds, static () => null!, time, NullLogger.Instance)
+        {
+            Webhooks = null!,
+            Random = new RandomNames(null),
+        };
+        var catalog = new DefinitionCatalog(services);
+        using var stop = new CancellationTokenSource();
+        catalog.Changed += stop.Cancel;
+        await catalog.BeginAsync(new Revision(1), CancellationToken.None);
+        await catalog.RunAsync(stop.Token);
+        Assert.That(catalog.All.Any(static one => one.IsDeleted), Is.True);
+        return new DefinitionCleaner(catalog, services);
     }
 }
