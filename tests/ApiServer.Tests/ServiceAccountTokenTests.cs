@@ -104,6 +104,16 @@ public sealed class ServiceAccountTokenTests
     }
 
     [Test]
+    public async Task Request_WithTheUidOfAnotherAccount_IsRefused()
+    {
+        (_, JsonNode account) = await _server.SendAsync(HttpMethod.Post, Accounts, """{"metadata":{"name":"heir"}}""");
+        await CreateTokenAsync("heir", $$"""{"metadata":{"uid":"{{account["metadata"]!["uid"]}}"} }""");
+        (int code, _) =
+            await _server.SendAsync(HttpMethod.Post, $"{Accounts}/heir/token", """{"metadata":{"uid":"former"}}""");
+        Assert.That(code, Is.EqualTo(409));
+    }
+
+    [Test]
     public async Task Token_ForOthers_IsNotForThisServer()
     {
         string token = await CreateTokenAsync("envoy", """{"spec":{"audiences":["vault"]}}""");

@@ -42,10 +42,19 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
             return account.Error;
         }
 
+        string uid = account.Value.Metadata.Uid;
+        if (request.Metadata.Uid is { Length: > 0 } asked && asked != uid)
+        {
+            return StatusErrors.Conflict(
+                TokenRequest.Definition,
+                name,
+                $"the UID in the token request ({asked}) does not match the UID of the service account ({uid})");
+        }
+
         var claims = new TokenClaims
         {
             Namespace = ns,
-            Account = new NamedUid(name, account.Value.Metadata.Uid),
+            Account = new NamedUid(name, uid),
         };
         ApiResult<TokenClaims> bound = await BindAsync(claims, request.Spec.BoundObjectRef, cancellation);
         return bound.IsOK ? Complete(request, bound.Value) : bound.Error;
@@ -152,7 +161,7 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         claims = isLong ? claims with { WarnAfter = now.ToUnixTimeSeconds() + seconds } : claims;
         request.Metadata.Name = claims.Account.Name;
         request.Metadata.Namespace = claims.Namespace;
-        request.Metadata.Uid = Guid.NewGuid().ToString();
+        request.Metadata.Uid = claims.Account.Uid;
         request.Metadata.CreationTimestamp = now;
         request.Status = new TokenRequestStatus
         {
