@@ -113,6 +113,18 @@ public sealed class ServiceAccountTokenTests
         Assert.That(code, Is.EqualTo(409));
     }
 
+    [TestCase("v1")]
+    public async Task Token_BoundToASecret_LastsAsLongAsWasAsked(string version)
+    {
+        await _server.SendAsync(HttpMethod.Post, "/api/v1/namespaces/default/secrets", """{"metadata":{"name":"s"}}""");
+        string token = await CreateTokenAsync("brief", $$"""
+            {"spec":{"expirationSeconds":3607,"boundObjectRef":{"kind":"Secret","apiVersion":"{{version}}","name":"s"}
+            } }
+            """);
+        JsonNode claims = JsonNode.Parse(Decode(token.Split('.')[1]))!;
+        Assert.That((long)claims["exp"]! - (long)claims["iat"]!, Is.EqualTo(3607));
+    }
+
     [Test]
     public async Task Token_ForOthers_IsNotForThisServer()
     {

@@ -156,7 +156,7 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
             request.Spec.ExpirationSeconds!.Value,
             options.LifetimeMax > TimeSpan.Zero ? (long)options.LifetimeMax.TotalSeconds : long.MaxValue);
         request.Spec.ExpirationSeconds = seconds;
-        bool isLong = options.ExtendsLifetime && seconds == PodTokens.Seconds && claims.Bound is not null
+        bool isLong = options.ExtendsLifetime && seconds == PodTokens.Seconds && claims.Bound is { Kind: "Pod" }
             && request.Spec.Audiences.TrueForAll(options.Audiences.Contains);
         claims = isLong ? claims with { WarnAfter = now.ToUnixTimeSeconds() + seconds } : claims;
         request.Metadata.Name = claims.Account.Name;
