@@ -114,6 +114,7 @@ public sealed class ServiceAccountTokenTests
     }
 
     [TestCase("v1")]
+    [TestCase("")]
     public async Task Token_BoundToASecret_LastsAsLongAsWasAsked(string version)
     {
         await _server.SendAsync(HttpMethod.Post, "/api/v1/namespaces/default/secrets", """{"metadata":{"name":"s"}}""");

@@ -10,5 +10,5 @@ internal static class BoundKinds
 
     /// <summary>Null if tokens cannot be bound to such objects.</summary>
     public static KindDescription? Find(BoundObjectReference reference) =>
-        Array.Find(All, kind => kind.Name == reference.Kind && kind.ApiVersion == reference.ApiVersion);
+        Array.Find(All, kind => kind.Name == reference.Kind && reference.ApiVersion is "" or "v1");
 }
