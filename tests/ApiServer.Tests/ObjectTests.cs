@@ -29,6 +29,15 @@ public sealed class ObjectTests
         Assert.That((string?)body["metadata"]!["name"], Does.Match("^job-[bcdfghjklmnpqrstvwxz2456789]{5}$"));
     }
 
+    [Test]
+    public async Task Create_WithVersionZero_Succeeds()
+    {
+        (int code, JsonNode body) = await _server.SendAsync(
+            HttpMethod.Post, ConfigMaps, """{"metadata":{"name":"zero","resourceVersion":"0"}}""");
+        Assert.That(code, Is.EqualTo(201), body.ToJsonString());
+        Assert.That(Version(body), Is.Positive);
+    }
+
     [TestCase("""{"metadata":{"name":"a","resourceVersion":"7"}}""", 500,
         "resourceVersion should not be set on objects to be created")]
     [TestCase("""{"metadata":{"name":"a","namespace":"b"}}""", 400,

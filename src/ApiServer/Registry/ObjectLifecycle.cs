@@ -62,7 +62,7 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
     private static StatusError? ReceiveNew(ObjectMeta metadata, WriteRequest request)
     {
         // Dry runs accept a resourceVersion.
-        if (metadata.ResourceVersion.Length > 0 && !request.IsDryRun)
+        if (IsVersion(metadata.ResourceVersion) && !request.IsDryRun)
         {
             return new StatusError(500, "", "resourceVersion should not be set on objects to be created");
         }
