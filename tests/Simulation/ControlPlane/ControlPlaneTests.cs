@@ -43,7 +43,12 @@ public sealed class ControlPlaneTests
         [ValueSource(nameof(PlantedFaults))] ControllerFault fault) =>
         AssertIsFoundOut(
             seed => new ControlPlaneRun(seed) { Fault = fault },
-            fault is ControllerFault.OwnerNotCompared or ControllerFault.EvictionsOverlooked ? [6] : []);
+            fault switch
+            {
+                ControllerFault.OwnerNotCompared => [23],
+                ControllerFault.EvictionsOverlooked => [6],
+                _ => [],
+            });
 
     private static void AssertIsFoundOut(Func<ulong, ControlPlaneRun> create, params ulong[] likeliest)
     {
