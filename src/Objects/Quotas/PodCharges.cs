@@ -54,41 +54,19 @@ internal static class PodCharges
         .Concat((limits ?? []).Select(static one => (Limits + one.Key, one.Value)))
         .Where(static part => Counts(part.Item1));
 
-    /// <summary>
-    /// While a pod is resized, the larger of its actual and desired resources counts; only the actual ones if its node
-    /// found the resize infeasible (component-helpers, resource/helpers.go: determineContainerReqs).
-    /// </summary>
+    /// <summary>What a pod holds, which differs from its spec during a resize.</summary>
     private static PodSpec EffectiveSpec(Pod pod)
     {
-        bool isRefused = pod.Status.Conditions?.Exists(
-            static one => one is { Type: "PodResizePending", Reason: "Infeasible" }) == true;
         return new PodSpec
         {
             Resources = pod.Spec.Resources,
             Overhead = pod.Spec.Overhead,
-            Containers = pod.Spec.Containers?.ConvertAll(one => Resize(one, pod.Status.ContainerStatuses)),
+            Containers = pod.Spec.Containers?.ConvertAll(one => Held(one, pod.Status.ContainerStatuses)),
             InitContainers = pod.Spec.InitContainers?.ConvertAll(
-                one => one.RestartPolicy == "Always" ? Resize(one, pod.Status.InitContainerStatuses) : one),
+                one => one.RestartPolicy == "Always" ? Held(one, pod.Status.InitContainerStatuses) : one),
         };
 
-        Container Resize(Container container, List<ContainerStatus>? all)
-        {
-            if (all?.Find(one => one.Name == container.Name) is not { Resources: { } had } status)
-            {
-                return container;
-            }
-
-            ResourceRequirements? wanted = isRefused ? null : container.Resources;
-            var max = new ResourceRequirements
-            {
-                Requests = Largest(wanted?.Requests, had.Requests, status.AllocatedResources),
-                Limits = Largest(wanted?.Limits, had.Limits),
-            };
-            return new Container { RestartPolicy = container.RestartPolicy, Resources = max };
-        }
+        Container Held(Container container, List<ContainerStatus>? statuses) =>
+            new() { RestartPolicy = container.RestartPolicy, Resources = HeldResources.Of(container, statuses, pod) };
     }
-
-    private static Dictionary<string, Quantity> Largest(params Dictionary<string, Quantity>?[] all) => all
-        .SelectMany(static amounts => amounts ?? []).GroupBy(static one => one.Key, static one => one.Value)
-        .ToDictionary(static amounts => amounts.Key, static amounts => amounts.Max());
 }

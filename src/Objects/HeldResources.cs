@@ -1,4 +1,6 @@
-namespace Keelson.Scheduler.Pods;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Objects;
 
 /// <summary>
 /// The room that a container takes during a resize: the larger of what it has and what it asks for, or only the former
@@ -6,22 +8,27 @@ namespace Keelson.Scheduler.Pods;
 /// </summary>
 internal static class HeldResources
 {
+    /// <summary>The requests and limits by which the scheduler and quotas account for a container.</summary>
     /// <param name="container">Not changed; outside a resize its own resources are returned.</param>
     /// <param name="statuses">Of its sort of containers; null if that cannot be resized.</param>
     /// <param name="pod">Its conditions count.</param>
     public static ResourceRequirements Of(Container container, List<ContainerStatus>? statuses, Pod pod)
     {
+        ResourceRequirements own = container.Resources;
         if (statuses?.Find(one => one.Name == container.Name) is not { Resources: { } actual } status)
         {
-            return container.Resources;
+            return own;
         }
 
         bool isInfeasible = pod.Status.Conditions?.Exists(
             static one => one is { Type: "PodResizePending", Reason: "Infeasible" }) == true;
-        Dictionary<string, Quantity>? asked = container.Resources.Requests;
-        Dictionary<string, Quantity>? held =
-            Raise(Raise(isInfeasible ? null : asked, actual.Requests), status.AllocatedResources);
-        return held == asked ? container.Resources : new ResourceRequirements { Requests = held };
+        ResourceRequirements? asked = isInfeasible ? null : own;
+        Dictionary<string, Quantity>? requests =
+            Raise(Raise(asked?.Requests, actual.Requests), status.AllocatedResources);
+        Dictionary<string, Quantity>? limits = Raise(asked?.Limits, actual.Limits);
+        return requests == own.Requests && limits == own.Limits
+            ? own
+            : new ResourceRequirements { Requests = requests, Limits = limits };
     }
 
     /// <summary>Copies only if an amount rises, since this runs for every change of every pod.</summary>
