@@ -10,6 +10,7 @@ namespace Keelson.Network;
 internal sealed class FamilyRules
 {
     private TableItem[] _chains = [];
+    private TableItem[] _serviceRanges = [];
     private List<TableItem> _policies = [];
     private bool _masqueradesPods;
 
@@ -19,6 +20,7 @@ internal sealed class FamilyRules
         Table = new RuleTable(node.Family);
         Services = new ServiceTable(Table, node);
         SetPodRanges(new PodNetworks([], null));
+        SetServiceRanges([], []);
     }
 
     public ProxyNode Node { get; }
@@ -34,6 +36,16 @@ internal sealed class FamilyRules
     {
         _masqueradesPods = pods.OfCluster is not null && pods.OfNode.Any(one => one.BaseAddress.Family == Node.Family);
         Table.Replace(_chains, _chains = [.. ServiceChains.Of(Node, pods)]);
+    }
+
+    /// <param name="ranges">Those of all cluster IPs. Packets to an address without a service are dropped.</param>
+    /// <param name="nodes">Addresses of nodes. A range that contains one is ignored: it would cut them off.</param>
+    public void SetServiceRanges(IEnumerable<IPNetwork> ranges, IReadOnlyList<IPAddress> nodes)
+    {
+        IEnumerable<IPNetwork> virtualOnly = ranges.Where(range => !nodes.Any(range.Contains));
+        Table.Replace(
+            _serviceRanges,
+            _serviceRanges = [NamedSet.OfNetworks(ServiceChains.ServiceRanges, Node.Family, virtualOnly)]);
     }
 
     public void SetService(string ns, string name, Service? service, IReadOnlyList<EndpointSlice> slices) =>

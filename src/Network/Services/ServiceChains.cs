@@ -8,6 +8,7 @@ internal static class ServiceChains
     public const string Firewalls = "firewalls";
     public const string ClusterIPs = "cluster-ips";
     public const string Hairpins = "hairpins";
+    public const string ServiceRanges = "service-ranges";
     public const string NodePods = "node-pods";
     public const string Refuse = "refuse";
     public const string MarkStrangers = "mark-strangers";
@@ -88,6 +89,11 @@ internal static class ServiceChains
     /// <summary>
     /// A reply must return through the node that did the DNAT; where it would not, the source is masqueraded too.
     /// </summary>
+    /// <remarks>
+    /// A packet that still has a cluster IP here came before its service's rules. It is dropped, as by kube-proxy
+    /// (pkg/proxy/nftables/proxier.go: cluster-ips-check). If it left, conntrack would send its retransmissions the
+    /// same way for two minutes, and also later connections from its port.
+    /// </remarks>
     private static Chain[] OfSources(string ip) =>
     [
         new(MarkStrangers, $"""
@@ -98,6 +104,7 @@ internal static class ServiceChains
         // The bit is cleared because vxlan's outer packet inherits the mark.
         new("postrouting", $"""
             oifname "lo" return
+            {ip} daddr @{ServiceRanges} drop
             meta mark & {Masquerade} == {Masquerade} meta mark set meta mark ^ {Masquerade} masquerade fully-random
             {ip} saddr . {ip} daddr @{Hairpins} masquerade
             {ip} saddr @{NodePods} {ip} daddr != @cluster-pods masquerade fully-random

@@ -53,6 +53,20 @@ internal sealed class ServicePacketTests
     }
 
     [Test]
+    public async Task AConnection_BegunBeforeItsService_IsMadeWhenTheRulesCome([Values(0, 1)] int family)
+    {
+        string[] addresses = [$"10.96.0.10{family}", $"fd96::10{family}"];
+        string witness = (await _cluster.AddServiceAsync($"earlier{family}", null)).Spec.ClusterIP;
+        await UntilAnsweredAsync(FirstPod, witness, 80, Calls.Refused);
+
+        Task<string> early = FirstPod.CallAsync(addresses[family], 80, patience: TimeSpan.FromSeconds(45));
+        await _cluster.AddServiceAsync(
+            $"late{family}", spec => (spec.ClusterIP, spec.ClusterIPs) = (addresses[0], [.. addresses]), _pods[1]);
+
+        Assert.That(await early, Does.StartWith("b "));
+    }
+
+    [Test]
     public async Task WhatLeavesTheCluster_HasTheNodesAddress()
     {
         using var server = new PacketPod("outside", "", new NetworkNamespace(), []);

@@ -36,10 +36,13 @@ internal sealed partial class PacketWalk(ModelTable table, IReadOnlyCollection<I
             verdict = Enter(staysHere ? "input" : "forward");
         }
 
-        bool leaves = _isFromNode || !staysHere;
+        if (verdict is not ("drop" or "reject") && (_isFromNode || !staysHere))
+        {
+            verdict = Enter("postrouting");
+        }
+
         return verdict is "drop" or "reject" ? verdict
-            : new IPEndPoint(_packet.Address, _packet.Port)
-                + (leaves && Enter("postrouting") == "masquerade" ? " masqueraded" : "");
+            : new IPEndPoint(_packet.Address, _packet.Port) + (verdict == "masquerade" ? " masqueraded" : "");
     }
 
     [GeneratedRegex($$"""

@@ -223,6 +223,20 @@ internal sealed class ServiceRuleTests
     }
 
     [Test]
+    public void AClusterIPWithoutRules_IsDropped_UnlessItsRangeContainsANode()
+    {
+        _node.Rules.SetServiceRanges(
+            [_node.Network("10.96.0.0/16"), _node.Network("192.168.0.0/20")], [_node.At(Node)]);
+        _node.Set(Make.Service("web", "10.96.1.1"), Make.Slice("10.244.2.1"));
+
+        Assert.That(_node.Send(Pod, "10.96.1.2", 80), Is.EqualTo(["drop"]));
+        Assert.That(_node.Send(Node, "10.96.1.2", 80), Is.EqualTo(["drop"]));
+        Assert.That(_node.Send(Pod, "10.96.1.1", 80), Is.EqualTo(["10.244.2.1:8080"]));
+        Assert.That(_node.Send(Node, "10.96.0.10", 53, "udp"), Is.EqualTo(["10.96.0.10:53"]));
+        Assert.That(_node.Send(Node, "192.168.0.2", 80), Is.EqualTo(["192.168.0.2:80"]));
+    }
+
+    [Test]
     public void RangesThatOverlap_AreWrittenOnce() => Assert.That(
         NamedSet.OfNetworks("all", IPFamily.IPv4, Addresses.ParseNetworks(
             ["10.1.1.0/24", "10.2.0.0/24", "10.1.0.0/24", "10.1.0.0/16", "fd00::/64", "10.2.0.0/24"])).Ranges,

@@ -6,6 +6,7 @@ using Keelson.Network.Policies;
 using Keelson.Network.Services;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.NetworkingV1;
+using IPAddress = System.Net.IPAddress;
 
 namespace Keelson.NodeAgent.Network.Proxy;
 
@@ -15,6 +16,7 @@ internal sealed class ProxyInputs
     private readonly NodeNetworkOptions _options;
     private readonly SharedInformer<EndpointSlice>? _slices;
     private readonly ServiceSlices? _byService;
+    private readonly SharedInformer<ServiceCIDR>? _serviceRanges;
     private readonly SharedInformer<Node> _nodes;
     private readonly SharedInformer<NetworkPolicy>? _policies;
     private readonly SandboxAddresses? _sandboxes;
@@ -30,7 +32,7 @@ internal sealed class ProxyInputs
     {
         _options = options;
         _nodes = nodes;
-        nodes.AddHandler(new FieldHandler<Node>(FieldsOf, _ => Mark(static all => all.HasNodes = true)));
+        nodes.AddHandler(new FieldHandler<Node>(FieldsOf, _ => Mark(static all => all.HasRanges = true)));
         options.OwnPods?.AddHandler(new ChangeHandler<Pod>(MarkHostPorts));
         if (options.HasServices)
         {
@@ -40,6 +42,8 @@ internal sealed class ProxyInputs
                 new ChangeHandler<EndpointSlice>(slice => Mark(all => all.Services.Add(ServiceSlices.KeyOf(slice)))));
             options.Services.AddHandler(
                 new ChangeHandler<Service>(one => Mark(all => all.Services.Add(ObjectKey.Of(one)))));
+            _serviceRanges = options.Informers.For<ServiceCIDR>();
+            _serviceRanges.AddHandler(new ChangeHandler<ServiceCIDR>(_ => Wake()));
         }
 
         if (options.HasPolicies)
@@ -54,7 +58,8 @@ internal sealed class ProxyInputs
     public Node? OwnNode => _nodes.Lister.Find("", _options.NodeName);
 
     /// <summary>
-    /// Rules from a partly filled cache would remove services, or allow traffic that policies forbid.
+    /// Rules from a partly filled cache would remove services, or allow traffic that policies forbid. ServiceCIDRs are
+    /// not awaited: services work without them, and an older API server does not serve them to nodes.
     /// </summary>
     public async Task WaitForSyncAsync(CancellationToken cancellation)
     {
@@ -91,7 +96,7 @@ internal sealed class ProxyInputs
     public void MarkWritten() => _sandboxes?.MarkWritten();
 
     /// <summary>Ends the wait.</summary>
-    public void Wake() => Mark(static all => all.HasNodes = true);
+    public void Wake() => Mark(static all => all.HasRanges = true);
 
     /// <summary>Brings the rules up to date.</summary>
     /// <param name="tables">Of each family.</param>
@@ -111,7 +116,7 @@ internal sealed class ProxyInputs
             changes.Pods.UnionWith(_options.OwnPods?.Lister.List().Where(HasHostPorts).Select(ObjectKey.Of) ?? []);
         }
 
-        PodNetworks? ranges = plansAll || changes.HasNodes ? ReadRanges(hasPodNetwork) : null;
+        PodNetworks? ranges = plansAll || changes.HasRanges ? ReadRanges(hasPodNetwork) : null;
         PolicyInputs? policies = plansAll || changes.HasPolicies ? ReadPolicies() : null;
         foreach (FamilyRules rules in tables)
         {
@@ -119,6 +124,7 @@ internal sealed class ProxyInputs
             if (ranges is not null)
             {
                 rules.SetPodRanges(ranges);
+                rules.SetServiceRanges(ReadServiceRanges(), [.. _nodes.Lister.List().SelectMany(AddressesOf)]);
             }
 
             if (policies is not null)
@@ -149,11 +155,14 @@ internal sealed class ProxyInputs
 
     private static IEnumerable<IPNetwork> RangesOf(Node? node) => Addresses.ParseNetworks(node?.Spec.PodCIDRs);
 
+    private static IEnumerable<IPAddress> AddressesOf(Node node) =>
+        Addresses.ParseAll(node.Status.Addresses?.Select(static one => one.Address));
+
     /// <summary>The fields that matter here; heartbeats and container states change none of them.</summary>
     private static IEnumerable<object?> FieldsOf(Node node) =>
     [
         node.Metadata.DeletionTimestamp, .. node.Metadata.Labels ?? [], .. node.Spec.PodCIDRs ?? [],
-        .. node.Spec.Taints?.Select(static one => one.Key) ?? [],
+        .. node.Spec.Taints?.Select(static one => one.Key) ?? [], .. AddressesOf(node),
     ];
 
     private static IEnumerable<object?> FieldsOf(Pod pod) =>
@@ -179,6 +188,9 @@ internal sealed class ProxyInputs
 
     private PodNetworks ReadRanges(bool hasPodNetwork) =>
         new([.. RangesOf(OwnNode)], hasPodNetwork ? [.. _nodes.Lister.List().SelectMany(RangesOf)] : null);
+
+    private IEnumerable<IPNetwork> ReadServiceRanges() =>
+        Addresses.ParseNetworks(_serviceRanges?.Lister.List().SelectMany(static one => one.Spec.Cidrs ?? []));
 
     private PolicyInputs? ReadPolicies()
     {
@@ -227,7 +239,7 @@ internal sealed class ProxyInputs
 
         public HashSet<ObjectKey> Pods { get; } = [];
 
-        public bool HasNodes { get; set; }
+        public bool HasRanges { get; set; }
 
         public bool HasPolicies { get; set; }
     }
