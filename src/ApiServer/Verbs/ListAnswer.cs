@@ -80,7 +80,13 @@ internal sealed class ListAnswer : Answer
             cancellation.ThrowIfCancellationRequested();
             if (_call.Representation.IsStreamed && _content.Length >= PieceBytes)
             {
-                await http.Response.BodyWriter.WriteAsync(_content.WrittenMemory, cancellation);
+                // The writer learns of a disconnect first; the token is cancelled later, on the thread pool.
+                if ((await http.Response.BodyWriter.WriteAsync(_content.WrittenMemory, cancellation)).IsCompleted)
+                {
+                    _content.Release();
+                    return;
+                }
+
                 _content.Clear();
             }
 
