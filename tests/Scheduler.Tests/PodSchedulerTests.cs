@@ -2,6 +2,7 @@ using Keelson.Base.Seams;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Tests;
+using Keelson.Objects.AdmissionregistrationV1;
 using Keelson.Objects.MetaV1;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -62,6 +63,26 @@ public sealed class PodSchedulerTests
         });
         ObjectList<Event> events = await WaitForEventAsync(pod, "Scheduled");
         Assert.That(events.Items.Select(static one => one.Reason), Does.Contain("FailedScheduling"));
+    }
+
+    [Test]
+    public async Task Pod_WhoseBindingIsRefused_SaysWhy_AndIsBoundLater()
+    {
+        ValidatingWebhookConfiguration broken = await _client.CreateAsync(
+            Samples.Read<ValidatingWebhookConfiguration>("""
+            {'metadata':{'name':'broken'},'webhooks':[{'name':'broken.example.com','sideEffects':'None',
+            'admissionReviewVersions':['v1'],'clientConfig':{'service':{'namespace':'none','name':'none'}},
+            'rules':[{'apiGroups':[''],'apiVersions':['v1'],'operations':['CREATE'],'resources':['pods/binding']}]}]}
+            """));
+        await _client.CreateAsync(Samples.Node("only", cpu: "1"));
+        Pod pod = await _client.CreateAsync(Samples.Pod(""));
+        Pod refused = await WaitAsync(pod, static seen => ConditionOf(seen)?.Reason == "SchedulerError");
+        string reason = ConditionOf(refused)!.Message;
+        Assert.That(reason, Does.StartWith("running Bind plugin \"DefaultBinder\": ").And.Contain("broken.example"));
+        await WaitForEventAsync(pod, "FailedScheduling");
+        await _client.DeleteAsync(broken);
+        Pod bound = await WaitAsync(pod, static seen => seen.Spec.NodeName.Length > 0);
+        Assert.That(ConditionOf(bound)!.Status, Is.EqualTo("True"));
     }
 
     [Test]

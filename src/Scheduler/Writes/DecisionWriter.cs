@@ -117,7 +117,22 @@ internal sealed class DecisionWriter : IAsyncDisposable
         }
     }
 
-    private Task<ApiDocument> BindAsync(Pod pod, string node)
+    private async Task BindAsync(Pod pod, string node)
+    {
+        try
+        {
+            await SendBindingAsync(pod, node);
+        }
+        catch (ApiException refusal) when (!refusal.IsConflict && !refusal.IsNotFound)
+        {
+            string reason = $"running Bind plugin \"DefaultBinder\": {refusal.Message}";
+            _events.Warning(pod, "FailedScheduling", reason);
+            await SendAsync(PodStatusPatch.NotBound(pod, reason, _options.Time));
+            throw;
+        }
+    }
+
+    private Task<ApiDocument> SendBindingAsync(Pod pod, string node)
     {
         var binding = new Binding { Target = new ObjectReference { Kind = "Node", Name = node } };
         binding.Metadata.Namespace = pod.Metadata.Namespace;

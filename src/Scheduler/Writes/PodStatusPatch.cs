@@ -13,11 +13,20 @@ internal static class PodStatusPatch
     /// <param name="node">Where the pod will run when its victims have terminated; empty if nowhere.</param>
     /// <param name="time">The time of the change.</param>
     public static ApiRequest? Waiting(Pod pod, string reason, string node, TimeProvider time) =>
-        Unscheduled(pod, "Unschedulable", reason, node, time);
+        Unscheduled(pod, "Unschedulable", reason, node, time) is { } condition ? Of(pod, condition, node) : null;
 
     /// <summary>The same for a pod that had a node, and could not go there.</summary>
     public static ApiRequest? Failed(Pod pod, string reason, TimeProvider time) =>
-        Unscheduled(pod, "SchedulerError", reason, "", time);
+        Unscheduled(pod, "SchedulerError", reason, "", time) is { } condition ? Of(pod, condition, "") : null;
+
+    /// <summary>
+    /// The same after a failed binding. Applies only to this version of the pod, since a binding that timed out may
+    /// have been stored.
+    /// </summary>
+    public static ApiRequest? NotBound(Pod pod, string reason, TimeProvider time) =>
+        Unscheduled(pod, "SchedulerError", reason, "", time) is { } condition
+            ? Of(pod, condition, "", pod.Metadata.ResourceVersion)
+            : null;
 
     /// <summary>Records which scheduler preempted the pod.</summary>
     public static ApiRequest Preempted(Pod pod, string scheduler, TimeProvider time) => Of(
@@ -32,7 +41,7 @@ internal static class PodStatusPatch
         },
         pod.Status.NominatedNodeName);
 
-    private static ApiRequest? Unscheduled(Pod pod, string word, string reason, string node, TimeProvider time)
+    private static PodCondition? Unscheduled(Pod pod, string word, string reason, string node, TimeProvider time)
     {
         PodCondition? before = pod.Status.Conditions?.Find(static condition => condition.Type == "PodScheduled");
         if (before?.Status == "False" && before.Message == reason && pod.Status.NominatedNodeName == node
@@ -41,7 +50,7 @@ internal static class PodStatusPatch
             return null;
         }
 
-        var condition = new PodCondition
+        return new PodCondition
         {
             Type = "PodScheduled",
             Status = "False",
@@ -49,14 +58,22 @@ internal static class PodStatusPatch
             Message = reason,
             LastTransitionTime = before?.Status == "False" ? before.LastTransitionTime : time.GetUtcNow(),
         };
-        return Of(pod, condition, node);
     }
 
-    private static ApiRequest Of(Pod pod, PodCondition condition, string node)
+    private static ApiRequest Of(Pod pod, PodCondition condition, string node, string? version = null)
     {
         var buffer = new PooledBuffer();
         var json = new JsonWriter(buffer);
         json.BeginObject();
+        if (version is not null)
+        {
+            json.Property("metadata");
+            json.BeginObject();
+            json.Property("resourceVersion");
+            json.Text(version);
+            json.EndObject();
+        }
+
         json.Property("status");
         json.BeginObject();
         json.Property("conditions");
