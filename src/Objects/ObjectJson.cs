@@ -53,12 +53,16 @@ public static class ObjectJson
     }
 
     /// <summary>The same for an object that was already begun, possibly with other properties.</summary>
-    public static void WriteProperties(JsonWriter json, ApiDocument value)
+    public static void WriteProperties(JsonWriter json, ApiDocument value) =>
+        WriteProperties(json, value, value.Kind.ApiVersion);
+
+    /// <summary>The same for a kind that several groups have.</summary>
+    internal static void WriteProperties(JsonWriter json, ApiDocument value, string apiVersion)
     {
         json.Property("\"kind\":"u8);
         json.Text(value.Kind.Name);
         json.Property("\"apiVersion\":"u8);
-        json.Text(value.Kind.ApiVersion);
+        json.Text(apiVersion);
         value.WriteFields(json);
     }
 

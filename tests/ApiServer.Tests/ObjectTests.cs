@@ -136,6 +136,35 @@ public sealed class ObjectTests
         Assert.That((await _server.SendAsync(HttpMethod.Get, path)).Code, Is.EqualTo(404));
     }
 
+    /// <summary>Controllers send a uid in patches, and take "Invalid" to mean that the object was replaced.</summary>
+    [TestCase("uid", "\"former\"")]
+    [TestCase("deletionTimestamp", "\"2020-01-01T00:00:00Z\"")]
+    [TestCase("deletionGracePeriodSeconds", "0")]
+    public async Task Patch_OfMetadataThatTheServerSets_IsInvalid(string field, string value)
+    {
+        await _server.SendAsync(HttpMethod.Post, ConfigMaps, """{"metadata":{"name":"fixed"}}""");
+        using var patch = new StringContent(
+            $$"""{"metadata":{"{{field}}":{{value}} } }""", null, "application/merge-patch+json");
+        using HttpResponseMessage response = await _server.Admin.PatchAsync($"{ConfigMaps}/fixed", patch);
+        JsonNode status = await TestApiServer.ReadAsync(response);
+        Assert.That(
+            $"{status["code"]} {status["message"]}",
+            Is.EqualTo(
+                $"422 ConfigMap \"fixed\" is invalid: metadata.{field}: Invalid value: {value}: field is immutable"));
+    }
+
+    [Test]
+    public async Task Create_WhileItsNamesakeIsBeingDeleted_SaysSo()
+    {
+        const string Body = """{"metadata":{"name":"leaving","finalizers":["example.com/keeper"]}}""";
+        await _server.SendAsync(HttpMethod.Post, ConfigMaps, Body);
+        await _server.SendAsync(HttpMethod.Delete, $"{ConfigMaps}/leaving");
+        (_, JsonNode status) = await _server.SendAsync(HttpMethod.Post, ConfigMaps, Body);
+        Assert.That(
+            $"{status["reason"]}: {status["message"]}",
+            Is.EqualTo("AlreadyExists: object is being deleted: configmaps \"leaving\" already exists"));
+    }
+
     [Test]
     public async Task Delete_WithFinalizers_WaitsForTheLastOfThem()
     {

@@ -58,7 +58,7 @@ public sealed class PatchTests
             + "found the number 5")]
     [TestCase(Merge, """{"metadata":{"name":"other"}}""", 400, null)]
     [TestCase(Merge, """{"metadata":{"resourceVersion":"1"}}""", 409, null)]
-    [TestCase(Merge, """{"metadata":{"uid":"another"}}""", 409, null)]
+    [TestCase(Merge, """{"metadata":{"uid":"another"}}""", 422, null)]
     [TestCase(Merge, """{"kind":"Secret"}""", 422, null)]
     [TestCase(Merge, "{", 400, null)]
     [TestCase(Strategic, """{"data":{"..":"1"}}""", 422, null)]

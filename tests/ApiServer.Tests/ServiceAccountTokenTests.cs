@@ -108,9 +108,24 @@ public sealed class ServiceAccountTokenTests
     {
         (_, JsonNode account) = await _server.SendAsync(HttpMethod.Post, Accounts, """{"metadata":{"name":"heir"}}""");
         await CreateTokenAsync("heir", $$"""{"metadata":{"uid":"{{account["metadata"]!["uid"]}}"} }""");
-        (int code, _) =
+        (int code, JsonNode status) =
             await _server.SendAsync(HttpMethod.Post, $"{Accounts}/heir/token", """{"metadata":{"uid":"former"}}""");
-        Assert.That(code, Is.EqualTo(409));
+        Assert.That(
+            $"{code} {status["message"]}",
+            Does.StartWith("409 Operation cannot be fulfilled on TokenRequest.authentication.k8s.io \"heir\": "));
+    }
+
+    [Test]
+    public async Task Token_BoundToANode_NamesIt()
+    {
+        (_, JsonNode node) =
+            await _server.SendAsync(HttpMethod.Post, "/api/v1/nodes", """{"metadata":{"name":"pier"}}""");
+        (_, JsonNode answer) = await AskAsync(
+            await CreateTokenAsync("agent", """{"spec":{"boundObjectRef":{"kind":"Node","name":"pier"}}}"""));
+        JsonNode extra = answer["status"]!["userInfo"]!["extra"]!;
+        Assert.That((string?)extra["authentication.kubernetes.io/node-name"]?[0], Is.EqualTo("pier"));
+        Assert.That(
+            (string?)extra["authentication.kubernetes.io/node-uid"]?[0], Is.EqualTo((string?)node["metadata"]!["uid"]));
     }
 
     [TestCase("v1")]

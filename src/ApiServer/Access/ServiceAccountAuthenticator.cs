@@ -110,7 +110,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
             extra[$"{Extra}pod-uid"] = [pod.Uid];
         }
 
-        if (claims.Node is { } node)
+        if ((claims.Bound is { Kind: "Node" } bound ? new NamedUid(bound.Name, bound.Uid) : claims.Node) is { } node)
         {
             extra[$"{Extra}node-name"] = [node.Name];
             extra[$"{Extra}node-uid"] = [node.Uid];

@@ -27,7 +27,10 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
 
     public bool IsCreate => before is null;
 
-    public bool IsDelete { get; init; }
+    /// <summary>Null unless it is a deletion. Validating plugins find the grace period that applies here.</summary>
+    public DeleteOptions? Deletion { get; set; }
+
+    public bool IsDelete => Deletion is not null;
 
     /// <summary>
     /// The options that fit the operation: a patch counts as an update or a creation (apiserver,
@@ -45,7 +48,7 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
                 _ => ("", ""),
             };
             List<string>? dryRun = write.IsDryRun ? ["All"] : null;
-            return IsDelete ? write.Options as DeleteOptions ?? new DeleteOptions { DryRun = dryRun }
+            return Deletion is { } deletion ? deletion
                 : IsCreate ? new CreateOptions { DryRun = dryRun, FieldManager = manager, FieldValidation = validation }
                 : new UpdateOptions { DryRun = dryRun, FieldManager = manager, FieldValidation = validation };
         }

@@ -5,7 +5,7 @@ namespace Keelson.ApiServer.Admission;
 
 /// <summary>
 /// A node gets tokens only for its own pods, each bound to the pod and limited to the audiences that the pod names
-/// (kubernetes, plugin/pkg/admission/noderestriction/admission.go: admitServiceAccount).
+/// or a role allows (kubernetes, plugin/pkg/admission/noderestriction/admission.go: admitServiceAccount).
 /// </summary>
 internal static class NodeTokenRules
 {
@@ -17,27 +17,26 @@ internal static class NodeTokenRules
         _ => null,
     };
 
-    /// <summary>Null if the node may have the token.</summary>
+    /// <summary>Null if the pod is the node's, and the one that the request means.</summary>
     /// <param name="node">The node that asks.</param>
     /// <param name="request">It names the pod.</param>
     /// <param name="pod">The pod of that name.</param>
-    /// <param name="ofDrivers">The audiences that the drivers of its volumes ask for.</param>
-    public static string? FaultOf(string node, TokenRequest request, Pod pod, IEnumerable<string> ofDrivers)
+    public static string? FaultOf(string node, TokenRequest request, Pod pod)
     {
         string uid = request.Spec.BoundObjectRef!.Uid;
-        string audience = request.Spec.Audiences is [var first, ..] ? first : "";
         return uid != pod.Metadata.Uid
                 ? $"the UID in the bound object reference ({uid}) does not match the UID in record. The object might "
                     + "have been deleted and then recreated"
             : pod.Spec.NodeName != node ? "node requested token bound to a pod scheduled on a different node"
             : request.Spec.Audiences is { Count: > 1 } ? "node may only request 0 or 1 audiences"
-            : !AudiencesOf(pod).Concat(ofDrivers).Contains(audience)
-                ? $"audience \"{audience}\" not found in pod spec volume, system:node:{node} is not authorized to "
-                    + "request tokens for this audience"
             : null;
     }
 
-    private static IEnumerable<string> AudiencesOf(Pod pod) => (pod.Spec.Volumes ?? [])
+    public static IEnumerable<string> AudiencesOf(Pod pod) => (pod.Spec.Volumes ?? [])
         .SelectMany(static volume => volume.Projected?.Sources ?? [])
         .Select(static source => source.ServiceAccountToken?.Audience).OfType<string>();
+
+    public static string RefuseAudience(string node, string audience) =>
+        $"audience \"{audience}\" not found in pod spec volume, system:node:{node} is not authorized to request tokens "
+        + "for this audience";
 }

@@ -16,6 +16,9 @@ namespace Keelson.ApiServer.Matching;
 /// </summary>
 internal sealed class VersionedRequest(Submission submission, ServedKind form, ApiDocument? value, ApiDocument? before)
 {
+    /// <summary>Options are a kind of every group; a review names them by this one.</summary>
+    private const string OptionsVersion = "meta.k8s.io/v1";
+
     private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public Submission Submission => submission;
@@ -52,7 +55,9 @@ internal sealed class VersionedRequest(Submission submission, ServedKind form, A
 
     private static CelValue CelOf(byte[] json) => CelDocument.Wrap(DocumentNode.Parse(json));
 
-    private static byte[] JsonOf(ApiDocument? document)
+    /// <param name="document">Null for JSON's null.</param>
+    /// <param name="apiVersion">Null for that of its kind.</param>
+    private static byte[] JsonOf(ApiDocument? document, string? apiVersion = null)
     {
         if (document is null)
         {
@@ -60,7 +65,10 @@ internal sealed class VersionedRequest(Submission submission, ServedKind form, A
         }
 
         var buffer = new PooledBuffer();
-        ObjectJson.Write(new JsonWriter(buffer), document);
+        var writer = new JsonWriter(buffer);
+        writer.BeginObject();
+        ObjectJson.WriteProperties(writer, document, apiVersion ?? document.Kind.ApiVersion);
+        writer.EndObject();
         byte[] json = buffer.Written.ToArray();
         buffer.Release();
         return json;
@@ -149,6 +157,6 @@ internal sealed class VersionedRequest(Submission submission, ServedKind form, A
         json.WriteString("operation", submission.Operation);
         WriteUser(json, submission.Write.User);
         json.WriteBoolean("dryRun", submission.Write.IsDryRun);
-        WriteRaw(json, "options", JsonOf(submission.Options));
+        WriteRaw(json, "options", JsonOf(submission.Options, OptionsVersion));
     }
 }

@@ -21,16 +21,21 @@ internal static class Deletion
             ? $"the ResourceVersion in the precondition ({version}) does not match the ResourceVersion in record "
                 + $"({metadata.ResourceVersion}). The object might have been modified"
             : null;
-        // Kubernetes uses the kind in this message, and the resource in others.
-        string kind = value.Kind.Group.Length == 0 ? value.Kind.Name : $"{value.Kind.Name}.{value.Kind.Group}";
-        return fault is null
-            ? null
-            : new StatusError(409, "Conflict", $"Operation cannot be fulfilled on {kind} \"{metadata.Name}\": {fault}")
-            {
-                Group = value.Kind.Group,
-                Kind = value.Kind.Name,
-                Name = metadata.Name,
-            };
+        return fault is null ? null : StatusErrors.ConflictOfKind(value.Kind, metadata.Name, fault);
+    }
+
+    /// <summary>The options with the grace period that a first deletion gives the object, if it has one.</summary>
+    public static DeleteOptions WithGracePeriod(DeleteOptions options, KubernetesObject value, ObjectStrategy strategy)
+    {
+        if (value.Metadata.DeletionTimestamp is not null
+            || strategy.GracePeriodOf(value, options.GracePeriodSeconds) is not { } period)
+        {
+            return options;
+        }
+
+        DeleteOptions effective = options.Clone();
+        effective.GracePeriodSeconds = period;
+        return effective;
     }
 
     /// <summary>Marks an object for a deletion. Returns true if it can be removed at once.</summary>

@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Registry;
 
@@ -26,7 +27,7 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
     /// <param name="before">The stored object; null for a creation.</param>
     /// <param name="request">Has the object's namespace and name.</param>
     public static StatusError? Receive(KubernetesObject value, KubernetesObject? before, WriteRequest request) =>
-        before is null ? ReceiveNew(value.Metadata, request) : ReceiveUpdate(value.Metadata, before.Metadata, request);
+        before is null ? ReceiveNew(value.Metadata, request) : ReceiveUpdate(value, before.Metadata, request);
 
     /// <summary>Gives a new object its uid, creation time, generation and, if it has none, its name.</summary>
     /// <param name="value">The new object.</param>
@@ -76,8 +77,9 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         return ObjectIdentity.Apply(metadata, request.Namespace);
     }
 
-    private static StatusError? ReceiveUpdate(ObjectMeta metadata, ObjectMeta old, WriteRequest request)
+    private static StatusError? ReceiveUpdate(KubernetesObject value, ObjectMeta old, WriteRequest request)
     {
+        ObjectMeta metadata = value.Metadata;
         if (IsVersion(metadata.ResourceVersion) && metadata.ResourceVersion != old.ResourceVersion)
         {
             return StatusErrors.Conflict(request.PathKind, request.Name, Modified);
@@ -88,9 +90,15 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
             return error;
         }
 
-        if (metadata.Uid.Length > 0 && metadata.Uid != old.Uid)
+        // The uid of a whole object is a precondition. In a patch it is a change like any other.
+        if (metadata.Uid.Length > 0 && metadata.Uid != old.Uid && request.Options is not PatchOptions)
         {
             return RefuseUid(request, metadata.Uid, old.Uid);
+        }
+
+        if (StatusErrors.InvalidIfAny(value, FindForbiddenChanges(metadata, old, request)) is { } invalid)
+        {
+            return invalid;
         }
 
         metadata.GenerateName = old.GenerateName;
@@ -101,5 +109,32 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         metadata.DeletionGracePeriodSeconds = old.DeletionGracePeriodSeconds;
         metadata.Generation = old.Generation;
         return null;
+    }
+
+    /// <summary>apimachinery, pkg/api/validation/objectmeta.go: ValidateObjectMetaAccessorUpdate.</summary>
+    private static IReadOnlyList<FieldFault> FindForbiddenChanges(ObjectMeta sent, ObjectMeta old, WriteRequest request)
+    {
+        var faults = new FieldFaults();
+        if (sent.Uid.Length > 0 && sent.Uid != old.Uid)
+        {
+            faults.Immutable(FieldPath.Of("metadata.uid"), sent.Uid);
+        }
+
+        if (request.Subresource.Length > 0)
+        {
+            return faults.All;
+        }
+
+        if (sent.DeletionTimestamp is { } end && old.DeletionTimestamp is null)
+        {
+            faults.Immutable(FieldPath.Of("metadata.deletionTimestamp"), $"{end.UtcDateTime:s}Z");
+        }
+
+        if (sent.DeletionGracePeriodSeconds is { } period && period != old.DeletionGracePeriodSeconds)
+        {
+            faults.Immutable(FieldPath.Of("metadata.deletionGracePeriodSeconds"), period);
+        }
+
+        return faults.All;
     }
 }

@@ -4,6 +4,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
+using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Registry;
@@ -62,7 +63,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
     /// Deletes an object. One with finalizers or a grace period is only marked as deleted, and removed later.
     /// </summary>
     public ValueTask<ApiResult<WriteResult>> DeleteAsync(DeleteOptions options, WriteRequest request) =>
-        WriteAsync(new WriteIntent { Delete = options }, request with { Options = options });
+        WriteAsync(new WriteIntent { Delete = options }, request);
 
     /// <summary>
     /// Whether the client's uid names a deleted object that had the same name. This error comes before all others.
@@ -94,14 +95,34 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
         attempt is { Intent: { DropsOwners: false, Apply: null }, Admitted.Value.Metadata.ManagedFields: not null };
 
     /// <summary>Null if another generated name is worth a try.</summary>
-    private static StatusError? RefuseTaken(WriteAttempt attempt, int count)
+    private static async ValueTask<StatusError?> RefuseTakenAsync(WriteAttempt attempt, int count)
     {
         WriteRequest request = attempt.Admitted.Write;
         string name = attempt.Admitted.Value.Metadata.Name;
-        return !attempt.IsNameGenerated ? StatusErrors.AlreadyExists(request.PathKind, name)
-            : count == NameTriesMax || !request.Kind.Strategy.AddsSuffix
-                ? StatusErrors.NotUnique(request.PathKind, name)
-            : null;
+        if (attempt.IsNameGenerated)
+        {
+            bool isLast = count == NameTriesMax || !request.Kind.Strategy.AddsSuffix;
+            return isLast ? StatusErrors.NotUnique(request.PathKind, name) : null;
+        }
+
+        StatusError taken = StatusErrors.AlreadyExists(request.PathKind, name);
+        return await IsBeingDeletedAsync(attempt.Current!, request)
+            ? taken with { Message = $"object is being deleted: {taken.Message}" }
+            : taken;
+    }
+
+    /// <summary>False for a value that cannot be read; its name is taken all the same.</summary>
+    private static async ValueTask<bool> IsBeingDeletedAsync(StoredValue stored, WriteRequest request)
+    {
+        try
+        {
+            return await request.Kind.Form.DecodeAsync(stored.Value, stored.ModRevision, request.Cancellation)
+                is { IsOK: true, Value.Metadata.DeletionTimestamp: not null };
+        }
+        catch (ObjectFormatException)
+        {
+            return false;
+        }
     }
 
     private ValueTask<ApiResult<WriteResult>> WriteAsync(WriteIntent intent, WriteRequest request) =>
@@ -157,7 +178,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
 
             // The change is applied to the newer object. A client that named a version gets a conflict then.
             bool isTaken = intent.IsCreation && attempt.Current is not null;
-            if (isTaken && RefuseTaken(attempt, ++taken) is { } refusal)
+            if (isTaken && await RefuseTakenAsync(attempt, ++taken) is { } refusal)
             {
                 return refusal;
             }

@@ -36,16 +36,15 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
             return refusal;
         }
 
-        bool isDelete = intent.Delete is not null;
         ApiResult<KubernetesObject> asked =
-            isDelete ? before! : await new WriteDraft(intent, request, now).MakeAsync(before);
+            intent.Delete is not null ? before! : await new WriteDraft(intent, request, now).MakeAsync(before);
         if (!asked.IsOK)
         {
             return asked.Error;
         }
 
         WriteRequest write = request.View is { } view ? request.Without(view) : request;
-        var admitted = new AdmissionRequest(write, asked.Value, before) { IsDelete = isDelete, IsRetry = isRetry };
+        var admitted = new AdmissionRequest(write, asked.Value, before) { Deletion = intent.Delete, IsRetry = isRetry };
         return new WriteAttempt(intent, admitted) { Current = current };
     }
 
@@ -78,17 +77,7 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
             ? KindRules.Check(
                 view.FromStored(value), before is null ? null : view.FromStored(before), Names.FaultsOfSubdomain)
             : request.Kind.Strategy.Check(value, before, request);
-        return faults.Count == 0 ? null : StatusErrors.Invalid(
-            value.Kind,
-            value.Metadata.Name,
-            [
-                .. faults.Select(static fault => new StatusCause
-                {
-                    Reason = fault.Reason,
-                    Message = fault.Message,
-                    Field = fault.Field,
-                }),
-            ]);
+        return StatusErrors.InvalidIfAny(value, faults);
     }
 
     private async ValueTask<StatusError?> ChangeAsync(WriteAttempt attempt)
@@ -140,11 +129,12 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
     private async ValueTask<StatusError?> DeleteAsync(WriteAttempt attempt, DeleteOptions options)
     {
         AdmissionRequest admitted = attempt.Admitted;
-        StatusError? error = await admission.MutateAsync(admitted)
-            ?? Deletion.Check(admitted.Value, options.Preconditions)
-            ?? await admission.ValidateAsync(admitted);
-        attempt.Removes = error is null
-            && lifecycle.PrepareDelete(admitted.Value, options, admitted.Write.Kind.Strategy);
+        ObjectStrategy strategy = admitted.Write.Kind.Strategy;
+        StatusError? error =
+            await admission.MutateAsync(admitted) ?? Deletion.Check(admitted.Value, options.Preconditions);
+        admitted.Deletion = Deletion.WithGracePeriod(options, admitted.Value, strategy);
+        error ??= await admission.ValidateAsync(admitted);
+        attempt.Removes = error is null && lifecycle.PrepareDelete(admitted.Value, options, strategy);
         return error;
     }
 }

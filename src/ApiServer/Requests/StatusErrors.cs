@@ -72,6 +72,15 @@ internal static class StatusErrors
         Name = name,
     };
 
+    /// <summary>The same where Kubernetes names the kind instead of the resource.</summary>
+    public static StatusError ConflictOfKind(KindDescription kind, string name, string why) => new(
+        409, "Conflict", $"Operation cannot be fulfilled on {kind.Name}{GroupSuffix(kind)} \"{name}\": {why}")
+    {
+        Group = kind.Group,
+        Kind = kind.Name,
+        Name = name,
+    };
+
     /// <summary>Objects of this kind can only be replaced by a client that names the version it replaces.</summary>
     public static StatusError NoVersion(KindDescription kind, string name)
     {
@@ -102,6 +111,10 @@ internal static class StatusErrors
         };
     }
 
+    /// <summary>Null if there are no faults.</summary>
+    public static StatusError? InvalidIfAny(KubernetesObject value, IReadOnlyList<FieldFault> faults) =>
+        faults.Count == 0 ? null : Invalid(value.Kind, value.Metadata.Name, [.. faults.Select(CauseOf)]);
+
     /// <summary>The review request breaks the rules of its kind; reviews have no name.</summary>
     public static StatusError Invalid(string group, IReadOnlyList<StatusCause> causes) =>
         new(422, "Invalid", $".{group} \"\" is invalid: {Join(causes)}") { Group = group, Causes = causes };
@@ -116,7 +129,7 @@ internal static class StatusErrors
         FieldFault fault = faults.All[0];
         return new(422, "Invalid", $" \"\" is invalid: {fault.Field}: {fault.Message}")
         {
-            Causes = [new StatusCause { Reason = fault.Reason, Message = fault.Message, Field = fault.Field }],
+            Causes = [CauseOf(fault)],
         };
     }
 
@@ -192,6 +205,9 @@ internal static class StatusErrors
         };
 
     private static string ResourceOf(KindDescription kind) => kind.Plural + GroupSuffix(kind);
+
+    private static StatusCause CauseOf(FieldFault fault) =>
+        new() { Reason = fault.Reason, Message = fault.Message, Field = fault.Field };
 
     private static string GroupSuffix(KindDescription kind) => kind.Group.Length == 0 ? "" : $".{kind.Group}";
 }

@@ -45,7 +45,7 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         string uid = account.Value.Metadata.Uid;
         if (request.Metadata.Uid is { Length: > 0 } asked && asked != uid)
         {
-            return StatusErrors.Conflict(
+            return StatusErrors.ConflictOfKind(
                 TokenRequest.Definition,
                 name,
                 $"the UID in the token request ({asked}) does not match the UID of the service account ({uid})");
@@ -108,7 +108,7 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         string uid = found.Value.Metadata.Uid;
         if (reference.Uid.Length > 0 && reference.Uid != uid)
         {
-            return StatusErrors.Conflict(
+            return StatusErrors.ConflictOfKind(
                 kind,
                 reference.Name,
                 $"the UID in the bound object reference ({reference.Uid}) does not match the UID in record. The object "

@@ -49,11 +49,22 @@ internal sealed class TokenVerb(TokenIssuer issuer, ObjectReader objects, SentDo
             }
 
             var bound = (Pod)pod.Value;
-            fault = NodeTokenRules.FaultOf(node, request, bound, []) is null ? null : NodeTokenRules.FaultOf(
-                node, request, bound, await new DriverAudiences(objects).ReadAsync(bound, call.Cancellation));
+            string audience = request.Spec.Audiences is [var first, ..] ? first : "";
+            fault = NodeTokenRules.FaultOf(node, request, bound)
+                ?? (await MayUseAsync(audience, bound, call) ? null : NodeTokenRules.RefuseAudience(node, audience));
         }
 
         return fault is null ? null
             : StatusErrors.Forbidden("", ServiceAccount.Definition.Plural, call.Info.Name, fault);
+    }
+
+    /// <summary>In a role, the audience stands as the resource and the account as its name.</summary>
+    private async ValueTask<bool> MayUseAsync(string audience, Pod pod, ApiCall call)
+    {
+        RequestInfo question =
+            call.Info with { Verb = "request-serviceaccounts-token-audience", Resource = audience, Subresource = "" };
+        return NodeTokenRules.AudiencesOf(pod).Contains(audience)
+            || (await new DriverAudiences(objects).ReadAsync(pod, call.Cancellation)).Contains(audience)
+            || await call.Authorize(call.User, question, call.Cancellation) is null;
     }
 }

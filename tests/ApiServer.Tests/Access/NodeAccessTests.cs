@@ -176,6 +176,34 @@ public sealed class NodeAccessTests
         }
     }
 
+    /// <summary>That is how a kubelet's credential provider gets tokens for a registry.</summary>
+    [Test]
+    public async Task Node_GetsTokensForAnotherAudience_OnlyIfARoleAllowsIt()
+    {
+        const string Rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
+        async Task<int> AskAsync(string audience, string uid) => (await SendAsync(
+            "POST",
+            $"{Space}/serviceaccounts/crew/token",
+            $$"""
+            {"spec":{"audiences":["{{audience}}"],
+            "boundObjectRef":{"apiVersion":"v1","kind":"Pod","name":"sloop","uid":"{{uid}}"} } }
+            """)).Code;
+
+        int before = await AskAsync("registry", _podUid);
+        await CreateAsync($"{Rbac}/roles", """
+            {"metadata":{"name":"pull"},"rules":[{"apiGroups":[""],"resources":["registry"],"resourceNames":["crew"],
+            "verbs":["request-serviceaccounts-token-audience"]}]}
+            """);
+        await CreateAsync($"{Rbac}/rolebindings", """
+            {"metadata":{"name":"pull"},"roleRef":{"kind":"Role","name":"pull"},
+            "subjects":[{"kind":"Group","name":"system:nodes"}]}
+            """);
+        int[] after =
+            [await AskAsync("registry", _podUid), await AskAsync("vault", _podUid), await AskAsync("registry", "old")];
+        Assert.That(before, Is.EqualTo(403));
+        Assert.That(after, Is.EqualTo([201, 403, 403]));
+    }
+
     [TestCase("\"serviceAccountName\":\"crew\",", "a mirror pod may not reference service accounts")]
     [TestCase("\"volumes\":[{\"name\":\"a\",\"configMap\":{\"name\":\"chart\"}}],",
         "node \"pier\" can not create pods that reference configmaps")]

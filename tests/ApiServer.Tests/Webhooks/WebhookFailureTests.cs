@@ -59,7 +59,7 @@ public sealed class WebhookFailureTests : AdmissionFixture
     [TestCase("""{"op":"add","path":"/kind","value":"Secret"}""", 500, "makes a v1 Secret of a v1 ConfigMap")]
     [TestCase("""{"op":"add","path":"/metadata/name","value":"b"}""", 500, "changes the name")]
     [TestCase("""{"op":"add","path":"/metadata/namespace","value":"home"}""", 400, "namespace")]
-    [TestCase("""{"op":"add","path":"/metadata/uid","value":"other"}""", 409, "Precondition failed")]
+    [TestCase("""{"op":"add","path":"/metadata/uid","value":"other"}""", 422, "field is immutable")]
     [TestCase("""{"op":"add","path":"/data","value":{"a b":""}}""", 422, "data[a b]")]
     public async Task Patch_ThatMakesAnotherObject_IsRefused_EvenWithIgnore(string operation, int code, string expected)
     {

@@ -83,6 +83,21 @@ public sealed class WebhookRequestTests : AdmissionFixture
         Assert.That((int?)Requests.Single()["object"]!["spec"]!["expirationSeconds"], Is.EqualTo(3600));
     }
 
+    [TestCase("", 30)]
+    [TestCase("&gracePeriodSeconds=5", 5)]
+    public async Task Options_AreOfTheMetaGroup_AndShowTheGracePeriodThatApplies(string query, int expected)
+    {
+        await CreateAsync($"{Default}/pods", $$"""
+            {"metadata":{"name":"g{{expected}}"},"spec":{"nodeName":"n","containers":[{"name":"a","image":"a"}]} }
+            """);
+        await AddAsync(Validating, "v", Rule("pods"));
+        await SendAsync("DELETE", $"{Default}/pods/g{expected}?dryRun=All{query}", null);
+        JsonNode options = Requests.Single()["options"]!;
+        Assert.That(
+            ((string?)options["apiVersion"], (int?)options["gracePeriodSeconds"]),
+            Is.EqualTo(("meta.k8s.io/v1", expected)));
+    }
+
     [Test]
     public async Task Eviction_IsNoDeletionAndNoUpdate_AndLogsAreNoConnection()
     {
