@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Keelson.Objects.CoreV1;
 
 namespace Keelson.Network;
 
@@ -27,6 +28,9 @@ internal static class Addresses
 
     public static IEnumerable<IPAddress> ParseAll(IEnumerable<string>? texts) =>
         (texts ?? []).Select(Parse).OfType<IPAddress>();
+
+    public static IEnumerable<IPAddress> OfNode(Node node) =>
+        ParseAll(node.Status.Addresses?.Select(static one => one.Address));
 
     public static IEnumerable<IPNetwork> ParseNetworks(IEnumerable<string>? texts)
     {

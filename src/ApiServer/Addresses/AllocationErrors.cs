@@ -9,15 +9,8 @@ namespace Keelson.ApiServer.Addresses;
 internal static class AllocationErrors
 {
     /// <summary>Null if there is no fault.</summary>
-    public static StatusError? Invalid(Service service, FieldFaults faults) => faults.Count == 0
-        ? null
-        : StatusErrors.Invalid(
-            Service.Definition,
-            service.Metadata.Name,
-            [
-                .. faults.All.Select(static fault =>
-                    new StatusCause { Reason = fault.Reason, Message = fault.Message, Field = fault.Field }),
-            ]);
+    public static StatusError? Invalid(Service service, FieldFaults faults) =>
+        StatusErrors.InvalidIfAny(service, faults.All);
 
     public static StatusError Invalid(Service service, FieldPath field, FieldValue value, string why)
     {

@@ -38,7 +38,7 @@ internal static class AnnouncementPlan
         select new Announcement(link, address);
 
     /// <summary>All that matters of a node here. A heartbeat changes none of it.</summary>
-    public static IEnumerable<object?> FieldsOf(Node node) => [IsEligible(node), .. AddressesOf(node)];
+    public static IEnumerable<object?> FieldsOf(Node node) => [IsEligible(node), .. Addresses.OfNode(node)];
 
     /// <param name="own">The node's name.</param>
     /// <param name="machine">Its addresses.</param>
@@ -51,7 +51,7 @@ internal static class AnnouncementPlan
         IEnumerable<(Service Service, IEnumerable<EndpointSlice> Slices)> services)
     {
         Node[] real = [.. nodes.Where(static one => !RoutedNode.IsSimulated(one))];
-        HashSet<IPAddress> ofNodes = [.. real.SelectMany(AddressesOf)];
+        HashSet<IPAddress> ofNodes = [.. real.SelectMany(Addresses.OfNode)];
         Dictionary<int, string[]> byLink = machine.GroupBy(static one => one.Link, static one => one.Network)
             .ToDictionary(static link => link.Key, link => EligibleAt([.. link], real));
         return
@@ -71,9 +71,6 @@ internal static class AnnouncementPlan
         node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(ExcludedLabel) != true
         && node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
 
-    private static IEnumerable<IPAddress> AddressesOf(Node node) =>
-        Addresses.ParseAll(node.Status.Addresses?.Select(static one => one.Address));
-
     /// <summary>
     /// A node is on a link if it has an address in one of its networks. If no node reports one, as with a second NIC,
     /// all are assumed to be on it.
@@ -81,7 +78,7 @@ internal static class AnnouncementPlan
     private static string[] EligibleAt(IPNetwork[] link, Node[] nodes)
     {
         Node[] known = Array.FindAll(
-            nodes, node => AddressesOf(node).Any(address => Array.Exists(link, one => one.Contains(address))));
+            nodes, node => Addresses.OfNode(node).Any(address => Array.Exists(link, one => one.Contains(address))));
         return [.. (known.Length > 0 ? known : nodes).Where(IsEligible).Select(static one => one.Metadata.Name)];
     }
 

@@ -32,7 +32,7 @@ internal sealed class ProxyInputs
     {
         _options = options;
         _nodes = nodes;
-        nodes.AddHandler(new FieldHandler<Node>(FieldsOf, _ => Mark(static all => all.HasRanges = true)));
+        nodes.AddHandler(new FieldHandler<Node>(FieldsOf, _ => Wake()));
         options.OwnPods?.AddHandler(new ChangeHandler<Pod>(MarkHostPorts));
         if (options.HasServices)
         {
@@ -95,7 +95,7 @@ internal sealed class ProxyInputs
     /// <summary>The kernel has the rules of the last <see cref="Plan"/>.</summary>
     public void MarkWritten() => _sandboxes?.MarkWritten();
 
-    /// <summary>Ends the wait.</summary>
+    /// <summary>Ends the wait; the next plan reads the address ranges again.</summary>
     public void Wake() => Mark(static all => all.HasRanges = true);
 
     /// <summary>Brings the rules up to date.</summary>
@@ -117,6 +117,7 @@ internal sealed class ProxyInputs
         }
 
         PodNetworks? ranges = plansAll || changes.HasRanges ? ReadRanges(hasPodNetwork) : null;
+        IPAddress[] nodes = ranges is null ? [] : [.. _nodes.Lister.List().SelectMany(Addresses.OfNode)];
         PolicyInputs? policies = plansAll || changes.HasPolicies ? ReadPolicies() : null;
         foreach (FamilyRules rules in tables)
         {
@@ -124,7 +125,7 @@ internal sealed class ProxyInputs
             if (ranges is not null)
             {
                 rules.SetPodRanges(ranges);
-                rules.SetServiceRanges(ReadServiceRanges(), [.. _nodes.Lister.List().SelectMany(AddressesOf)]);
+                rules.SetServiceRanges(ReadServiceRanges(), nodes);
             }
 
             if (policies is not null)
@@ -155,14 +156,11 @@ internal sealed class ProxyInputs
 
     private static IEnumerable<IPNetwork> RangesOf(Node? node) => Addresses.ParseNetworks(node?.Spec.PodCIDRs);
 
-    private static IEnumerable<IPAddress> AddressesOf(Node node) =>
-        Addresses.ParseAll(node.Status.Addresses?.Select(static one => one.Address));
-
     /// <summary>The fields that matter here; heartbeats and container states change none of them.</summary>
     private static IEnumerable<object?> FieldsOf(Node node) =>
     [
         node.Metadata.DeletionTimestamp, .. node.Metadata.Labels ?? [], .. node.Spec.PodCIDRs ?? [],
-        .. node.Spec.Taints?.Select(static one => one.Key) ?? [], .. AddressesOf(node),
+        .. node.Spec.Taints?.Select(static one => one.Key) ?? [], .. Addresses.OfNode(node),
     ];
 
     private static IEnumerable<object?> FieldsOf(Pod pod) =>
