@@ -161,6 +161,9 @@ collect_suites() {
 
 has_program_ended() { $is_program_pending && [ -s "$logs/program.status" ]; }
 
+# $@: logs of suites. Prints the failed tests with their messages, stacks and output.
+failures_in() { awk 'FNR == 1 || /^  (Passed|Skipped) / { shown = 0 } /^  Failed / { shown = 1 } shown' "$@"; }
+
 # $1: its name, $2: its exit status. Adds to what is counted.
 report_suite() {
     local log=$logs/$1.log numbers suite_failed suite_passed suite_skipped
@@ -180,7 +183,7 @@ report_suite() {
     passed=$((passed + suite_passed)) failed=$((failed + suite_failed)) skipped=$((skipped + suite_skipped))
     echo "$suite_passed passed, $suite_failed failed, $suite_skipped skipped"
     if [ "$2" -ne 0 ]; then
-        awk '/^  (Passed|Skipped) / { shown = 0 } /^  Failed / { shown = 1 } shown' "$log" | head -n 200 || true
+        failures_in "$log" | head -n 200 || true
         # Failures are counted above; a bad exit without one is a crash after the summary.
         [ "$suite_failed" -gt 0 ] || { warn "$1 exited with $2 although no test failed"; broken=$((broken + 1)); }
     fi
@@ -192,6 +195,13 @@ report_slowest() {
     sed -nE 's/.*<UnitTestResult .*testName="([^"]*)".* duration="([0-9]+):([0-9]+):([0-9.]+)".*/\2 \3 \4 \1/p' \
         "$logs"/*.trx 2>/dev/null | awk '{ printf "%6.1f ", $1 * 3600 + $2 * 60 + $3; $1 = $2 = $3 = ""; print $0 }' |
         sort -rn | head -n 10 | cut -c 1-120 || true
+}
+
+# Readers, and CI excerpts, see only the end of a long run.
+repeat_failures() {
+    say "the failed tests again; $logs has the rest"
+    failures_in "$logs"/*.log | awk '/^  Failed / { left = 6 } /^  Stack Trace:/ { left = 0 }
+        NF && !/^  Error Message:/ && left-- > 0' | cut -c 1-400 | head -n 20 || true
 }
 
 if ! $quick; then
@@ -240,6 +250,7 @@ fi
 
 report_slowest
 $quick || say "built after $build_seconds s, the program after $program_seconds s, everything after $SECONDS s"
+[ "$failed" -eq 0 ] || repeat_failures
 failed=$((failed + broken))
 verdict=0
 [ "$failed" -eq 0 ] || verdict=1
