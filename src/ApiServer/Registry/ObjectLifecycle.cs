@@ -23,11 +23,19 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         $"Precondition failed: UID in precondition: {sent}, UID in object meta: {stored}");
 
     /// <summary>Checks the metadata that was sent, and resets the server's part of it.</summary>
-    /// <param name="value">From the client, or from a plugin.</param>
+    /// <param name="value">From the client. Its uid is a precondition, except in a patch.</param>
     /// <param name="before">The stored object; null for a creation.</param>
     /// <param name="request">Has the object's namespace and name.</param>
     public static StatusError? Receive(KubernetesObject value, KubernetesObject? before, WriteRequest request) =>
-        before is null ? ReceiveNew(value.Metadata, request) : ReceiveUpdate(value, before.Metadata, request);
+        before is null
+            ? ReceiveNew(value.Metadata, request)
+            : ReceiveUpdate(value, before.Metadata, request, isUidPrecondition: request.Options is not PatchOptions);
+
+    /// <summary>The same for a plugin's object. Another uid is invalid: clients would retry a conflict.</summary>
+    public static StatusError? ReceiveMutated(KubernetesObject value, KubernetesObject? before, WriteRequest request) =>
+        before is null
+            ? ReceiveNew(value.Metadata, request)
+            : ReceiveUpdate(value, before.Metadata, request, isUidPrecondition: false);
 
     /// <summary>Gives a new object its uid, creation time, generation and, if it has none, its name.</summary>
     /// <param name="value">The new object.</param>
@@ -77,7 +85,8 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         return ObjectIdentity.Apply(metadata, request.Namespace);
     }
 
-    private static StatusError? ReceiveUpdate(KubernetesObject value, ObjectMeta old, WriteRequest request)
+    private static StatusError? ReceiveUpdate(
+        KubernetesObject value, ObjectMeta old, WriteRequest request, bool isUidPrecondition)
     {
         ObjectMeta metadata = value.Metadata;
         if (IsVersion(metadata.ResourceVersion) && metadata.ResourceVersion != old.ResourceVersion)
@@ -90,8 +99,7 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
             return error;
         }
 
-        // The uid of a whole object is a precondition. In a patch it is a change like any other.
-        if (metadata.Uid.Length > 0 && metadata.Uid != old.Uid && request.Options is not PatchOptions)
+        if (isUidPrecondition && metadata.Uid.Length > 0 && metadata.Uid != old.Uid)
         {
             return RefuseUid(request, metadata.Uid, old.Uid);
         }

@@ -89,7 +89,7 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
         if (refusal is null && !ReferenceEquals(admitted.Value, sent))
         {
             // A plugin that replaces the object cannot set server-controlled metadata, any more than the client can.
-            refusal = ObjectLifecycle.Receive(admitted.Value, before, request);
+            refusal = ObjectLifecycle.ReceiveMutated(admitted.Value, before, request);
             OwnerTracking.Repair(admitted.Value, sent, request);
         }
 

@@ -65,9 +65,12 @@ public sealed class WebhookFailureTests : AdmissionFixture
     {
         JsonNode made = await CreateAsync(Maps, Unnamed);
         await AddAsync(Mutating, "m", Rule("configmaps"), Patch($"[{operation}]"), """{"failurePolicy":"Ignore"}""");
-        Reply reply = await SendAsync("PATCH", $"{Maps}/{made["metadata"]!["name"]}", "{}");
-        Assert.That(reply.Code, Is.EqualTo(code));
-        Assert.That(reply.Message, Does.Contain(expected));
+        foreach ((string method, string body) in new[] { ("PATCH", "{}"), ("PUT", made.ToJsonString()) })
+        {
+            Reply reply = await SendAsync(method, $"{Maps}/{made["metadata"]!["name"]}", body);
+            Assert.That(reply.Code, Is.EqualTo(code), method);
+            Assert.That(reply.Message, Does.Contain(expected), method);
+        }
     }
 
     [TestCase(Controller, "/api/v1/namespaces/home/pods", OwnPod, 201)]
