@@ -19,6 +19,7 @@ public sealed class ServiceAccountTokenTests
     private const string Accounts = "/api/v1/namespaces/default/serviceaccounts";
     private const string Pods = "/api/v1/namespaces/default/pods";
     private const string WhoAmI = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
+    private const string Reviews = "/apis/authentication.k8s.io/v1/tokenreviews";
 
     private TestApiServer _server = null!;
 
@@ -103,6 +104,41 @@ public sealed class ServiceAccountTokenTests
         }
     }
 
+    [TestCase(-61, "service account token is not valid yet")]
+    [TestCase(-59, "")]
+    [TestCase(659, "")]
+    [TestCase(661, "service account token has expired")]
+    public async Task Token_ByAnotherClock_HasAMinuteOfLeeway(int seconds, string fault)
+    {
+        var time = new TestTime();
+        using var signer = new TokenSigner(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), time);
+        TokenClaims claims = await ClaimsAsync($"clock{seconds}");
+        string token = signer.Sign(claims, [TokenSigner.Issuer], TimeSpan.FromMinutes(10));
+        time.Advance(TimeSpan.FromSeconds(seconds));
+        TokenAnswer? answer = await new ServiceAccountAuthenticator(new(_server.Store, time), signer, time)
+            .FindAsync(token, [TokenSigner.Issuer], CancellationToken.None);
+        Assert.That((answer!.User is null, answer.Fault), Is.EqualTo((fault.Length > 0, fault)));
+    }
+
+    [TestCase("secrets", "service account token has been invalidated",
+        "secret UID ({0}) does not match service account secret ref claim ({1})")]
+    [TestCase("serviceaccounts", "serviceaccounts \"of-serviceaccounts\" not found",
+        "service account UID ({0}) does not match claim ({1})")]
+    public async Task Review_SaysWhyATokenHasEnded(string plural, string whenGone, string whenReplaced)
+    {
+        (string path, string name) = ($"/api/v1/namespaces/default/{plural}", $"of-{plural}");
+        async Task<string?> CreateAsync() => (string?)(await _server.SendAsync(
+            HttpMethod.Post, path, $$"""{"metadata":{"name":"{{name}}"} }""")).Body["metadata"]!["uid"];
+
+        string? first = await CreateAsync();
+        string token = await CreateTokenAsync(
+            name, plural != "secrets" ? "{}" : """{"spec":{"boundObjectRef":{"kind":"Secret","name":"of-secrets"}}}""");
+        await _server.SendAsync(HttpMethod.Delete, $"{path}/{name}");
+        Assert.That(await ReviewErrorAsync(token), Is.EqualTo($"[invalid bearer token, {whenGone}]"));
+        string replaced = string.Format(null, whenReplaced, await CreateAsync(), first);
+        Assert.That(await ReviewErrorAsync(token), Is.EqualTo($"[invalid bearer token, {replaced}]"));
+    }
+
     [Test]
     public async Task Request_WithTheUidOfAnotherAccount_IsRefused()
     {
@@ -145,7 +181,6 @@ public sealed class ServiceAccountTokenTests
     public async Task Token_ForOthers_IsNotForThisServer()
     {
         string token = await CreateTokenAsync("envoy", """{"spec":{"audiences":["vault"]}}""");
-        const string Reviews = "/apis/authentication.k8s.io/v1/tokenreviews";
         (_, JsonNode review) = await _server.SendAsync(HttpMethod.Post, Reviews, $$"""
             {"spec":{"token":"{{token}}","audiences":["vault","other"]} }
             """);
@@ -157,15 +192,8 @@ public sealed class ServiceAccountTokenTests
     [Test]
     public async Task Token_ThatTheStoreWasTooBusyToCheck_IsCheckedAgain()
     {
-        (_, JsonNode account) =
-            await _server.SendAsync(HttpMethod.Post, Accounts, """{"metadata":{"name":"patient"}}""");
         using var signer = new TokenSigner(RSA.Create(2048), TimeProvider.System);
-        var claims = new TokenClaims
-        {
-            Namespace = "default",
-            Account = new NamedUid("patient", (string)account["metadata"]!["uid"]!),
-        };
-        string token = signer.Sign(claims, [TokenSigner.Issuer], TimeSpan.FromMinutes(1));
+        string token = signer.Sign(await ClaimsAsync("patient"), [TokenSigner.Issuer], TimeSpan.FromMinutes(1));
         var storage = new ObjectStorage(BusyStore.Over(_server.Store), TimeProvider.System);
         var authenticator = new ServiceAccountAuthenticator(storage, signer, TimeProvider.System);
         TokenAnswer? first = await authenticator.FindAsync(token, [TokenSigner.Issuer], CancellationToken.None);
@@ -217,6 +245,16 @@ public sealed class ServiceAccountTokenTests
         Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
         return (string)answer["status"]!["token"]!;
     }
+
+    private async Task<TokenClaims> ClaimsAsync(string account)
+    {
+        (_, JsonNode made) =
+            await _server.SendAsync(HttpMethod.Post, Accounts, $$"""{"metadata":{"name":"{{account}}"} }""");
+        return new TokenClaims { Namespace = "default", Account = new(account, (string)made["metadata"]!["uid"]!) };
+    }
+
+    private async Task<string?> ReviewErrorAsync(string token) => (string?)(await _server.SendAsync(
+        HttpMethod.Post, Reviews, $$"""{"spec":{"token":"{{token}}"} }""")).Body["status"]!["error"];
 
     private async Task<(int Code, JsonNode Body)> AskAsync(string token)
     {

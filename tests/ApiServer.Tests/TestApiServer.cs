@@ -22,7 +22,7 @@ namespace Keelson.ApiServer.Tests;
 internal sealed class TestApiServer : IAsyncDisposable
 {
     /// <summary>Servers make a key of their own if they find none, which takes longer than their start.</summary>
-    private static readonly Lazy<string> TokenKey = new(static () =>
+    public static readonly Lazy<string> TokenKey = new(static () =>
     {
         using var key = RSA.Create(2048);
         return key.ExportPkcs8PrivateKeyPem();

@@ -21,19 +21,6 @@ public sealed class TokenSignerTests
         }
     }
 
-    [TestCase(-61, false)]
-    [TestCase(-59, true)]
-    [TestCase(599, true)]
-    [TestCase(661, false)]
-    public async Task Token_ByAnotherClock_IsValidFromAMinuteBeforeItWasSigned(int seconds, bool isValid)
-    {
-        var time = new TestTime();
-        using var signer = new TokenSigner(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), time);
-        string token = signer.Sign(Claims, [TokenSigner.Issuer], TimeSpan.FromMinutes(10));
-        time.Advance(TimeSpan.FromSeconds(seconds));
-        Assert.That(await signer.VerifyAsync(token, [TokenSigner.Issuer]) is not null, Is.EqualTo(isValid));
-    }
-
     [Test]
     public async Task Token_OfAFormerKey_IsAcceptedWhileAFileHasThatKey()
     {

@@ -24,6 +24,10 @@ internal sealed class Authentication(
     /// </summary>
     private const string TokenProtocol = "base64url.bearer.authorization.k8s.io.";
 
+    /// <summary>Not 401, which makes clients discard their credentials or give up.</summary>
+    private static readonly StatusError Undecided =
+        StatusErrors.Unavailable("the token cannot be checked, because the store does not answer");
+
     /// <summary>The API server itself.</summary>
     public required IReadOnlyList<string> Audiences { get; init; }
 
@@ -47,8 +51,13 @@ internal sealed class Authentication(
         }
 
         string token = offered ?? TokenOf(http.Request.Headers.Authorization.ToString());
-        return token.Length > 0 && (await FindAsync(token, Audiences, cancellation)).User is { } user ? user
-            : token.Length > 0 || offered is not null || certificate is not null ? StatusErrors.Unauthorized
+        if (token.Length > 0)
+        {
+            ApiResult<TokenAnswer> answer = await FindAsync(token, Audiences, cancellation);
+            return answer is { IsOK: true, Value.User: { } user } ? user : answer.Error ?? StatusErrors.Unauthorized;
+        }
+
+        return offered is not null || certificate is not null ? StatusErrors.Unauthorized
             : sources.AllowsAnonymous(http.Request.Path.Value ?? "") ? UserInfo.Anonymous
             : StatusErrors.Unauthorized;
     }
@@ -56,11 +65,12 @@ internal sealed class Authentication(
     /// <param name="token">As the client sent it.</param>
     /// <param name="audiences">The audiences that the caller accepts.</param>
     /// <param name="cancellation">Cancels the request.</param>
-    public async ValueTask<TokenAnswer> FindAsync(
+    public async ValueTask<ApiResult<TokenAnswer>> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
         // A webhook may accept what others refuse (apiserver, pkg/authentication/token/union).
         string faults = "";
+        bool isUndecided = false;
         foreach (IAuthenticator authenticator in token.Length <= TokenLengthMax ? authenticators : [])
         {
             TokenAnswer? answer = await authenticator.FindAsync(token, audiences, cancellation);
@@ -69,10 +79,11 @@ internal sealed class Authentication(
                 return answer;
             }
 
+            isUndecided |= answer is { IsUndecided: true };
             faults += answer is not { Fault.Length: > 0 } ? "" : faults.Length > 0 ? $", {answer.Fault}" : answer.Fault;
         }
 
-        return new TokenAnswer(User: null) { Fault = faults };
+        return isUndecided ? Undecided : TokenAnswer.Refuse(faults);
     }
 
     /// <summary>

@@ -24,8 +24,13 @@ internal sealed class BootstrapAuthenticator(ObjectReader objects, IReadOnlyList
 
         ApiResult<KubernetesObject> found = await objects.ReadAsync(
             Secret.Definition, BootstrapToken.SystemNamespace, BootstrapToken.NamePrefix + id, cancellation);
-        BootstrapToken? known = found.IsOK ? new BootstrapToken((Secret)found.Value) : null;
-        return known is { Groups: { } groups } && known.IsValidFor("authentication", time.GetUtcNow())
+        if (!found.IsOK)
+        {
+            return TokenAnswer.Unread(found.Error, fault: "");
+        }
+
+        var known = new BootstrapToken((Secret)found.Value);
+        return known.Groups is { } groups && known.IsValidFor("authentication", time.GetUtcNow())
             && CryptographicOperations.FixedTimeEquals(
                 Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes($"{id}.{known.Key}"))
             ? new TokenAnswer(KnownUser.Of($"system:bootstrap:{id}", groups).User) { Audiences = common }

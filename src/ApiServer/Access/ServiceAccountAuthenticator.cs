@@ -72,33 +72,51 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
         string[] common = [.. audiences.Intersect(token.Audiences)];
         if (common.Length == 0)
         {
-            return new TokenAnswer(User: null)
-            {
-                Fault = $"token audiences {Quote(token.Audiences)} is invalid for the target audiences "
-                    + Quote(audiences),
-            };
+            return TokenAnswer.Refuse(
+                $"token audiences {Quote(token.Audiences)} is invalid for the target audiences {Quote(audiences)}");
         }
 
-        TokenClaims claims = token.Claims;
-        bool isGood = await ExistsAsync(ServiceAccount.Definition, claims.Namespace, claims.Account, cancellation)
-            && (claims.Bound is not { } bound || (BoundKinds.Find(bound) is { } kind
-                && await ExistsAsync(kind, claims.Namespace, new NamedUid(bound.Name, bound.Uid), cancellation)));
-        return new TokenAnswer(isGood ? UserOf(token) : null) { Audiences = common };
+        return token.CheckTimes(time.GetUtcNow()) is { } fault ? TokenAnswer.Refuse(fault)
+            : await CheckAccountAsync(token.Claims, cancellation) ?? await CheckBoundAsync(token.Claims, cancellation)
+                ?? new TokenAnswer(UserOf(token)) { Audiences = common };
     }
 
-    private async ValueTask<bool> ExistsAsync(
-        KindDescription kind, string ns, NamedUid expected, CancellationToken cancellation)
+    /// <summary>Null if the account still exists.</summary>
+    private async ValueTask<TokenAnswer?> CheckAccountAsync(TokenClaims claims, CancellationToken cancellation)
     {
+        (string name, string uid) = claims.Account;
         ApiResult<KubernetesObject> found =
-            await _objects.ReadAsync(kind, kind.IsNamespaced ? ns : "", expected.Name, cancellation);
-        if (!found.IsOK || found.Value.Metadata.Uid != expected.Uid)
+            await _objects.ReadAsync(ServiceAccount.Definition, claims.Namespace, name, cancellation);
+        return !found.IsOK ? TokenAnswer.Unread(found.Error, found.Error.Message)
+            : found.Value.Metadata.Uid != uid
+                ? TokenAnswer.Refuse($"service account UID ({found.Value.Metadata.Uid}) does not match claim ({uid})")
+            : IsOverdue(found.Value) ? TokenAnswer.Refuse($"service account {claims.Namespace}/{name} has been deleted")
+            : null;
+    }
+
+    /// <summary>Null if the token is bound to nothing, or to an object that still exists.</summary>
+    private async ValueTask<TokenAnswer?> CheckBoundAsync(TokenClaims claims, CancellationToken cancellation)
+    {
+        const string Invalidated = "service account token has been invalidated";
+        if (claims.Bound is not { } bound)
         {
-            return false;
+            return null;
         }
 
-        // A finalizer or a lost node can keep a deleted object stored for any length of time.
-        return found.Value.Metadata.DeletionTimestamp is not { } end || end >= time.GetUtcNow() - TokenSigner.Leeway;
+        KindDescription kind = BoundKinds.Find(bound)!;
+        ApiResult<KubernetesObject> found =
+            await _objects.ReadAsync(kind, kind.IsNamespaced ? claims.Namespace : "", bound.Name, cancellation);
+        string noun = kind.Name.ToLowerInvariant();
+        return !found.IsOK ? TokenAnswer.Unread(found.Error, Invalidated)
+            : found.Value.Metadata.Uid != bound.Uid ? TokenAnswer.Refuse($"{noun} UID ({found.Value.Metadata.Uid}) "
+                + $"does not match service account {noun} ref claim ({bound.Uid})")
+            : IsOverdue(found.Value) ? TokenAnswer.Refuse(Invalidated)
+            : null;
     }
+
+    /// <summary>A finalizer or a lost node can keep a deleted object stored for any length of time.</summary>
+    private bool IsOverdue(KubernetesObject value) =>
+        value.Metadata.DeletionTimestamp < time.GetUtcNow() - TokenSigner.Leeway;
 
     private static UserInfo UserOf(VerifiedToken token)
     {

@@ -31,38 +31,45 @@ internal sealed class TokenSecretAuthenticator(
             return null;
         }
 
-        if (await FindAsync(Secret.Definition, ns, bound.Name, cancellation) is not Secret secret)
+        ApiResult<KubernetesObject> found = await ReadAsync(Secret.Definition, ns, bound.Name, cancellation);
+        if (!found.IsOK)
         {
-            return Refuse("Token has been invalidated");
+            return TokenAnswer.Unread(found.Error, "Token has been invalidated");
         }
 
+        var secret = (Secret)found.Value;
         if (!CryptographicOperations.FixedTimeEquals(
             Encoding.UTF8.GetBytes(token), secret.Data?.GetValueOrDefault(TokenSecrets.TokenKey)))
         {
-            return Refuse("Token does not match server's copy");
+            return TokenAnswer.Refuse("Token does not match server's copy");
         }
 
         (string name, string uid) = claims.Account;
-        if ((await FindAsync(ServiceAccount.Definition, ns, name, cancellation))?.Metadata.Uid != uid)
+        ApiResult<KubernetesObject> account = await ReadAsync(ServiceAccount.Definition, ns, name, cancellation);
+        if (!account.IsOK || account.Value.Metadata.Uid != uid)
         {
-            return Refuse($"ServiceAccount {ns}/{name} has been deleted");
+            string fault = $"ServiceAccount {ns}/{name} has been deleted";
+            return account.IsOK ? TokenAnswer.Refuse(fault) : TokenAnswer.Unread(account.Error, fault);
         }
 
         await RecordUseAsync(secret, cancellation);
         UserInfo user = KnownUser.Of(ServiceAccountName.Of(ns, name), []).User with { Uid = uid };
         return secret.Metadata.Labels?.GetValueOrDefault(TokenSecrets.InvalidSinceLabel) is { Length: > 0 }
-            ? Refuse($"the token in secret {ns}/{bound.Name} for service account {ns}/{name} has been marked "
+            ? TokenAnswer.Refuse(
+                $"the token in secret {ns}/{bound.Name} for service account {ns}/{name} has been marked "
                 + $"invalid. Use another token, or remove the '{TokenSecrets.InvalidSinceLabel}' label from the secret")
             : new TokenAnswer(user) { Audiences = [.. signer.Options.Audiences.Intersect(audiences)] };
     }
 
-    private static TokenAnswer Refuse(string why) => new(User: null) { Fault = why };
-
-    private async ValueTask<KubernetesObject?> FindAsync(
-        KindDescription kind, string ns, string name, CancellationToken cancellation) =>
-        (await objects.ReadAsync(kind, ns, name, cancellation)).Value is { Metadata.DeletionTimestamp: null } found
-            ? found
-            : null;
+    /// <summary>An object that is being deleted counts as not found.</summary>
+    private async ValueTask<ApiResult<KubernetesObject>> ReadAsync(
+        KindDescription kind, string ns, string name, CancellationToken cancellation)
+    {
+        ApiResult<KubernetesObject> found = await objects.ReadAsync(kind, ns, name, cancellation);
+        return found is { IsOK: true, Value.Metadata.DeletionTimestamp: not null }
+            ? StatusErrors.NotFound(kind, name)
+            : found;
+    }
 
     /// <summary>
     /// A failed write is retried by the next request. Tomorrow's date is accepted too: another server's clock may be

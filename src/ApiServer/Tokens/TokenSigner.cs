@@ -29,7 +29,7 @@ internal sealed class TokenSigner : IDisposable
     private readonly JsonWebTokenHandler _handler = new() { SetDefaultTimesOnTokenCreation = false };
 
     /// <param name="key">Owned by the signer.</param>
-    /// <param name="time">Decides whether a token has expired.</param>
+    /// <param name="time">Dates new tokens.</param>
     /// <param name="options">Null for the defaults.</param>
     /// <exception cref="FormatException">A file of further keys is invalid.</exception>
     public TokenSigner(RSA key, TimeProvider time, ServiceAccountOptions? options = null)
@@ -75,7 +75,7 @@ internal sealed class TokenSigner : IDisposable
 
     /// <param name="token">As the client sent it.</param>
     /// <param name="audiences">The audiences that the caller accepts.</param>
-    /// <returns>Null if the token is not ours, was changed, or is not valid now.</returns>
+    /// <returns>Null if the token is not ours, or was changed. The caller checks audiences and times.</returns>
     public async Task<VerifiedToken?> VerifyAsync(string token, IReadOnlyList<string> audiences)
     {
         TokenValidationResult result = await _handler.ValidateTokenAsync(token, new TokenValidationParameters
@@ -84,7 +84,7 @@ internal sealed class TokenSigner : IDisposable
             ValidAlgorithms = [Algorithm],
             ValidAudiences = audiences,
             IssuerSigningKeys = _accepted,
-            LifetimeValidator = IsValidNow,
+            LifetimeValidator = static (notBefore, expires, _, _) => notBefore is not null && expires is not null,
         });
         // The signature is checked first, so this token is ours, and the error may reveal its audiences.
         bool isForOthers = result.Exception is SecurityTokenInvalidAudienceException;
@@ -96,7 +96,7 @@ internal sealed class TokenSigner : IDisposable
         JsonWebToken read = _handler.ReadJsonWebToken(token);
         return read.TryGetPayloadValue(TokenClaims.Name, out JsonElement claim)
             && TokenClaims.Read(claim) is { } claims
-            ? new VerifiedToken(claims, read.Id, [.. read.Audiences])
+            ? new VerifiedToken(claims, read.Id, [.. read.Audiences], read.ValidFrom, read.ValidTo)
             : null;
     }
 
@@ -131,11 +131,4 @@ internal sealed class TokenSigner : IDisposable
     }
 
     public void Dispose() => _key.Dispose();
-
-    private bool IsValidNow(
-        DateTime? notBefore, DateTime? expires, SecurityToken token, TokenValidationParameters parameters)
-    {
-        DateTime now = _time.GetUtcNow().UtcDateTime;
-        return notBefore <= now + Leeway && now < expires;
-    }
 }

@@ -35,7 +35,7 @@ internal sealed class TokenWebhook : IAuthenticator
         if (answer is not TokenReview { Status: { Authenticated: true, User: { Username.Length: > 0 } user } status })
         {
             fault = (answer as TokenReview)?.Status.Error ?? fault;
-            return new TokenAnswer(User: null) { Fault = fault.Replace(spec.Token, "...", StringComparison.Ordinal) };
+            return TokenAnswer.Refuse(fault.Replace(spec.Token, "...", StringComparison.Ordinal));
         }
 
         // If the webhook returns no audiences, the token is valid for those of the API server.

@@ -24,7 +24,7 @@ internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenA
     private async Task<(TokenAnswer Answer, TimeSpan Life)> CheckAsync(string token, ClaimSet claims)
     {
         TokenAnswer answer =
-            await verifier.FindFaultAsync(token, claims) is { } fault ? new(User: null) { Fault = fault } : map(claims);
+            await verifier.FindFaultAsync(token, claims) is { } fault ? TokenAnswer.Refuse(fault) : map(claims);
         TimeSpan left = answer.User is null ? TimeSpan.Zero : claims.FindTime("exp")!.Value - time.GetUtcNow();
         return (answer, left < CacheTtl ? left : CacheTtl);
     }

@@ -39,7 +39,7 @@ internal sealed class UserMapping(
         section.ClaimValidationRules.ForEach(Check);
         _bindings.Set("user", () => CelMap.Of(UserVariable.ValuesOf(user, "username")));
         section.UserValidationRules.ForEach(rule => Check(rule, rule.Message, "user info validation rule"));
-        return _fault is null ? new TokenAnswer(user.AsAuthenticated()) : new(User: null) { Fault = $"oidc: {_fault}" };
+        return _fault is null ? new TokenAnswer(user.AsAuthenticated()) : TokenAnswer.Refuse($"oidc: {_fault}");
     }
 
     /// <summary>Only the first fault is reported.</summary>

@@ -27,8 +27,14 @@ internal static class IdentityReviews
         }
 
         List<string>? audiences = review.Spec.Audiences;
-        TokenAnswer answer = await authentication.FindAsync(
+        ApiResult<TokenAnswer> found = await authentication.FindAsync(
             review.Spec.Token, audiences is { Count: > 0 } ? audiences : authentication.Audiences, cancellation);
+        if (!found.IsOK)
+        {
+            return found.Error;
+        }
+
+        TokenAnswer answer = found.Value;
         review.Status = new TokenReviewStatus
         {
             Authenticated = answer.User is not null,
