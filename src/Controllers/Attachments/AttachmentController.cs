@@ -37,6 +37,12 @@ internal sealed class AttachmentController : IController
     /// <summary>By node: since when its volumes are no longer needed.</summary>
     private readonly ConcurrentDictionary<string, Dictionary<string, TimeSpan>> _since = new(StringComparer.Ordinal);
 
+    /// <summary>
+    /// By node: its attached volumes, with the pods that need them. Nothing else links them once a claim or a
+    /// persistent volume is deleted by force.
+    /// </summary>
+    private readonly ConcurrentDictionary<string, Dictionary<string, Pod[]>> _users = new(StringComparer.Ordinal);
+
     public AttachmentController(Watches watches)
     {
         _nodes = watches.Read<Node>().Lister;
@@ -76,19 +82,17 @@ internal sealed class AttachmentController : IController
     private static IEnumerable<ObjectKey> VolumeKeysOf(PersistentVolume? volume) =>
         NamesOf(volume).Select(static name => new ObjectKey(OfVolume, name));
 
-    private static Plan Keep<T>(ConcurrentDictionary<string, T> memory, string key, (Plan Plan, T Memory) made)
+    private static void Keep<T>(ConcurrentDictionary<string, T> memory, string key, T value)
         where T : ICollection
     {
-        if (made.Memory.Count > 0)
+        if (value.Count > 0)
         {
-            memory[key] = made.Memory;
+            memory[key] = value;
         }
         else
         {
             memory.TryRemove(key, out _);
         }
-
-        return made.Plan;
     }
 
     private Plan PlanVolume(string name, Moment now)
@@ -101,7 +105,10 @@ internal sealed class AttachmentController : IController
                 .Where(one => one.Metadata.Name == VolumeUse.AttachmentOf(name, one.Spec.NodeName)),
         ];
         VolumeUse[] uses = [.. volumes.SelectMany(UsesOf)];
-        return Keep(_reported, name, AttachPlan.Of(uses, attachments, _reported.GetValueOrDefault(name) ?? [], now));
+        (Plan plan, Dictionary<string, string> reported) =
+            AttachPlan.Of(uses, attachments, _reported.GetValueOrDefault(name) ?? [], now);
+        Keep(_reported, name, reported);
+        return plan;
     }
 
     /// <summary>Attachments that are not named as this controller names them are left alone.</summary>
@@ -109,24 +116,40 @@ internal sealed class AttachmentController : IController
     {
         Node? node = _nodes.Find("", name);
         Dictionary<string, VolumeAttachment> attachments = new(StringComparer.Ordinal);
-        HashSet<string> needed = new(StringComparer.Ordinal);
+        Dictionary<string, Pod[]> earlier = _users.GetValueOrDefault(name) ?? [];
         foreach (VolumeAttachment one in _attachments.ByIndex(ByNode, name))
         {
             // The persistent volume may be gone.
-            string? volume = NamesOf(VolumeOf(one)).Concat(node?.Status.VolumesInUse ?? [])
+            string? volume = NamesOf(VolumeOf(one)).Concat(earlier.Keys).Concat(node?.Status.VolumesInUse ?? [])
                 .Concat((node?.Status.VolumesAttached ?? []).Select(static listed => listed.Name))
                 .FirstOrDefault(known => VolumeUse.AttachmentOf(known, name) == one.Metadata.Name);
             if (volume is not null)
             {
                 attachments[volume] = one;
-                needed.UnionWith(_volumes.ByIndex(ByVolume, volume).SelectMany(UsesOf)
-                    .Where(use => use.Node == name).Select(static use => use.VolumeName));
             }
         }
 
-        var volumes = new NodeVolumes(node, attachments, needed);
-        return Keep(_since, name, DetachPlan.Of(volumes, _since.GetValueOrDefault(name) ?? [], now));
+        Dictionary<string, Pod[]> users = attachments.Keys.ToDictionary(
+            static volume => volume, volume => UsersOf(volume, node, earlier.GetValueOrDefault(volume, [])));
+        Keep(_users, name, users);
+        HashSet<string> needed = [.. users.Keys.Where(volume => users[volume].Length > 0)];
+        (Plan plan, Dictionary<string, TimeSpan> since) =
+            DetachPlan.Of(new NodeVolumes(node, attachments, needed), _since.GetValueOrDefault(name) ?? [], now);
+        Keep(_since, name, since);
+        return plan;
     }
+
+    /// <summary>An earlier user counts until it ends or the node unmounts the volume.</summary>
+    private Pod[] UsersOf(string volume, Node? node, Pod[] earlier)
+    {
+        IEnumerable<Pod> claiming = _volumes.ByIndex(ByVolume, volume).SelectMany(UsesOf)
+            .Where(use => use.Node == node?.Metadata.Name).Select(static use => use.Pod);
+        IEnumerable<Pod> remaining = node?.Status.VolumesInUse?.Contains(volume) == true ? earlier.Where(IsAlive) : [];
+        return [.. claiming.UnionBy(remaining, static pod => pod.Metadata.Uid)];
+    }
+
+    private bool IsAlive(Pod pod) => _pods.Find(pod.Metadata.Namespace, pod.Metadata.Name) is { } current
+        && current.Metadata.Uid == pod.Metadata.Uid && !VolumeUse.HasEnded(current);
 
     private PersistentVolume? VolumeOf(VolumeAttachment attachment) =>
         _volumes.Find("", attachment.Spec.Source.PersistentVolumeName ?? "");
@@ -148,7 +171,7 @@ internal sealed class AttachmentController : IController
 
     private IEnumerable<ObjectKey> KeysOf(Pod pod) => pod.Spec.NodeName.Length == 0 ? []
         : PodsByClaim.ClaimsOf(pod).Select(claim => _claims.Find(claim.Namespace, claim.Name)?.Spec.VolumeName)
-            .SelectMany(volume => KeysOf(_volumes.Find("", volume ?? "")));
+            .SelectMany(volume => KeysOf(_volumes.Find("", volume ?? "")).Append(new ObjectKey("", pod.Spec.NodeName)));
 
     /// <summary>The volume, and the nodes that it is attached to.</summary>
     private IEnumerable<ObjectKey> KeysOf(PersistentVolume? volume) => VolumeUse.NameOf(volume) is not { } name ? []

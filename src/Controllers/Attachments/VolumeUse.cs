@@ -43,7 +43,7 @@ internal sealed record VolumeUse(Pod Pod, PersistentVolume Volume)
         && !HasEnded(pod) && MayHave(pod, claim)
             ? new VolumeUse(pod, volume) : null;
 
-    private static bool HasEnded(Pod pod) => PodStates.HasEnded(pod)
+    public static bool HasEnded(Pod pod) => PodStates.HasEnded(pod)
         || (pod.Metadata.DeletionTimestamp is not null
             && (pod.Status.InitContainerStatuses ?? []).Concat(pod.Status.ContainerStatuses ?? [])
                 .Concat(pod.Status.EphemeralContainerStatuses ?? [])
