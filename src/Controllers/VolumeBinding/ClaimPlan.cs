@@ -20,6 +20,9 @@ internal static class ClaimPlan
     /// </summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
 
+    /// <summary>A volume that is still pending after this time is stuck, and no longer holds up claims.</summary>
+    private static readonly TimeSpan PendingMax = TimeSpan.FromSeconds(30);
+
     public static Plan Of(PersistentVolumeClaim claim, ClaimContext context, Moment now)
     {
         PersistentVolume? named = context.Volumes.FirstOrDefault(one => one.Metadata.Name == claim.Spec.VolumeName);
@@ -86,7 +89,8 @@ internal static class ClaimPlan
 
         // A volume that came with the claim gets its phase in a moment, and wakes the claim then.
         if (!awaitsPod && context.Volumes.Any(one => one is { Status.Phase: "Pending", Spec.ClaimRef: null }
-            && VolumeMatching.ClassOf(one) == (name ?? "")))
+            && VolumeMatching.ClassOf(one) == (name ?? "")
+            && now.Since(one.Metadata.CreationTimestamp ?? now.Date) < PendingMax))
         {
             return new Plan { RequeueAfter = Grace };
         }
