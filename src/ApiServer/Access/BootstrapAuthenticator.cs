@@ -26,7 +26,7 @@ internal sealed class BootstrapAuthenticator(ObjectReader objects, IReadOnlyList
             Secret.Definition, BootstrapToken.SystemNamespace, BootstrapToken.NamePrefix + id, cancellation);
         if (!found.IsOK)
         {
-            return TokenAnswer.Unread(found.Error, fault: "");
+            return TokenAnswer.OfReadError(found.Error, fault: "");
         }
 
         var known = new BootstrapToken((Secret)found.Value);

@@ -87,7 +87,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
         (string name, string uid) = claims.Account;
         ApiResult<KubernetesObject> found =
             await _objects.ReadAsync(ServiceAccount.Definition, claims.Namespace, name, cancellation);
-        return !found.IsOK ? TokenAnswer.Unread(found.Error, found.Error.Message)
+        return !found.IsOK ? TokenAnswer.OfReadError(found.Error, found.Error.Message)
             : found.Value.Metadata.Uid != uid
                 ? TokenAnswer.Refuse($"service account UID ({found.Value.Metadata.Uid}) does not match claim ({uid})")
             : IsOverdue(found.Value) ? TokenAnswer.Refuse($"service account {claims.Namespace}/{name} has been deleted")
@@ -107,7 +107,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
         ApiResult<KubernetesObject> found =
             await _objects.ReadAsync(kind, kind.IsNamespaced ? claims.Namespace : "", bound.Name, cancellation);
         string noun = kind.Name.ToLowerInvariant();
-        return !found.IsOK ? TokenAnswer.Unread(found.Error, Invalidated)
+        return !found.IsOK ? TokenAnswer.OfReadError(found.Error, Invalidated)
             : found.Value.Metadata.Uid != bound.Uid ? TokenAnswer.Refuse($"{noun} UID ({found.Value.Metadata.Uid}) "
                 + $"does not match service account {noun} ref claim ({bound.Uid})")
             : IsOverdue(found.Value) ? TokenAnswer.Refuse(Invalidated)

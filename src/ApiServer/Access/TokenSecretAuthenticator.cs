@@ -34,7 +34,7 @@ internal sealed class TokenSecretAuthenticator(
         ApiResult<KubernetesObject> found = await ReadAsync(Secret.Definition, ns, bound.Name, cancellation);
         if (!found.IsOK)
         {
-            return TokenAnswer.Unread(found.Error, "Token has been invalidated");
+            return TokenAnswer.OfReadError(found.Error, "Token has been invalidated");
         }
 
         var secret = (Secret)found.Value;
@@ -49,7 +49,7 @@ internal sealed class TokenSecretAuthenticator(
         if (!account.IsOK || account.Value.Metadata.Uid != uid)
         {
             string fault = $"ServiceAccount {ns}/{name} has been deleted";
-            return account.IsOK ? TokenAnswer.Refuse(fault) : TokenAnswer.Unread(account.Error, fault);
+            return account.IsOK ? TokenAnswer.Refuse(fault) : TokenAnswer.OfReadError(account.Error, fault);
         }
 
         await RecordUseAsync(secret, cancellation);

@@ -13,20 +13,18 @@ internal static class PodStatusPatch
     /// <param name="node">Where the pod will run when its victims have terminated; empty if nowhere.</param>
     /// <param name="time">The time of the change.</param>
     public static ApiRequest? Waiting(Pod pod, string reason, string node, TimeProvider time) =>
-        Unscheduled(pod, "Unschedulable", reason, node, time) is { } condition ? Of(pod, condition, node) : null;
+        Unscheduled(pod, ("Unschedulable", reason), node, time);
 
     /// <summary>The same for a pod that had a node, and could not go there.</summary>
     public static ApiRequest? Failed(Pod pod, string reason, TimeProvider time) =>
-        Unscheduled(pod, "SchedulerError", reason, "", time) is { } condition ? Of(pod, condition, "") : null;
+        Unscheduled(pod, ("SchedulerError", reason), "", time);
 
     /// <summary>
     /// The same after a failed binding. Applies only to this version of the pod, since a binding that timed out may
     /// have been stored.
     /// </summary>
     public static ApiRequest? NotBound(Pod pod, string reason, TimeProvider time) =>
-        Unscheduled(pod, "SchedulerError", reason, "", time) is { } condition
-            ? Of(pod, condition, "", pod.Metadata.ResourceVersion)
-            : null;
+        Unscheduled(pod, ("SchedulerError", reason), "", time, pod.Metadata.ResourceVersion);
 
     /// <summary>Records which scheduler preempted the pod.</summary>
     public static ApiRequest Preempted(Pod pod, string scheduler, TimeProvider time) => Of(
@@ -41,8 +39,10 @@ internal static class PodStatusPatch
         },
         pod.Status.NominatedNodeName);
 
-    private static PodCondition? Unscheduled(Pod pod, string word, string reason, string node, TimeProvider time)
+    private static ApiRequest? Unscheduled(
+        Pod pod, (string Word, string Reason) why, string node, TimeProvider time, string? version = null)
     {
+        (string word, string reason) = why;
         PodCondition? before = pod.Status.Conditions?.Find(static condition => condition.Type == "PodScheduled");
         if (before?.Status == "False" && before.Message == reason && pod.Status.NominatedNodeName == node
             && before.ObservedGeneration == pod.Metadata.Generation)
@@ -50,7 +50,7 @@ internal static class PodStatusPatch
             return null;
         }
 
-        return new PodCondition
+        var condition = new PodCondition
         {
             Type = "PodScheduled",
             Status = "False",
@@ -58,6 +58,7 @@ internal static class PodStatusPatch
             Message = reason,
             LastTransitionTime = before?.Status == "False" ? before.LastTransitionTime : time.GetUtcNow(),
         };
+        return Of(pod, condition, node, version);
     }
 
     private static ApiRequest Of(Pod pod, PodCondition condition, string node, string? version = null)
