@@ -2,6 +2,7 @@ using Keelson.Base.Codec;
 using Keelson.Cli.Machines;
 using Keelson.Cli.Migration;
 using Keelson.Store;
+using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
@@ -10,7 +11,9 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Backups;
 
-/// <summary>Creates a first master's data directory from a backup, completely or not at all.</summary>
+/// <summary>
+/// Makes a new or used data directory that of a first master with a backup's state, completely or not at all.
+/// </summary>
 internal static class ClusterRestore
 {
     private static readonly string[] Parts = ["pki", "store"];
@@ -24,37 +27,32 @@ internal static class ClusterRestore
         SnapshotRestore.PartialSuffix,
     ];
 
-    /// <exception cref="IOException">The file is not sound, or the directory is not empty.</exception>
-    public static async Task<(BackupManifest Manifest, RestoreResult Store)> RunAsync(
+    /// <exception cref="IOException">The file is not sound, or the directory is in use or foreign.</exception>
+    public static async Task<(BackupManifest Manifest, RestoreResult Store, string? Replaced)> RunAsync(
         string file, string directory, CancellationToken stop)
     {
         BackupArchive.RequireArchive(file);
-        RequireEmpty(directory);
+        RequireEmptyOrOfMachine(directory);
         string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static one => !Directory.Exists(one))];
         bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));
         string work = Path.Combine(directory, SnapshotRestore.PartialSuffix);
         await using FileStream held = MachineDirectory.Hold(directory);
-        // Another restore may have ended between the first check and the lock.
-        RequireEmpty(directory);
+        await using FileStream? heldStore = HoldStore(directory);
         try
         {
             Remove(work);
             BackupManifest manifest = BackupArchive.Read(file, work, stop);
             RestoreResult store = await RestoreStoreAsync(manifest, work, stop);
             SnapshotRestore.Sync(Path.Combine(work, "pki"));
-            foreach (string part in Parts)
-            {
-                Remove(Path.Combine(directory, part));
-                Directory.Move(Path.Combine(work, part), Path.Combine(directory, part));
-            }
-
+            var replaced = new ReplacedState(directory, TimeProvider.System.GetUtcNow());
+            replaced.ReplaceWith(Parts.Select(part => Path.Combine(work, part)));
             Remove(work);
             Array.ForEach([directory, .. made.Select(static one => Path.GetDirectoryName(one)!)], SnapshotRestore.Sync);
-            return (manifest, store);
+            return (manifest, store, Directory.Exists(replaced.Folder) ? replaced.Folder : null);
         }
         catch
         {
-            Array.ForEach([work, .. Parts.Select(part => Path.Combine(directory, part))], Remove);
+            Remove(work);
             if (!hadLock)
             {
                 File.Delete(held.Name);
@@ -73,17 +71,30 @@ internal static class ClusterRestore
         }
     }
 
-    private static void RequireEmpty(string directory)
+    /// <summary>A single machine that runs holds only the lock of its store.</summary>
+    private static FileStream? HoldStore(string directory)
+    {
+        string store = Path.Combine(directory, "store");
+        return !File.Exists(Path.Combine(store, RealDisk.LockName)) ? null
+            : MachineDirectory.TryHold(store, RealDisk.LockName)
+                ?? throw new IOException($"{directory} is in use by another keelson: stop that first");
+    }
+
+    private static void RequireEmptyOrOfMachine(string directory)
     {
         // `keelson install up` makes an empty folder.
-        if (Directory.Exists(directory)
-            && Directory.EnumerateFileSystemEntries(directory)
+        string[] names = !Directory.Exists(directory) ? [] :
+        [
+            .. Directory.EnumerateFileSystemEntries(directory)
                 .Where(static path => !Directory.Exists(path) || Directory.EnumerateFileSystemEntries(path).Any())
-                .Select(static path => Path.GetFileName(path))
-                .Except(Harmless).Order(StringComparer.Ordinal).FirstOrDefault() is { } found)
+                .Select(static path => Path.GetFileName(path)).Order(StringComparer.Ordinal),
+        ];
+        bool isOfMachine =
+            names.Any(ReplacedState.IsOfMachine) || Directory.Exists(Path.Combine(directory, "node", "pods"));
+        if (!isOfMachine && names.Except(Harmless).FirstOrDefault() is { } found)
         {
-            throw new IOException(
-                $"{directory} is not empty (it has {found}): name a new directory with --data-dir, or move this away");
+            throw new IOException($"{directory} is not empty (it has {found}), and is no data directory of "
+                + "`keelson up` or `keelson join`: name theirs, or a new one, with --data-dir");
         }
     }
 

@@ -7,7 +7,7 @@ using Keelson.Store;
 
 namespace Keelson.Cli.Commands;
 
-/// <summary><c>keelson restore</c>: creates a data directory from what <c>keelson backup</c> has saved.</summary>
+/// <summary><c>keelson restore</c>: fills a data directory with what <c>keelson backup</c> has saved.</summary>
 internal static class RestoreCommand
 {
     private const string OtherMachines = """
@@ -22,7 +22,7 @@ internal static class RestoreCommand
     {
         var file = new Argument<string>("file") { Description = "What `keelson backup` wrote." };
         Option<string> directory = MachineTool.DataDirectory();
-        var command = new Command("restore", "Makes a new data directory of a backup, for `keelson up`.")
+        var command = new Command("restore", "Puts a backup into a data directory, for `keelson up`.")
         {
             file, directory,
         };
@@ -33,12 +33,20 @@ internal static class RestoreCommand
         return command;
     }
 
+    private static string DescribeFiles(string directory, string? replaced) =>
+        (replaced is null ? "" : $"The former store and keys are in {replaced}: delete that when all is well.\n")
+        + (Directory.Exists(Path.Combine(directory, "node"))
+            ? "This node's pods and volumes are kept as they are."
+            : "A backup has no volumes. Keep node/volumes of the former data directory, or move it into this one.");
+
     private static async Task<int> RunAsync(string file, string directory, CancellationToken stop)
     {
-        (BackupManifest manifest, RestoreResult store) = await ClusterRestore.RunAsync(file, directory, stop);
+        (BackupManifest manifest, RestoreResult store, string? replaced) =
+            await ClusterRestore.RunAsync(file, directory, stop);
         string? runtime = ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists);
         await Console.Out.WriteLineAsync($"""
             restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
+            {DescribeFiles(directory, replaced)}
 
             This starts it with the cluster's flags:
               {ShellLine.Of(RestorePlan.LineOf(manifest, directory, runtime))}

@@ -18,14 +18,14 @@ internal static class MachineDirectory
                 + "--data-dir (`systemctl cat keelson` shows that of an installed one)"));
 
     /// <summary>Locks the directory until disposed; null if another process has the lock.</summary>
-    public static FileStream? TryHold(string directory)
+    public static FileStream? TryHold(string directory, string lockFile = LockFile)
     {
         const int WouldBlock = 11;
         PrivateFiles.CreateDirectory(directory);
         try
         {
             return new FileStream(
-                Path.Combine(directory, LockFile), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+                Path.Combine(directory, lockFile), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         }
         catch (IOException exception) when (exception.HResult == WouldBlock)
         {

@@ -37,7 +37,7 @@ internal sealed class BackupFileTests : IDisposable
         Directory.CreateDirectory(Path.Combine(Target, "pki"));
         Directory.CreateDirectory(Path.Combine(Target, "node", "volumes"));
         Directory.CreateDirectory(Path.Combine(Target, ".partial", "store"));
-        (BackupManifest manifest, RestoreResult result) = await ClusterRestore.RunAsync(Backup, Target, default);
+        (BackupManifest manifest, RestoreResult result, _) = await ClusterRestore.RunAsync(Backup, Target, default);
 
         Assert.That(manifest.Flags, Does.Contain("--cluster-cidr=10.77.0.0/16"));
         Assert.That(result.CompactRevision.Value, Is.GreaterThan(1_000_000_000));
@@ -93,6 +93,32 @@ internal sealed class BackupFileTests : IDisposable
             () => ClusterRestore.RunAsync(Backup, Target, default),
             Throws.TypeOf<IOException>().With.Message.Contains("is not empty (it has store)"));
         Assert.That(Directory.GetFiles(Target, "*", SearchOption.AllDirectories), Is.EqualTo([own]));
+    }
+
+    [Test]
+    public async Task UsedDirectory_KeepsItsNode_AndSetsTheOldStateAside_UnlessItRuns()
+    {
+        Task RestoreAsync() => ClusterRestore.RunAsync(Backup, Target, default);
+        string[] kept = ["node/volumes/a/table", "node/pods/b/hosts", "encryption.yaml"];
+        string[] old = ["pki/old.key", "machine.json", "admin.kubeconfig"];
+        foreach (string path in kept.Concat(old).Select(name => Path.Combine(Target, name)))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            await File.WriteAllTextAsync(path, "mine");
+        }
+
+        await File.WriteAllBytesAsync(Backup, ReadSample()[..5000]);
+        await using (KeyValueStore.Open(Path.Combine(Target, "store")))
+        {
+            Assert.That(RestoreAsync, Throws.Exception.Message.Contains("in use"));
+        }
+
+        Assert.That(RestoreAsync, Throws.Exception.Message.Contains("cut off"));
+        await File.WriteAllBytesAsync(Backup, ReadSample());
+        (_, _, string? replaced) = await ClusterRestore.RunAsync(Backup, Target, default);
+        Assert.That(kept.Append("store/identity").Select(name => Path.Combine(Target, name)), Has.All.Exist);
+        Assert.That(old.Append("store/lock").Select(name => Path.Combine(replaced!, name)), Has.All.Exist);
+        Assert.That(old.Select(name => Path.Combine(Target, name)), Has.None.Exist);
     }
 
     /// <summary>Times, owners and padding of a tar archive mean nothing here, so damage there may pass.</summary>
