@@ -6,38 +6,29 @@ internal static class DiskUsage
     /// <summary>In bytes; zero if there is no such folder.</summary>
     public static long Of(string folder)
     {
-        Stack<byte[]> left = new([NativeFiles.Text(folder)]);
         HashSet<ulong> linked = [];
         ulong? device = null;
         long sum = 0;
-        while (left.TryPop(out byte[]? path))
+        bool Count(byte[] path)
         {
             if (NativeFiles.OwnStatusOf(path) is not { } file || file.Device != (device ??= file.Device))
             {
-                continue;
-            }
-
-            if (file.Type == FileType.Folder)
-            {
-                EntriesOf(path).ForEach(left.Push);
+                return false;
             }
 
             sum += file.Links == 1 || linked.Add(file.Inode) ? file.DiskBytes : 0;
+            return file.Type == FileType.Folder;
         }
 
-        return sum;
-    }
-
-    /// <summary>A folder that has just been removed, or cannot be read, must not hide the others.</summary>
-    private static List<byte[]> EntriesOf(byte[] folder)
-    {
         try
         {
-            return NativeFiles.ListFolder(folder);
+            FolderWalk.Run(folder, Count);
         }
         catch (IOException)
         {
-            return [];
+            // The tree has changed under the walk. The next measurement counts the rest.
         }
+
+        return sum;
     }
 }

@@ -6,9 +6,6 @@ namespace Keelson.NodeAgent.Files;
 /// </summary>
 internal static class GroupOwnership
 {
-    /// <summary>Each level holds a descriptor and a part of the stack.</summary>
-    private const int DepthMax = 1000;
-
     /// <summary>rw-rw----</summary>
     private const UnixFileMode ForFiles = (UnixFileMode)0b110_110_000;
 
@@ -20,7 +17,7 @@ internal static class GroupOwnership
     /// Why some file could not be changed; null if all were. The pod starts all the same, as upstream: file servers
     /// refuse root, and snapshots are read-only.
     /// </returns>
-    /// <exception cref="IOException">A folder cannot be read.</exception>
+    /// <exception cref="IOException">The folder is missing, or one in it was moved.</exception>
     public static string? Apply(string folder, PodSecurityContext? security, CancellationToken cancellation)
     {
         if (security?.FsGroup is not { } group)
@@ -31,31 +28,24 @@ internal static class GroupOwnership
         string root = NativeFiles.Resolve(folder) ?? throw new IOException($"{folder} does not exist");
         bool isDone = security.FsGroupChangePolicy == "OnRootMismatch"
             && NativeFiles.GroupOf(root) == group && File.GetUnixFileMode(root).HasFlag(ForFolders);
-        return isDone ? null : Change(NativeFiles.Text(root), (uint)group, depth: 0, cancellation);
-    }
-
-    /// <summary>Changes a folder after its files, so that a correct root implies a finished walk.</summary>
-    private static string? Change(byte[] path, uint group, int depth, CancellationToken cancellation)
-    {
-        cancellation.ThrowIfCancellationRequested();
-        int file = depth <= DepthMax ? NativeFiles.OpenName(path)
-            : throw new IOException($"the volume has more than {DepthMax} levels of folders");
-        if (file < 0)
+        string? refusal = null;
+        bool Enter(byte[] _)
         {
-            return null;
+            cancellation.ThrowIfCancellationRequested();
+            return !isDone;
         }
 
+        // A folder is changed after its files, so that a correct root implies a finished walk.
+        FolderWalk.Run(root, Enter, path => refusal = Change(path, (uint)group) ?? refusal);
+        return refusal;
+    }
+
+    private static string? Change(byte[] path, uint group)
+    {
+        int file = NativeFiles.OpenName(path);
         try
         {
-            string opened = NativeFiles.PathOf(file);
-            FileType? type = NativeFiles.TypeOf(opened);
-            string? refusal = null;
-            foreach (byte[] entry in type == FileType.Folder ? NativeFiles.ListFolder(NativeFiles.Text(opened)) : [])
-            {
-                refusal = Change(entry, group, depth + 1, cancellation) ?? refusal;
-            }
-
-            return TryChange(file, type, group) ?? refusal;
+            return file < 0 ? null : TryChange(file, NativeFiles.TypeOf(NativeFiles.PathOf(file)), group);
         }
         finally
         {

@@ -22,7 +22,17 @@ internal static class MountPoints
 
     /// <summary>Removes a folder and its contents. Mounts in it are unmounted, and their files are kept.</summary>
     /// <exception cref="IOException">Something cannot be removed.</exception>
-    public static void RemoveTree(string path) => RemoveTree(NativeFiles.Text(path));
+    public static void RemoveTree(string path)
+    {
+        try
+        {
+            FolderWalk.Run(path, static entry => !NativeFiles.TryRemove(entry), RemoveMountPoint);
+        }
+        catch (IOException exception)
+        {
+            throw new IOException($"in {path}: {exception.Message}", exception);
+        }
+    }
 
     /// <summary>Unmounts a path and removes the mount point.</summary>
     /// <exception cref="IOException">It has files of its own.</exception>
@@ -41,7 +51,10 @@ internal static class MountPoints
         if (Array.FindLast(all, one => one.MountPoint == folder) is { } own
             && MountEntry.Containing(folder, all.Where(one => one.MountPoint != folder)) is { } outer
             && own.Device == outer.Device
-            && own.Root == Path.Join(outer.Root, Path.GetRelativePath(outer.MountPoint, folder)))
+            && own.Root == Path.Join(outer.Root, Path.GetRelativePath(outer.MountPoint, folder))
+            // What the administrator has mounted there since has no covered original, and would be lost.
+            && all.Where(one => one.ParentId == own.Id)
+                .All(inner => all.Count(one => one.MountPoint == inner.MountPoint) > 1))
         {
             NativeFiles.Unmount(folder);
         }
@@ -77,16 +90,6 @@ internal static class MountPoints
         }
     }
 
-    /// <summary>Works on bytes: pods choose the names, and .NET cannot address one that is not UTF-8.</summary>
-    private static void RemoveTree(byte[] path)
-    {
-        if (!NativeFiles.TryRemove(path))
-        {
-            NativeFiles.ListFolder(path).ForEach(RemoveTree);
-            RemoveMountPoint(path);
-        }
-    }
-
     private static void RemoveMountPoint(byte[] path)
     {
         if (!NativeFiles.TryRemove(path))
@@ -115,9 +118,12 @@ internal static class MountPoints
         }
     }
 
-    /// <summary>Other mounts in a node's folder are the administrator's, such as a disk for claims.</summary>
+    /// <summary>
+    /// Outer ones first: unmounting an inner one alone would propagate to its original. Other mounts in a node's folder
+    /// are the administrator's, such as a disk for claims.
+    /// </summary>
     private static IEnumerable<string> MountsBelow(string folder) => MountEntry.ReadAll()
-        .Select(static one => one.MountPoint).Reverse()
+        .Select(static one => one.MountPoint).OrderBy(static one => one.Length)
         .Where(one => one.StartsWith($"{folder}/pods/", StringComparison.Ordinal)
             || one.StartsWith($"{folder}/plugins/", StringComparison.Ordinal));
 }

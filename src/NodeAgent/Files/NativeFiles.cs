@@ -12,6 +12,7 @@ internal static class NativeFiles
     private const int Detach = 2;
     private const int Bind = 4096;
     private const int Recursive = 1 << 14;
+    private const int Slave = 1 << 19;
     private const int Shared = 1 << 20;
     private const int Exists = 17;
     private const int Busy = 16;
@@ -84,12 +85,19 @@ internal static class NativeFiles
     /// <summary>
     /// Makes a mount recursively shared, so that later mounts below it propagate (mount_namespaces(7)).
     /// </summary>
-    public static void ShareAll(string path) => Check(
-        Mount(ref Text("")[0], ref Text(path)[0], ref Text("")[0], Shared | Recursive, ref Text("")[0]),
-        $"share {path}");
+    public static void ShareAll(string path) => Check(SetPropagation(Text(path), Shared), $"share {path}");
 
-    /// <summary>False if nothing is mounted there.</summary>
-    public static bool Unmount(string path) => Unmount(ref Text(path)[0], Detach | NoFollow) == 0;
+    /// <summary>A bind mount goes on receiving mounts from its source, but sends it no mounts and unmounts.</summary>
+    public static void StopPropagationToSource(string path)
+    {
+        Check(SetPropagation(Text(path), Slave), $"make {path} a slave");
+        // Without a shared source it is private now, and runtimes would refuse it for HostToContainer.
+        ShareAll(path);
+    }
+
+    /// <summary>Takes the mounts below it along, but not their originals. False if nothing is mounted there.</summary>
+    /// <exception cref="IOException">A mount of the machine would go with it.</exception>
+    public static bool Unmount(string path) => Unmount(Text(path));
 
     /// <summary>
     /// Removes a file, a link or an empty folder, unmounting it first if needed. The kernel reports a mount point
@@ -110,14 +118,14 @@ internal static class NativeFiles
                 return error != NotEmpty;
             }
 
-            if (error != Busy || Unmount(ref path[0], Detach | NoFollow) != 0)
+            if (error != Busy || !Unmount(path))
             {
                 throw new IOException($"remove {Show(path)}: {new Win32Exception(error).Message}");
             }
         }
     }
 
-    /// <summary>The paths of a folder's entries. The offsets are those of linux_dirent64 (getdents(2)).</summary>
+    /// <summary>The names of a folder's entries. The offsets are those of linux_dirent64 (getdents(2)).</summary>
     public static List<byte[]> ListFolder(byte[] path)
     {
         const int lengthOffset = 16;
@@ -137,7 +145,7 @@ internal static class NativeFiles
                     name = name[..name.IndexOf((byte)0)];
                     if (!name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8))
                     {
-                        entries.Add([.. path.AsSpan(..^1), (byte)'/', .. name, 0]);
+                        entries.Add([.. name, 0]);
                     }
                 }
             }
@@ -213,7 +221,28 @@ internal static class NativeFiles
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     public static extern int Close(int file);
 
-    private static FileStatus? StatusOf(string path) => StatusOf(Text(path), flags: 0);
+    /// <summary>Null if there is nothing. Links are followed.</summary>
+    public static FileStatus? StatusOf(string path) => StatusOf(Text(path), flags: 0);
+
+    /// <summary>
+    /// Detaching a shared tree also unmounts the peers of all mounts in it (umount(2), NOTES), so it becomes a slave
+    /// first. A plain unmount is tried before, because only that works when a file server is gone.
+    /// </summary>
+    private static bool Unmount(byte[] path)
+    {
+        string point = Path.Join(Resolve(Path.GetDirectoryName(Show(path))!), Path.GetFileName(Show(path)));
+        if (MountEntry.FindOriginal(point, MountEntry.ReadAll()) is { } original)
+        {
+            throw new IOException($"unmounting {point} would also unmount {original.MountPoint}, which was mounted "
+                + "over its source later: unmount that for a moment");
+        }
+
+        return Unmount(ref path[0], NoFollow) == 0 || (Marshal.GetLastPInvokeError() == Busy
+            && SetPropagation(path, Slave) == 0 && Unmount(ref path[0], Detach | NoFollow) == 0);
+    }
+
+    private static int SetPropagation(byte[] path, uint type) =>
+        Mount(ref Text("")[0], ref path[0], ref Text("")[0], type | Recursive, ref Text("")[0]);
 
     /// <summary>The offsets are those of struct statx, the same on all machines (statx(2)).</summary>
     private static FileStatus? StatusOf(byte[] path, int flags)

@@ -17,12 +17,11 @@ internal sealed class ClaimReader(AgentContext agent)
     public async Task<PodVolume> ResolveAsync(PodVolume volume, CancellationToken cancellation)
     {
         (Pod pod, Volume source, _, _) = volume;
-        if (source is { PersistentVolumeClaim: null, Ephemeral: null })
+        if (volume.ClaimName is not { } name)
         {
             return volume;
         }
 
-        string name = source.PersistentVolumeClaim?.ClaimName ?? $"{pod.Metadata.Name}-{source.Name}";
         string subject = $"PVC {pod.Metadata.Namespace}/{name}";
         PersistentVolumeClaim claim = await ReadAsync<PersistentVolumeClaim>(
             pod.Metadata.Namespace, name, $"error processing {subject}: failed to fetch PVC", cancellation);

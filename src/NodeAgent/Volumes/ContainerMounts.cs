@@ -140,7 +140,7 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         try
         {
             string target = folder.SubPathOf(volume.Name, container.Name, index);
-            SubPaths.Bind(root, subPath, target);
+            SubPaths.Bind(root, subPath, target, container.VolumeMounts![index].MountPropagation == "Bidirectional");
             return target;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -30,7 +30,7 @@ internal sealed class HostPathVolume : IVolumeType
     }
 
     public VolumeRoot RootOf(PodVolume volume) =>
-        new(new KubeletPaths(volume.Folder.Data).ToMachine(SourceOf(volume)!.Path)) { IsReadOnly = volume.IsReadOnly };
+        new(new KubeletPaths(volume.Folder.Data).ToMachine(SourceOf(volume)!.Path));
 
     public Task RemoveAsync(PodFolder folder, CancellationToken cancellation) => Task.CompletedTask;
 

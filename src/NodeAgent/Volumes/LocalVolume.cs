@@ -8,7 +8,7 @@ namespace Keelson.NodeAgent.Volumes;
 /// <summary>A folder or a disk of one node (kubernetes, pkg/volume/local/local.go).</summary>
 internal sealed class LocalVolume(AgentContext agent) : IVolumeType
 {
-    private const string Type = "kubernetes.io~local-volume";
+    public const string Type = "kubernetes.io~local-volume";
 
     public bool Serves(PodVolume volume) => volume.Persistent?.Spec.Local is not null;
 
@@ -36,6 +36,10 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
             await (found == FileType.Folder
                 ? mounter.BindAsync(source.Path, target, volume.MountOptions, cancellation)
                 : mounter.MountDiskAsync(source, target, volume, cancellation));
+            if (found == FileType.Folder && !volume.IsBidirectional)
+            {
+                NativeFiles.StopPropagationToSource(target);
+            }
         }
 
         ApplyFsGroup(volume, target, cancellation);
@@ -44,7 +48,6 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
     public VolumeRoot RootOf(PodVolume volume) =>
         new(volume.IsBlock ? volume.Persistent!.Spec.Local!.Path : volume.MountPathIn(Type))
         {
-            IsReadOnly = volume.IsReadOnly,
             MayBeRelabelled = true,
         };
 

@@ -1,5 +1,6 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -24,14 +25,28 @@ internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodIn
     /// </summary>
     public string Name => Persistent?.Metadata.Name ?? Source.Name;
 
-    public bool IsReadOnly => Source.PersistentVolumeClaim?.ReadOnly == true;
+    /// <summary>Null for a volume without a claim.</summary>
+    public string? ClaimName => ClaimNameOf(Source);
+
+    /// <summary>A claim is mounted once for a pod, so it is writable if any of its listings is.</summary>
+    public bool IsReadOnly => Listings.All(static one => one.PersistentVolumeClaim?.ReadOnly == true);
+
+    /// <summary>Some container's mounts in it shall appear on the machine.</summary>
+    public bool IsBidirectional => ContainerRules.AllOf(Pod.Spec).SelectMany(static one => one.VolumeMounts ?? [])
+        .Any(mount => mount.MountPropagation == "Bidirectional" && Listings.Any(one => one.Name == mount.Name));
 
     /// <summary>Containers get a device, not files.</summary>
     public bool IsBlock => Persistent?.Spec.VolumeMode == "Block";
 
     public IReadOnlyList<string> MountOptions => Persistent?.Spec.MountOptions ?? [];
 
+    private IEnumerable<Volume> Listings =>
+        ClaimName is { } claim ? Pod.Spec.Volumes!.Where(one => ClaimNameOf(one) == claim) : [Source];
+
     /// <summary>Where a type mounts it.</summary>
     /// <param name="type">The name of the type's folder, which has a tilde as no name of a volume does.</param>
     public string MountPathIn(string type) => Path.Combine(Folder.VolumeOf(type), Name);
+
+    private string? ClaimNameOf(Volume source) =>
+        source.Ephemeral is null ? source.PersistentVolumeClaim?.ClaimName : $"{Pod.Metadata.Name}-{source.Name}";
 }

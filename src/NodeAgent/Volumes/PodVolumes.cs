@@ -192,6 +192,7 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
         }
 
         await type.PrepareAsync(volume, cancellation);
-        return type.RootOf(volume);
+        VolumeRoot root = type.RootOf(volume);
+        return volume.Source.PersistentVolumeClaim?.ReadOnly == true ? root with { IsReadOnly = true } : root;
     }
 }

@@ -11,7 +11,7 @@ internal static class SubPaths
 {
     /// <summary>Bind-mounts the subPath, creating missing folders.</summary>
     /// <exception cref="IOException">The subPath is outside of the volume, or cannot be made.</exception>
-    public static void Bind(string volume, string subPath, string target)
+    public static void Bind(string volume, string subPath, string target, bool isBidirectional)
     {
         string root = NativeFiles.Resolve(volume) ?? throw new IOException($"{volume} does not exist");
         int file = NativeFiles.OpenBelow(root, NamesOf(root, subPath));
@@ -24,6 +24,10 @@ internal static class SubPaths
                 MountPoints.RemoveMountPoint(target);
                 MountPoints.Make(target, Directory.Exists(source));
                 NativeFiles.MountBind(source, target);
+                if (!isBidirectional)
+                {
+                    NativeFiles.StopPropagationToSource(target);
+                }
             }
         }
         finally

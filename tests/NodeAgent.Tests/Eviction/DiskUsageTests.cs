@@ -8,13 +8,14 @@ public sealed class DiskUsageTests
     [TestCase("truncate -s 1T sparse")]
     [TestCase(@"mkdir $'caf\351'; head -c 100000 /dev/urandom >$'caf\351/\377'")]
     [TestCase("head -c 100000 /dev/urandom >one; ln one two; ln -s /usr three")]
+    [TestCase(TestShell.DeepTree)]
     public async Task Folder_TakesWhatDuSays(string script)
     {
         string folder = Directory.CreateTempSubdirectory("keelson-usage-").FullName;
         try
         {
             // Some file systems allocate blocks only when they write them.
-            await TestShell.RunAsync(folder, $"{script}; find . -type f -exec sync {{}} +");
+            await TestShell.RunAsync(folder, $"{script}; find . -type f -execdir sync {{}} +");
             await TestShell.RunAsync(folder, $"test $(du -sxB1 . | cut -f1) = {DiskUsage.Of(folder)}");
         }
         finally
