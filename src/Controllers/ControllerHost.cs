@@ -97,6 +97,7 @@ public sealed class ControllerHost : IAsyncDisposable
         ["ephemeral-volume-controller"] = new(
             "ephemeral-volume-controller", static (watches, _) => new EphemeralVolumeController(watches)),
         ["directory-provision-controller"] = new(Provisioner, static (watches, _) => new ProvisionController(watches)),
+        ["directory-creation-controller"] = new(Provisioner, static (watches, _) => new CreationController(watches)),
         ["directory-removal-controller"] = new(Provisioner, static (watches, _) => new RemovalController(watches)),
         ["standard-class-controller"] = new(Provisioner, static (watches, _) => new StandardClassController(watches)),
         ["disruption-controller"] = new(

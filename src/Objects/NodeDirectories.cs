@@ -22,4 +22,16 @@ public static class NodeDirectories
 
     /// <summary>Set by the node: the data is gone.</summary>
     public const string Done = "done";
+
+    /// <summary>"true" on a node that serves them as <c>local</c> volumes. Older nodes need <c>hostPath</c>.</summary>
+    public const string LocalAnnotation = "volumes.keelson/local";
+
+    /// <summary>
+    /// A volume's name follows. Set by the node when the directory exists; the provisioner replaces it with
+    /// <see cref="CreatedAnnotation"/>.
+    /// </summary>
+    public const string CreationPrefix = "creation.volumes.keelson/";
+
+    /// <summary>On a volume whose directory has existed, so that a missing one means missing data.</summary>
+    public const string CreatedAnnotation = "volumes.keelson/created";
 }

@@ -91,6 +91,9 @@ internal static class ProvisionPlan
     private static Plan Create(PersistentVolumeClaim claim, StorageClass storageClass, Node node)
     {
         string name = VolumeNameOf(claim);
+        string path = $"{node.Annotation(NodeDirectories.RootAnnotation)}/{name}";
+        // Backup tools skip hostPath volumes (velero, pkg/podvolume/backupper.go: isHostPathVolume).
+        bool isLocal = node.Annotation(NodeDirectories.LocalAnnotation) == "true";
         var volume = new PersistentVolume
         {
             Metadata =
@@ -107,11 +110,8 @@ internal static class ProvisionPlan
             {
                 AccessModes = [.. claim.Spec.AccessModes ?? []],
                 Capacity = new() { ["storage"] = VolumeMatching.RequestOf(claim) },
-                HostPath = new()
-                {
-                    Path = $"{node.Annotation(NodeDirectories.RootAnnotation)}/{name}",
-                    Type = "DirectoryOrCreate",
-                },
+                Local = isLocal ? new() { Path = path } : null,
+                HostPath = isLocal ? null : new() { Path = path, Type = "DirectoryOrCreate" },
                 NodeAffinity = new() { Required = new() { NodeSelectorTerms = [TermOf(node)] } },
                 PersistentVolumeReclaimPolicy = storageClass.ReclaimPolicy ?? "Delete",
                 StorageClassName = storageClass.Metadata.Name,

@@ -55,6 +55,10 @@ internal static class RemovalPlan
         return new Plan { Writes = [.. Apart([.. RequestRemoval(node, requests, due), .. kept, .. ended])] };
     }
 
+    /// <summary>Nothing if there are no changes. A null value removes its annotation.</summary>
+    public static Write[] Annotate(Node node, JsonObject changes) => changes.Count == 0 ? []
+        : [new Write.Patch(node, $$"""{"metadata":{"annotations":{{changes.ToJsonString()}} } }""")];
+
     /// <summary>
     /// Whether to delete the directory. The claim is checked too, because the phase still says Released just after a
     /// rebinding.
@@ -110,7 +114,6 @@ internal static class RemovalPlan
             changes[NodeDirectories.RemovalPrefix + next] = NodeDirectories.Requested;
         }
 
-        string patch = $$"""{"metadata":{"annotations":{{changes.ToJsonString()}} } }""";
-        return changes.Count == 0 ? [] : [new Write.Patch(node, patch)];
+        return Annotate(node, changes);
     }
 }

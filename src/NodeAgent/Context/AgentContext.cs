@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.NodeAgent.Clocks;
@@ -54,6 +55,9 @@ internal sealed record AgentContext
     public required PodEvents Events { get; init; }
 
     public CsiDrivers Drivers { get; } = new();
+
+    /// <summary>The UIDs of the pods that the agent found at its start and that the API server did not know.</summary>
+    public ConcurrentBag<string> Orphans { get; } = [];
 
     public required NodePressure Pressure { get; init; }
 

@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Json.Nodes;
 using Keelson.Client;
 
 namespace Keelson.NodeAgent.Context;
@@ -16,4 +18,11 @@ internal sealed class OwnNode(ApiClient client, string name)
 
     public async Task<Node> ReadAsync(CancellationToken cancellation) =>
         Latest = await client.GetAsync<Node>("", name, cancellation);
+
+    public async Task AnnotateAsync(string key, string value, CancellationToken cancellation)
+    {
+        var annotations = new JsonObject { [key] = value };
+        byte[] patch = Encoding.UTF8.GetBytes($$"""{"metadata":{"annotations":{{annotations}} } }""");
+        await client.PatchAsync(new Node { Metadata = { Name = name } }, patch, PatchType.Merge, cancellation);
+    }
 }

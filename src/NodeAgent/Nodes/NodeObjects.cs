@@ -44,6 +44,7 @@ internal static class NodeObjects
         // Volumes are attached by a controller, never by the node.
         isChanged |= Set(annotations, "volumes.kubernetes.io/controller-managed-attach-detach", "true");
         isChanged |= Set(annotations, NodeDirectories.RootAnnotation, description.VolumeFolder);
+        isChanged |= Set(annotations, NodeDirectories.LocalAnnotation, "true");
         isChanged |= Set(annotations, CloudNames.ProvidedAddress, description.Cloud?.Address ?? "", mayBeEmpty: false);
         return Set(annotations, ServingFingerprint.Annotation, description.Fingerprint, mayBeEmpty: false) | isChanged;
     }

@@ -26,6 +26,10 @@ internal static class ContainerRules
     public static IEnumerable<ContainerStatus> StatusesIn(PodStatus status) => (status.InitContainerStatuses ?? [])
         .Concat(status.ContainerStatuses ?? []).Concat(status.EphemeralContainerStatuses ?? []);
 
+    /// <summary>By its status, some container of the pod has been started.</summary>
+    public static bool HasRun(Pod pod) => StatusesIn(pod.Status).Any(static one =>
+        one.State is not { Running: null, Terminated: null } || one.LastState.Terminated is not null);
+
     /// <summary>
     /// A container that does not run is to be started (kubernetes, pkg/kubelet/container/helpers.go:
     /// ShouldContainerBeRestarted).

@@ -9,4 +9,7 @@ internal sealed record VolumeRoot(string Path)
 
     /// <summary>The runtime may give its files the SELinux label of the pod.</summary>
     public bool MayBeRelabelled { get; init; }
+
+    /// <summary>If set, no container starts while the path is missing: the runtime would create it, empty.</summary>
+    public string? ErrorIfMissing { get; init; }
 }

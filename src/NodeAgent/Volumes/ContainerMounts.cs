@@ -95,6 +95,11 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         VolumeRoot root = now.Memory.Volumes?.Roots.GetValueOrDefault(volume.Name)
             ?? throw new ConfigException(
                 $"cannot find volume \"{volume.Name}\" to mount into container \"{config.Name}\"");
+        if (root.ErrorIfMissing is { } error && !Path.Exists(root.Path))
+        {
+            throw new ConfigException(error);
+        }
+
         string subPath = mount.SubPathExpr.Length > 0 ? Expand(mount.SubPathExpr) : mount.SubPath;
         string path = subPath.Length == 0 ? root.Path : SubPathOf(volume, root.Path, subPath, index);
         if (mount.MountPropagation is not (null or "None") && new KubeletPaths(folder.Data).IsOwn(path))

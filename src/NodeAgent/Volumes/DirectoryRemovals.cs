@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json.Nodes;
 using Keelson.Client;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
@@ -54,9 +52,8 @@ internal sealed class DirectoryRemovals(AgentContext agent)
             if (RequestsOf(node).Contains(name)
                 && (!agent.Settings.KeepsFiles || await Task.Run(() => TryRemove(name), cancellation)))
             {
-                var annotations = new JsonObject { [NodeDirectories.RemovalPrefix + name] = NodeDirectories.Done };
-                byte[] patch = Encoding.UTF8.GetBytes($$"""{"metadata":{"annotations":{{annotations}} } }""");
-                await agent.Client.PatchAsync(node, patch, PatchType.Merge, cancellation);
+                string key = NodeDirectories.RemovalPrefix + name;
+                await agent.Node.AnnotateAsync(key, NodeDirectories.Done, cancellation);
             }
         }
         catch (Exception exception) when (

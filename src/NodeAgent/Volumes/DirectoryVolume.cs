@@ -1,4 +1,8 @@
+using Keelson.Client;
+using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Situation;
 using Keelson.Objects.Selection;
 
@@ -6,9 +10,10 @@ namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>
 /// A directory that the built-in provisioner has promised. It is found by the volume's name, so that the node's data
-/// may be moved, and is open to every user of a container, as those of kind and minikube are.
+/// may be moved, and is open to every user of a container, as those of kind and minikube are. It is created once:
+/// a database must never start on an empty directory because its own has vanished.
 /// </summary>
-internal sealed class DirectoryVolume(NodeSettings settings) : IVolumeType
+internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
 {
     private static readonly Lock CreationLock = new();
 
@@ -19,29 +24,99 @@ internal sealed class DirectoryVolume(NodeSettings settings) : IVolumeType
     public bool Serves(PodVolume volume) => !volume.IsBlock
         && volume.Persistent?.Metadata.Annotations?.GetValueOrDefault(VolumeMatching.ProvisionedByAnnotation)
             == NodeDirectories.Provisioner
-        && Path.GetFileName(volume.Persistent.Spec.HostPath?.Path) == volume.Name;
+        && Path.GetFileName(RecordedPathOf(volume)) == volume.Name;
 
-    public Task PrepareAsync(PodVolume volume, CancellationToken cancellation)
+    public async Task PrepareAsync(PodVolume volume, CancellationToken cancellation)
     {
-        // This keeps the node's users out.
-        Directory.CreateDirectory(FolderOf(settings), FileModes.ClosedFolder);
-        string path = RootOf(volume).Path;
-        lock (CreationLock)
+        VolumeRoot root = RootOf(volume);
+        bool isRecorded = volume.Persistent!.Metadata.Annotations!.ContainsKey(NodeDirectories.CreatedAnnotation);
+        if (!Directory.Exists(root.Path))
         {
-            if (!Directory.Exists(path))
-            {
-                // Create it atomically with its mode: afterwards, containers may change the mode.
-                string draft = Directory.CreateDirectory(Path.Combine(FolderOf(settings), ".new")).FullName;
-                File.SetUnixFileMode(draft, FileModes.WritableFolder);
-                Directory.Move(draft, path);
-            }
+            bool hasExisted = isRecorded || ContainerRules.HasRun(volume.Pod) || WasUsedUnrecorded(volume)
+                || (await agent.Node.ReadAsync(cancellation)).Metadata.Annotations?.ContainsKey(KeyOf(volume)) == true;
+            Create(root, hasExisted);
         }
 
-        return Task.CompletedTask;
+        await (isRecorded ? Task.CompletedTask : ReportAsync(volume, cancellation));
+        ShowInPodFolder(volume, root.Path);
     }
 
-    public VolumeRoot RootOf(PodVolume volume) =>
-        new(Path.Combine(FolderOf(settings), volume.Name)) { IsReadOnly = volume.IsReadOnly, MayBeRelabelled = true };
+    /// <summary>After a restore into a new data directory, the data is still where the volume says.</summary>
+    public VolumeRoot RootOf(PodVolume volume)
+    {
+        string own = Path.Combine(FolderOf(agent.Settings), volume.Name);
+        string path = !Directory.Exists(own) && Directory.Exists(RecordedPathOf(volume)) ? RecordedPathOf(volume) : own;
+        return new VolumeRoot(path)
+        {
+            MayBeRelabelled = true,
+            ErrorIfMissing = $"the directory {path} of claim {volume.ClaimName} has vanished from node "
+                + $"{agent.NodeName}: put its data back, or start empty with `mkdir -p -m 777 {path}`",
+        };
+    }
 
+    /// <summary><see cref="LocalVolume"/> removes the mounts in its folder.</summary>
     public Task RemoveAsync(PodFolder folder, CancellationToken cancellation) => Task.CompletedTask;
+
+    private static string RecordedPathOf(PodVolume volume) =>
+        volume.Persistent!.Spec.Local?.Path ?? volume.Persistent.Spec.HostPath?.Path ?? "";
+
+    private static string KeyOf(PodVolume volume) => NodeDirectories.CreationPrefix + volume.Name;
+
+    /// <summary>
+    /// Earlier releases made hostPath volumes and recorded nothing. One that was provisioned for a pod before this pod
+    /// existed has had another user.
+    /// </summary>
+    private static bool WasUsedUnrecorded(PodVolume volume) => volume.Persistent!.Spec.HostPath is not null
+        && volume.Claim!.Metadata.Annotations?.ContainsKey(VolumeMatching.SelectedNodeAnnotation) == true
+        && volume.Persistent.Metadata.CreationTimestamp < volume.Pod.Metadata.CreationTimestamp;
+
+    /// <summary>Backup tools such as Velero read a volume at pods/UID/volumes/*/NAME.</summary>
+    private static void ShowInPodFolder(PodVolume volume, string path)
+    {
+        string target = volume.MountPathIn(LocalVolume.Type);
+        if (volume.Persistent!.Spec.Local is not null && Environment.IsPrivilegedProcess
+            && !NativeFiles.AreSame(path, target))
+        {
+            MountPoints.RemoveMountPoint(target);
+            Directory.CreateDirectory(target);
+            NativeFiles.MountBind(path, target);
+            NativeFiles.StopPropagationToSource(target);
+        }
+    }
+
+    private void Create(VolumeRoot root, bool hasExisted)
+    {
+        // This keeps the node's users out.
+        string folder = Directory.CreateDirectory(FolderOf(agent.Settings), FileModes.ClosedFolder).FullName;
+        lock (CreationLock)
+        {
+            if (Directory.Exists(root.Path))
+            {
+                return;
+            }
+
+            if (hasExisted)
+            {
+                throw new ConfigException(root.ErrorIfMissing!);
+            }
+
+            // Create it atomically with its mode: afterwards, containers may change the mode.
+            string draft = Directory.CreateDirectory(Path.Combine(folder, ".new")).FullName;
+            File.SetUnixFileMode(draft, FileModes.WritableFolder);
+            Directory.Move(draft, root.Path);
+        }
+    }
+
+    /// <summary>A new pod waits for the report. One that has run must restart even while the store is full.</summary>
+    private async Task ReportAsync(PodVolume volume, CancellationToken cancellation)
+    {
+        try
+        {
+            await agent.Node.AnnotateAsync(KeyOf(volume), NodeDirectories.Done, cancellation);
+        }
+        catch (ApiException exception) when (ContainerRules.HasRun(volume.Pod))
+        {
+            agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
+        }
+    }
 }

@@ -105,12 +105,18 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
     /// Marks the volume as used by this pod. Two pods racing for a ReadWriteOncePod volume may both be refused, and
     /// retry.
     /// </summary>
-    private static void Mark(PodVolume volume, PersistentVolume persistent)
+    private void Mark(PodVolume volume, PersistentVolume persistent)
     {
         string mark = volume.Folder.MarkOf(volume.Name);
         if (File.Exists(mark))
         {
             return;
+        }
+
+        // A restore brings back pods whose successors still run, and two databases must not share their files.
+        if (agent.Orphans.Any(uid => File.Exists(new PodFolder(volume.Folder.Data, uid).MarkOf(volume.Name))))
+        {
+            throw new ConfigException("volume is still in use by a deleted pod, which is being stopped");
         }
 
         Directory.CreateDirectory(Path.GetDirectoryName(mark)!);

@@ -10,7 +10,7 @@ internal static class VolumeTypes
     [
         new ObjectVolume(agent),
         new EmptyVolume(agent),
-        new DirectoryVolume(agent.Settings),
+        new DirectoryVolume(agent),
         new HostPathVolume(),
         new LocalVolume(agent),
         new NfsVolume(agent),

@@ -139,6 +139,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
                 {
                     if (!_workers.ContainsKey(left.Uid))
                     {
+                        agent.Orphans.Add(left.Uid);
                         Start(PlaceholderOf(left), isDeleted: true, wasStatic ? new MirrorReporter(agent) : _reporter);
                     }
                 }

@@ -49,6 +49,29 @@ public sealed class DirectoryPlanTests
     }
 
     [Test]
+    public void Volume_IsLocal_UnlessItsNodeIsTooOld([Values] bool isNew)
+    {
+        Node node = Able();
+        node.Metadata.Annotations![isNew ? NodeDirectories.LocalAnnotation : "other"] = "true";
+        StorageClass its = VolumeSamples.Class($"c early by={Ours}");
+        Plan plan = ProvisionPlan.Of(VolumeSamples.Claim(Asks), null, its, [node]);
+        PersistentVolumeSpec spec = ((PersistentVolume)plan.Writes.Single().Target).Spec;
+        Assert.That(isNew ? spec.Local!.Path : spec.HostPath!.Path, Is.EqualTo("/data/pvc-uid-of-data"));
+    }
+
+    [Test]
+    public void Creation_IsRecordedOnTheNodesOwnVolume_BeforeItsReportGoes()
+    {
+        (Node own, Node other) = (Able(), Able("other"));
+        own.Metadata.Annotations = other.Metadata.Annotations = new() { [NodeDirectories.CreationPrefix + "a"] = "" };
+        PersistentVolume volume = VolumeSamples.Volume($"a Bound claim=data {Made}");
+        Assert.That(CreationPlan.Of(other, _ => volume).Writes.Single().Target, Is.SameAs(other));
+        volume = (PersistentVolume)CreationPlan.Of(own, _ => volume).Writes.Single().Target;
+        Assert.That(volume.Annotation(NodeDirectories.CreatedAnnotation), Is.EqualTo("true"));
+        Assert.That(CreationPlan.Of(own, _ => volume).Writes.Single().Target, Is.SameAs(own));
+    }
+
+    [Test]
     public void Claim_Grows_AfterItsVolume()
     {
         PersistentVolumeClaim claim = VolumeSamples.Claim("data 2Gi Bound volume=a");

@@ -47,6 +47,32 @@ public sealed class DirectoryTests
         });
     }
 
+    [TestCase("local")]
+    [TestCase("hostPath")]
+    public async Task Directory_ThatHasVanished_IsNotMadeAgain_AndItsPodWaits(string type)
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        string path = $"{node.Data}/volumes/db";
+        await node.Cluster.BindAsync("db", TestClaims.Local(path, VolumeNode.Name).Replace("'local'", $"'{type}'"));
+        await AnnotateAsync(
+            node.Cluster.Client,
+            new PersistentVolume { Metadata = { Name = "db" } },
+            $"'{VolumeMatching.ProvisionedByAnnotation}':'{NodeDirectories.Provisioner}'");
+        await node.RunAsync("db");
+        Pod first = await node.RunningAsync("db");
+        await File.WriteAllTextAsync($"{path}/table", "rows");
+        string forBackups = $"{node.FolderOf(first).Root}/volumes/kubernetes.io~local-volume/db/table";
+        Assert.That(File.Exists(forBackups), Is.EqualTo(type == "local"));
+        await node.DeleteAsync(first);
+
+        Directory.Move(path, $"{node.Folder}/away");
+        await node.RunAsync("second", "db");
+        Assert.That((await node.Cluster.EventAsync("second", "FailedMount")).Message, Does.Contain("has vanished"));
+        Directory.Move($"{node.Folder}/away", path);
+        await node.RunningAsync("second");
+        Assert.That($"{path}/table", Does.Exist);
+    }
+
     private static Task<KubernetesObject> AnnotateAsync(ApiClient client, KubernetesObject value, string annotations) =>
         client.PatchAsync(
             value,
