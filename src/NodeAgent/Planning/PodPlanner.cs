@@ -35,6 +35,11 @@ internal static class PodPlanner
             // Checked first, because sidecars that have ended would be started again.
             TerminationPlan.Add(draft, ContainerRules.GraceOf(situation.Pod));
         }
+        else if (situation.HasStaleMounts)
+        {
+            // A new sandbox follows, in which init containers fill the new volumes.
+            TerminationPlan.Add(draft, situation.Grace, "Pod was started from another data directory");
+        }
         else if (!ResizePlan.Add(draft))
         {
             AddContainers(draft, sandbox, isInitialized: InitPlan.Add(draft, sandbox) == InitProgress.Done);

@@ -10,7 +10,7 @@ namespace Keelson.NodeAgent.Planning;
 internal static class TerminationPlan
 {
     /// <summary>True if nothing runs any more.</summary>
-    public static bool Add(PlanDraft draft, TimeSpan grace)
+    public static bool Add(PlanDraft draft, TimeSpan grace, string why = "")
     {
         RuntimePod runtime = draft.Situation.Runtime;
         List<string> sidecars =
@@ -22,7 +22,7 @@ internal static class TerminationPlan
         foreach (RuntimeContainer one in running
             .OrderBy(one => sidecars.Contains(one.Name)).ThenByDescending(one => sidecars.IndexOf(one.Name)))
         {
-            draft.Add(new PodStep.StopContainer(one, grace, "") { WaitsForTurn = sidecars.Contains(one.Name) });
+            draft.Add(new PodStep.StopContainer(one, grace, why) { WaitsForTurn = sidecars.Contains(one.Name) });
         }
 
         if (running.Length > 0)

@@ -21,6 +21,9 @@ internal sealed record PodSituation
     /// <summary>The node keeps files of its pods.</summary>
     public bool KeepsFiles { get; init; }
 
+    /// <summary>Its containers were started from another data directory, whose files nobody updates.</summary>
+    public bool HasStaleMounts { get; init; }
+
     /// <summary>"containerd": the scheme of container ids.</summary>
     public string RuntimeName { get; init; } = "";
 
@@ -54,8 +57,11 @@ internal sealed record PodSituation
 
     public bool HasFinished => Pod.Status.Phase is PodPhases.Succeeded or PodPhases.Failed;
 
+    /// <summary>A pod that must run only once has run, and the runtime has nothing of it any more.</summary>
+    public bool IsLost => Spec.RestartPolicy == "Never" && Runtime.IsEmpty && ContainerRules.HasRun(Pod);
+
     public bool IsTerminating =>
-        IsDeleted || Pod.Metadata.DeletionTimestamp is not null || HasFinished || Termination is not null;
+        IsDeleted || Pod.Metadata.DeletionTimestamp is not null || HasFinished || Termination is not null || IsLost;
 
     /// <summary>
     /// Converts a past wall clock time to monotonic time. The result is kept from when it was first seen, so that

@@ -3,6 +3,7 @@ using Keelson.Base;
 using Keelson.Client;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Runtime;
@@ -243,6 +244,10 @@ internal sealed class PodWorker
     private async Task<PodSituation> ObserveAsync(CancellationToken cancellation)
     {
         RuntimePod runtime = await RuntimePod.ReadAsync(_agent.Runtime, Pod.Metadata.Uid, cancellation);
+        // The hosts file is written before any container is created.
+        bool hasStaleMounts = _agent.Settings.KeepsFiles
+            && runtime.Containers.Any(one => one.SandboxId == runtime.ReadySandbox?.Id)
+            && !File.Exists(new PodFolder(_agent.Settings.DataDirectory, Pod.Metadata.Uid).Hosts);
         lock (_gate)
         {
             return new PodSituation
@@ -252,6 +257,7 @@ internal sealed class PodWorker
                 Runtime = runtime,
                 Memory = Volatile.Read(ref _memory),
                 KeepsFiles = _agent.Settings.KeepsFiles,
+                HasStaleMounts = hasStaleMounts,
                 RuntimeName = _agent.RuntimeName,
                 HostAddresses = _agent.Addresses,
                 Now = _agent.Clock.Now,

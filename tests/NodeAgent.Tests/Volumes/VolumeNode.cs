@@ -22,7 +22,12 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
     /// <summary>For the next agent.</summary>
     public TimeSpan DriverTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
-    public string Data => Path.Combine(Folder, "node");
+    /// <summary>For the next agent.</summary>
+    public string DataName { get; set; } = "node";
+
+    public string Data => Path.Combine(Folder, DataName);
+
+    public SimulatedRuntime Runtime => _runtime;
 
     /// <summary>Skips the tests that call it where they could not mount.</summary>
     public static async Task<VolumeNode> StartAsync()

@@ -1,0 +1,38 @@
+using Keelson.NodeAgent.Simulated;
+using Keelson.NodeAgent.Tests.Volumes;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Keelson.NodeAgent.Tests.Workers;
+
+/// <summary>Goal: an agent copes with pods whose files or containers are not as its predecessor left them.</summary>
+[Parallelizable(ParallelScope.Children)]
+public sealed class AdoptionTests
+{
+    [Test]
+    public async Task Pod_FromAnotherDataDirectory_IsRestartedWithTheNewFiles()
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        Pod created = await node.RunWithAsync("app", "'configMap':{'name':'c','optional':true}");
+        await node.RunningAsync("app");
+        await node.StopAgentAsync();
+        node.DataName = "restored";
+        await node.StartAgentAsync();
+        await node.Cluster.UntilAsync(
+            "app", static pod => pod?.Status.ContainerStatuses is [{ RestartCount: 1, Ready: true }]);
+        Assert.That(node.FolderOf(created).Hosts, Does.Exist);
+    }
+
+    [Test]
+    public async Task Pod_ThatRunsOnce_FailsWhenItsContainersAreGone()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        await cluster.RunAsync("simulated-0", "job", "'restartPolicy':'Never','containers':[{'name':'a','image':'x'}]");
+        foreach (string phase in new[] { "Running", "Failed" })
+        {
+            await using NodeAgentHost node = await SimulatedNode.StartAsync(
+                0, cluster.Client, cluster.Pods, TimeProvider.System, NullLogger.Instance);
+            await TestClaims.UntilAsync(() =>
+                cluster.Informers.For<Pod>().Lister.Find("default", "job")?.Status.Phase == phase);
+        }
+    }
+}
