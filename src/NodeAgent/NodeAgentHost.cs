@@ -106,6 +106,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await _loops;
         await _workers.DisposeAsync();
         await _agent.Drivers.Loops.StopAllAsync();
+        await _agent.Drivers.Unstagings.StopAllAsync();
         await _events.DisposeAsync();
         _stop.Dispose();
     }
@@ -198,6 +199,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
 
         Directory.CreateDirectory(_options.Settings.DataDirectory);
         new KubeletPaths(_options.Settings.DataDirectory).Create();
+        new CsiUnstaging(_agent).Resume();
         if (!Environment.IsPrivilegedProcess)
         {
             _agent.Logger.SecretsOnDisk(_options.Settings.DataDirectory);

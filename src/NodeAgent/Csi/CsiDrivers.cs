@@ -16,6 +16,9 @@ internal sealed class CsiDrivers
     /// <summary>Publishes and grows volumes while their pods run.</summary>
     public NamedLoops Loops { get; } = new();
 
+    /// <summary>Unstages volumes after their last pod.</summary>
+    public NamedTasks Unstagings { get; } = new();
+
     /// <exception cref="IOException">It is not registered.</exception>
     public DriverClient Get(string name) => _clients.GetValueOrDefault(name)
         ?? throw new IOException($"driver name {name} not found in the list of registered CSI drivers");

@@ -17,12 +17,15 @@ namespace Keelson.NodeAgent.Csi;
 /// plugins/kubernetes.io/csi/DRIVER/HASH/globalmount           the volume for the node, if the driver stages
 /// plugins/kubernetes.io/csi/volumeDevices/publish/NAME/UID    the same two in block mode
 /// plugins/kubernetes.io/csi/volumeDevices/staging/NAME
+/// plugins/kubernetes.io/csi/HASH.unstage                      this record, from the end of its pod until unstaging
 /// </code>
 /// </remarks>
 internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, string Handle)
 {
     private const string Type = "kubernetes.io~csi";
     private const string FileName = "vol_data.json";
+    private const string PluginsFolder = "plugins/kubernetes.io/csi";
+    private const string UnstageSuffix = ".unstage";
 
     public bool IsBlock { get; init; }
 
@@ -43,24 +46,40 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
 
     public string Staging => IsBlock
         ? Path.Combine(Plugins, "volumeDevices/staging", Name)
-        : Path.Combine(
-            Plugins, Driver, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Handle))), "globalmount");
+        : Path.Combine(Plugins, Driver, HashOf(Handle), "globalmount");
 
-    private string Plugins => Path.Combine(Folder.Data, "plugins/kubernetes.io/csi");
+    /// <summary>Checks the mount table first: a file system whose server is gone cannot be queried.</summary>
+    public bool MayBeStaged => MountPoints.IsListed(Staging) || Directory.Exists(Staging);
+
+    /// <summary>Where the record is while the volume has no pod and awaits unstaging.</summary>
+    public string UnstageFile => Path.Combine(Plugins, HashOf(Path.GetRelativePath(Plugins, Staging)) + UnstageSuffix);
+
+    private string Plugins => Path.Combine(Folder.Data, PluginsFolder);
 
     public static IEnumerable<CsiRecord> AllOf(PodFolder folder) =>
-        folder.VolumesOf(Type).Select(recordFolder => Read(folder, recordFolder)).OfType<CsiRecord>();
+        folder.VolumesOf(Type).Select(one => Read(folder, Path.Combine(one, FileName))).OfType<CsiRecord>();
 
     /// <summary>The records of all pods of a node.</summary>
     public static IEnumerable<CsiRecord> AllOf(string data) => PodFolder.All(data).SelectMany(AllOf);
 
-    /// <summary>For the node's status; null for none.</summary>
+    /// <summary>The records that await unstaging. They belong to no pod.</summary>
+    public static IEnumerable<CsiRecord> AllToUnstage(string data) =>
+        Path.Combine(data, PluginsFolder) is var folder && Directory.Exists(folder)
+            ? Directory.GetFiles(folder, $"*{UnstageSuffix}")
+                .Select(file => Read(new PodFolder(data, "none"), file)).OfType<CsiRecord>()
+            : [];
+
+    /// <summary>
+    /// For the node's status; null for none. Pods are read twice, because volumes pass between them and the node in
+    /// both directions meanwhile.
+    /// </summary>
     public static List<string>? InUse(string data) =>
-        AllOf(data).Where(static one => one.IsAttached).Select(static one => one.UniqueName).Distinct()
+        AllOf(data).ToList().Concat(AllToUnstage(data).ToList()).Concat(AllOf(data))
+            .Where(static one => one.IsAttached).Select(static one => one.UniqueName).Distinct()
             .Order(StringComparer.Ordinal).ToList() is { Count: > 0 } names ? names : null;
 
     /// <summary>As it is on the disk; null if it is not.</summary>
-    public CsiRecord? Find() => Read(Folder, RecordFolder);
+    public CsiRecord? Find() => Read(Folder, Path.Combine(RecordFolder, FileName));
 
     /// <summary>A loss of power leaves the old record or the new one.</summary>
     public void Write()
@@ -87,14 +106,22 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
 
     public void Remove() => MountPoints.RemoveTree(RecordFolder);
 
+    /// <summary>Hands the record from its pod to the node. Renaming works on a full disk too.</summary>
+    public void MoveToUnstage() => File.Move(Path.Combine(RecordFolder, FileName), UnstageFile, overwrite: true);
+
+    /// <summary>Removes the folder that the volume has on the node, if it is empty.</summary>
+    public void RemoveNodeFolder() => _ = NativeFiles.TryRemove(Path.GetDirectoryName(IsBlock ? Target : Staging)!);
+
+    private static string HashOf(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
     /// <summary>Null if there is none: its pod's worker may be making it, or removing it.</summary>
-    private static CsiRecord? Read(PodFolder folder, string recordFolder)
+    private static CsiRecord? Read(PodFolder folder, string file)
     {
         try
         {
-            JsonNode? json = JsonNode.Parse(File.ReadAllBytes(Path.Combine(recordFolder, FileName)));
-            return new CsiRecord(
-                folder, Path.GetFileName(recordFolder), $"{json?["driverName"]}", $"{json?["volumeHandle"]}")
+            JsonNode? json = JsonNode.Parse(File.ReadAllBytes(file));
+            return new CsiRecord(folder, $"{json?["specVolID"]}", $"{json?["driverName"]}", $"{json?["volumeHandle"]}")
             {
                 IsBlock = $"{json?["volumeMode"]}" == "Block",
                 IsAttached = $"{json?["attached"]}" == "true",

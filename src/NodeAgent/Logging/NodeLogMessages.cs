@@ -50,6 +50,9 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4021, LogLevel.Information, "a CSI driver is registered")]
     public static partial void DriverRegistered(this ILogger logger, string driver, string socket);
 
+    [LoggerMessage(4022, LogLevel.Warning, "a CSI volume could not be unstaged, and stays attached; trying again")]
+    public static partial void UnstageFailed(this ILogger logger, string volume, string reason);
+
     [LoggerMessage(4040, LogLevel.Warning, "the request for the node's certificate waits to be approved and signed")]
     public static partial void CertificateAwaited(this ILogger logger, string command);
 

@@ -14,6 +14,11 @@ namespace Keelson.NodeAgent.Volumes;
 /// <summary>A volume of a CSI driver, in a pod's spec or in a persistent volume (kubernetes, pkg/volume/csi).</summary>
 internal sealed class CsiVolume(AgentContext agent) : IVolumeType
 {
+    /// <summary>
+    /// A pod waits this long for unstaging, so that a machine that is switched off right after a drain has none left.
+    /// </summary>
+    private static readonly TimeSpan UnstageWait = TimeSpan.FromSeconds(2);
+
     public bool Serves(PodVolume volume) => volume.Source.Csi is not null || volume.Persistent?.Spec.Csi is not null;
 
     public async Task PrepareAsync(PodVolume volume, CancellationToken cancellation)
@@ -56,7 +61,7 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
         await Task.WhenAll(records.Select(one => RemoveAsync(one, cancellation)));
         if (Array.Exists(records, static one => one.IsAttached))
         {
-            await ReportAsync(cancellation);
+            await new NodeAttachments(agent).TryReportAsync(cancellation);
         }
     }
 
@@ -84,18 +89,11 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
         {
             throw new IOException($"volume \"{record.Name}\" : {exception.Message}", exception);
         }
-    }
-
-    private async Task ReportAsync(CancellationToken cancellation)
-    {
-        try
+        finally
         {
-            await new NodeAttachments(agent).ReportAsync(cancellation);
-        }
-        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
-        {
-            // The node's next status report catches up.
-            agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
+            // Also after a failure: the record may have been handed over before it.
+            Task unstaging = new CsiUnstaging(agent).StartAsync(record);
+            await Task.WhenAny(unstaging.WaitAsync(UnstageWait, agent.Time, cancellation));
         }
     }
 

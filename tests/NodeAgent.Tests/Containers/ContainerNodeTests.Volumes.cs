@@ -23,7 +23,8 @@ public sealed partial class ContainerNodeTests
             "cat /v/1; touch /v/2 2>&1 | grep -c Read-only", Mount, "Never") + Volume + ",'readOnly':true}}]");
         Assert.That((written, read), Is.EqualTo(("999:77\n", "tea\n1\n")));
         await TestClaims.UntilAsync(() => !CsiRecord.AllOf(Data).Any());
-        Assert.That(driver.CallSequence, Does.EndWith("Unpublish Unstage"), "pods that have finished hold no volume");
+        // Pods that have finished hold no volume.
+        await TestClaims.UntilAsync(() => driver.CallSequence.EndsWith("Unpublish Unstage"));
     }
 
     [TestCase("raw-local")]

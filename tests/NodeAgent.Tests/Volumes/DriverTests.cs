@@ -80,7 +80,7 @@ public sealed class DriverTests
         await _node.DeleteAsync(first);
         Assert.That(_driver.CallSequence, Is.EqualTo("Stage Publish Publish Unpublish"));
         await _node.DeleteAsync(second);
-        Assert.That(_driver.CallSequence, Is.EqualTo("Stage Publish Publish Unpublish Unpublish Unstage"));
+        await CalledAsync("Stage Publish Publish Unpublish Unpublish Unstage");
         await TestClaims.UntilAsync(async () => (await NodeAsync()).Status.VolumesInUse is null or []);
     }
 
@@ -130,7 +130,7 @@ public sealed class DriverTests
         Pod pod = await RunAsync();
         File.CreateSymbolicLink($"{CsiRecord.AllOf(_node.Data).Single().RecordFolder}/vol_data.json.new", "/dev/full");
         await _node.DeleteAsync(pod);
-        Assert.That(_driver.CallSequence, Does.EndWith("Unpublish Unstage"));
+        await CalledAsync("Stage Publish Unpublish Unstage");
     }
 
     [Test]
@@ -146,7 +146,7 @@ public sealed class DriverTests
         await _node.RunAsync("other");
         await _node.RunningAsync("other");
         await _node.DeleteAsync(pod);
-        Assert.That(_driver.CallSequence, Is.EqualTo("Stage Stage Publish Unstage"));
+        await CalledAsync("Stage Stage Publish Unstage");
     }
 
     [Test]
@@ -179,11 +179,54 @@ public sealed class DriverTests
         await _node.DeleteAsync(pod);
     }
 
+    [TestCase(StatusCode.Internal)]
+    [TestCase(StatusCode.NotFound)]
+    public async Task Unstaging_ThatFails_KeepsTheVolumeInUse_ButNotItsPod(StatusCode error)
+    {
+        await BindAsync();
+        await AttachAsync();
+        await _node.RunAsync("data");
+        _driver.Faults["NodeUnstageVolume"] = error;
+        await _node.DeleteAsync(await _node.RunningAsync("data"));
+        await _node.StopAgentAsync();
+        await _node.StartAgentAsync();
+        Assert.That((await NodeAsync()).Status.VolumesInUse, Has.Count.EqualTo(1));
+        string staging = CsiRecord.AllToUnstage(_node.Data).Single().Staging;
+        Assert.That(VolumeNode.IsMounted(staging));
+        _driver.Faults.Clear();
+        await TestClaims.UntilAsync(async () => (await NodeAsync()).Status.VolumesInUse is null or []);
+        Assert.That(staging, Does.Not.Exist);
+    }
+
     [Test]
-    public async Task Pod_Stays_UntilTheDriverHasLetGo()
+    public async Task Unstaging_IsGivenUp_ForANewPodOfTheVolume()
+    {
+        _driver.Faults["NodeUnstageVolume"] = StatusCode.Internal;
+        await _node.DeleteAsync(await RunAsync());
+        await _node.RunAsync("second", "data");
+        await _node.RunningAsync("second");
+        await TestClaims.UntilAsync(() => !CsiRecord.AllToUnstage(_node.Data).Any());
+        Assert.That(_driver.CallSequence, Does.EndWith("Unstage Stage Publish"));
+    }
+
+    [Test]
+    public async Task Claim_ListedReadOnlyAndWritable_IsPublishedWritable()
+    {
+        await DescribeAsync(NoAttach);
+        await BindAsync();
+        const string Claim = "'persistentVolumeClaim':{'claimName':'data'";
+        await _node.RunWithAsync(
+            "data", Claim + ",'readOnly':true}},{'name':'w'," + Claim + "}", mount: "},{'name':'w','mountPath':'/w'");
+        await _node.RunningAsync("data");
+        Assert.That(_driver.Requests<NodePublishVolumeRequest>().Select(static one => one.Readonly), Has.All.False);
+    }
+
+    [TestCase(StatusCode.Internal)]
+    [TestCase(StatusCode.NotFound)]
+    public async Task Pod_Stays_UntilTheDriverHasLetGo(StatusCode error)
     {
         Pod pod = await RunAsync();
-        _driver.Faults["NodeUnpublishVolume"] = StatusCode.Internal;
+        _driver.Faults["NodeUnpublishVolume"] = error;
         await Cluster.Client.DeleteAsync(pod);
         await Cluster.EventAsync("data", "FailedUnmount");
         Assert.That(await Cluster.Client.FindAsync<Pod>("default", "data"), Is.Not.Null);
@@ -206,7 +249,7 @@ public sealed class DriverTests
         await Cluster.Client.DeleteAsync(pod, new Objects.MetaV1.DeleteOptions { GracePeriodSeconds = 0 });
         await _node.StartAgentAsync();
         await TestClaims.UntilAsync(() => !Directory.Exists(_node.FolderOf(pod).Root));
-        Assert.That(_driver.CallSequence, Is.EqualTo("Stage Publish Stage Publish Unpublish Unstage"));
+        await CalledAsync("Stage Publish Stage Publish Unpublish Unstage");
         Assert.That(Path.Combine(_driver.FolderOf("7"), "cargo"), Does.Exist);
     }
 
@@ -242,6 +285,13 @@ public sealed class DriverTests
     {
         await TestClaims.UntilAsync(() => driver.Requests<RegistrationStatus>().Length > 0);
         return driver.Requests<RegistrationStatus>()[0];
+    }
+
+    /// <summary>Unstaging may outlast the pod.</summary>
+    private async Task CalledAsync(string sequence)
+    {
+        await TestClaims.UntilAsync(() => _driver.CallSequence.Length >= sequence.Length);
+        Assert.That(_driver.CallSequence, Is.EqualTo(sequence));
     }
 
     private Task<Node> NodeAsync() => Cluster.Client.GetAsync<Node>("", VolumeNode.Name);

@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Csi;
 using Keelson.NodeAgent.Csi.Messages;
@@ -7,7 +6,8 @@ using Keelson.NodeAgent.Files;
 namespace Keelson.NodeAgent.Volumes.Drivers;
 
 /// <summary>
-/// Releases a pod's CSI volume from its record: unpublishes it, then unstages it if no other pod uses it.
+/// Releases a pod's CSI volume from its record: unpublishes it, and leaves it to <see cref="CsiUnstaging"/> if no other
+/// pod uses it. Every error of the driver is retried, NOT_FOUND too: only the driver can undo what it has set up.
 /// </summary>
 internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
 {
@@ -22,7 +22,7 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
                 VolumeId = record.Handle,
                 TargetPath = driver.NameOf(record.Target),
             };
-            await UnlessGoneAsync(driver.UnpublishAsync(request, cancellation));
+            await driver.UnpublishAsync(request, cancellation);
         }
 
         // Files that a driver has left there may be the volume's: they stay, and so does the pod.
@@ -35,23 +35,10 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
         if (!CsiRecord.AllOf(record.Folder.Data)
             .Any(one => one.Staging == record.Staging && one.RecordFolder != record.RecordFolder))
         {
-            await UnstageAsync(cancellation);
+            LeaveToNode();
         }
 
         record.Remove();
-    }
-
-    /// <summary>A volume that the driver no longer knows must not keep its pod for ever.</summary>
-    private static async Task UnlessGoneAsync(Task call)
-    {
-        try
-        {
-            await call;
-        }
-        catch (DriverException exception) when (exception.Code == StatusCode.NotFound)
-        {
-            // The caller unmounts what is still mounted.
-        }
     }
 
     /// <summary>A full disk must not keep the pod whose removal would free it.</summary>
@@ -67,22 +54,16 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
         }
     }
 
-    private async Task UnstageAsync(CancellationToken cancellation)
+    private void LeaveToNode()
     {
         agent.Drivers.Staged.TryRemove(record.Staging, out _);
-        // Check the mount table first: a file system whose server is gone cannot be queried.
-        if (MountPoints.IsListed(record.Staging) || Directory.Exists(record.Staging))
+        if (record.MayBeStaged)
         {
-            DriverClient driver = agent.Drivers.Get(record.Driver);
-            var request = new NodeUnstageVolumeRequest
-            {
-                VolumeId = record.Handle,
-                StagingTargetPath = driver.NameOf(record.Staging),
-            };
-            await UnlessGoneAsync(driver.UnstageAsync(request, cancellation));
-            MountPoints.RemoveMountPoint(record.Staging);
+            record.MoveToUnstage();
         }
-
-        _ = NativeFiles.TryRemove(Path.GetDirectoryName(record.IsBlock ? record.Target : record.Staging)!);
+        else
+        {
+            record.RemoveNodeFolder();
+        }
     }
 }

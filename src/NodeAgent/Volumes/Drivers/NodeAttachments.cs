@@ -1,6 +1,8 @@
 using Keelson.Base;
+using Keelson.Client;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Csi;
+using Keelson.NodeAgent.Logging;
 using Keelson.Objects.StorageV1;
 
 namespace Keelson.NodeAgent.Volumes.Drivers;
@@ -45,7 +47,20 @@ internal sealed class NodeAttachments(AgentContext agent)
     }
 
     /// <summary>Brings volumesInUse up to date without waiting for the node's next report.</summary>
-    public async Task<NodeStatus> ReportAsync(CancellationToken cancellation)
+    public async Task TryReportAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await ReportAsync(cancellation);
+        }
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
+        {
+            // The node's next status report catches up.
+            agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
+        }
+    }
+
+    private async Task<NodeStatus> ReportAsync(CancellationToken cancellation)
     {
         Node node = null!;
         async Task WriteAsync()
