@@ -54,7 +54,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Clock = new SteadyClock(options.Time),
             Machine = options.Node.Support,
             RuntimeSupport = support,
-            Cgroups = new PodCgroups(options.Settings.CgroupRoot, options.Node.Support, support),
+            Cgroups = new PodCgroups(
+                options.Settings.CgroupRoot, options.Node.Support, support.UsesSystemd ? new(options.Time) : null),
             UserNamespaces = new UserNamespaces(options.Settings),
             Logger = options.Logger,
             Events = new PodEvents(_events, options.RecordsOnlyWarnings),
@@ -128,7 +129,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         foreach (string uid in PodFolder.All(settings.DataDirectory).Select(static one => one.Uid))
         {
             new LogFiles(settings).Remove(uid);
-            _agent.Cgroups.Remove(uid);
+            _agent.Cgroups.RemoveUnlessSlice(uid);
         }
     }
 
@@ -185,9 +186,18 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(reports.RunAsync),
             loops.RunAsync(removals.RunAsync),
             loops.RunAsync(FollowRuntimeAsync),
+            loops.RunAsync(RemoveLeakedSlicesAsync),
             loops.RunAsync(pods.RunAsync),
             loops.RunAsync(new PluginWatcher(_agent).RunAsync),
             loops.RunAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
+    }
+
+    private async Task RemoveLeakedSlicesAsync(CancellationToken cancellation)
+    {
+        // There may be thousands, and the node's start does not wait for them.
+        await Task.Yield();
+        await _agent.Cgroups.RemoveAsync(
+            _agent.Cgroups.FindEmptySlices().Where(uid => _workers.Find(uid) is null), cancellation);
     }
 
     private void PrepareFiles()

@@ -4,82 +4,74 @@ namespace Keelson.NodeAgent.Isolation;
 
 /// <summary>
 /// The cgroup of each pod, with the pod's limits. Pods are grouped by QoS class (kubernetes,
-/// pkg/kubelet/cm/pod_container_manager_linux.go; the kernel's admin-guide/cgroup-v2.rst).
+/// pkg/kubelet/cm/pod_container_manager_linux.go).
 /// </summary>
 /// <param name="root">The group around all pods; empty to leave groups to the runtime.</param>
 /// <param name="machine">Has the cgroup version.</param>
-/// <param name="runtime">Says whether systemd owns the groups. Then they are named here, but get no limits.</param>
+/// <param name="systemd">
+/// Null for the driver cgroupfs. systemd must know the values, or it resets them at its next reload. The files are
+/// written too, because it applies them later and reports no refusal of the kernel.
+/// </param>
 /// <param name="mount">Where the kernel shows them.</param>
 internal sealed class PodCgroups(
-    string root, MachineSupport machine, RuntimeSupport runtime, string mount = PodCgroups.DefaultMount)
+    string root, MachineSupport machine, SystemdSlices? systemd, string mount = PodCgroups.DefaultMount)
 {
     public const string DefaultMount = "/sys/fs/cgroup";
 
     private const string Burstable = "burstable";
     private const string BestEffort = "besteffort";
 
-    private readonly Lock _gate = new();
+    /// <summary>A class' weight must be that of the latest change among its pods.</summary>
+    private static readonly SemaphoreSlim ClassLock = new(1);
+
+    private readonly CgroupFiles _files = new(mount, machine.HasUnifiedCgroups);
 
     /// <summary>Whether pods get limits as a whole.</summary>
-    public bool SetsLimits => root.Length > 0 && !runtime.UsesSystemd;
+    public bool SetsLimits => root.Length > 0;
 
-    private string WeightFile => machine.HasUnifiedCgroups ? "cpu.weight" : "cpu.shares";
+    private string[] Classes => SetsLimits ? ["", Burstable, BestEffort] : [];
 
     /// <summary>The name of a pod's group for the runtime; empty for its own choice.</summary>
-    public string NameOf(Pod pod)
-    {
-        string path = Path.Join(root, ClassOf(pod), $"pod{pod.Metadata.Uid}");
-        return root.Length == 0 ? "" : runtime.UsesSystemd ? SliceOf(path) : path;
-    }
+    public string NameOf(Pod pod) => SetsLimits ? GroupOf(ClassOf(pod), pod.Metadata.Uid) : "";
 
     /// <summary>Makes the pod's group if it is missing, and gives it these limits.</summary>
-    /// <exception cref="IOException">The kernel refuses them.</exception>
-    public void Limit(Pod pod, ContainerResources limits)
+    /// <exception cref="IOException">The kernel or systemd refuses them.</exception>
+    public async Task LimitAsync(Pod pod, ContainerResources limits, CancellationToken cancellation)
     {
-        if (!SetsLimits)
+        if (SetsLimits)
         {
-            return;
-        }
-
-        lock (_gate)
-        {
-            string group = NameOf(pod);
-            Make(group);
-            Write("cpu", group, WeightFile, WeightOf(limits.CpuShares));
-            WriteLimits(group, limits);
-            SetClassWeight(ClassOf(pod));
+            await SetAsync(NameOf(pod), _files.WeightOf(limits.CpuShares), limits, cancellation);
+            await SetClassWeightAsync(ClassOf(pod), cancellation);
         }
     }
 
-    /// <summary>Runtimes remove the groups of containers, and leave the one around them in every hierarchy.</summary>
+    /// <summary>Runtimes remove the groups of containers, and leave the one around them.</summary>
+    /// <exception cref="IOException">A process is still in one, or systemd does not respond.</exception>
+    public async Task RemoveAsync(IEnumerable<string> podUids, CancellationToken cancellation)
+    {
+        bool isChanged = false;
+        foreach (string group in podUids.SelectMany(GroupsOf))
+        {
+            await (systemd?.StopAsync(Path.GetFileName(group), cancellation) ?? Task.CompletedTask);
+            _files.Remove(group);
+            isChanged = true;
+        }
+
+        await (isChanged ? SetClassWeightAsync(Burstable, cancellation) : Task.CompletedTask);
+    }
+
+    /// <summary>For callers that cannot wait for systemd. Its slices are left to the next agent.</summary>
     /// <exception cref="IOException">A process is still in it.</exception>
-    public void Remove(string podUid)
-    {
-        if (!SetsLimits)
-        {
-            return;
-        }
+    public void RemoveUnlessSlice(string podUid) =>
+        GroupsOf(podUid).Where(_ => systemd is null).ToList().ForEach(_files.Remove);
 
-        lock (_gate)
-        {
-            string[] hierarchies = machine.HasUnifiedCgroups ? [mount] : Directory.GetDirectories(mount);
-            foreach (string folder in hierarchies.SelectMany(
-                static _ => (string[])["", Burstable, BestEffort],
-                (hierarchy, quality) => Path.Join(hierarchy, root, quality, $"pod{podUid}")).Where(Directory.Exists))
-            {
-                RemoveTree(folder);
-            }
-
-            SetClassWeight(Burstable);
-        }
-    }
-
-    /// <summary>An interrupted start also leaves its container's cgroup. Removing a cgroup removes its files.</summary>
-    private static void RemoveTree(string group)
-    {
-        Array.ForEach(Directory.GetDirectories(group), RemoveTree);
-        Directory.Delete(group);
-    }
+    /// <summary>The UIDs of the pods whose slices have no processes. Earlier releases stopped no slices.</summary>
+    public IEnumerable<string> FindEmptySlices() =>
+        from quality in systemd is null ? [] : Classes
+        let prefix = $"{Path.GetFileNameWithoutExtension(GroupOf(quality))}-pod"
+        from name in _files.ChildrenOf(GroupOf(quality))
+        where name.StartsWith(prefix, StringComparison.Ordinal) && !_files.HasProcesses($"{GroupOf(quality)}/{name}")
+        select Path.GetFileNameWithoutExtension(name)[prefix.Length..].Replace('_', '-');
 
     private static string ClassOf(Pod pod) => pod.Status.QosClass switch
     {
@@ -95,60 +87,68 @@ internal sealed class PodCgroups(
         return string.Concat(names.Select((_, index) => $"/{string.Join('-', names[..(index + 1)])}.slice"));
     }
 
-    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+    private IEnumerable<string> GroupsOf(string podUid) =>
+        Classes.Select(quality => GroupOf(quality, podUid)).Where(_files.Exists);
 
-    /// <summary>Version 2 has weights from 1 to 10,000 for shares from 2 to 262,144.</summary>
-    private string WeightOf(long shares) =>
-        Text(machine.HasUnifiedCgroups ? 1 + ((shares - 2) * 9999 / 262142) : shares);
-
-    private string FolderOf(string controller, string group) =>
-        Path.Join(mount, machine.HasUnifiedCgroups ? "" : controller, group);
-
-    private void Write(string controller, string group, string file, string value) =>
-        File.WriteAllText(Path.Join(FolderOf(controller, group), file), value);
-
-    private void Make(string group)
+    private string GroupOf(string quality, string? podUid = null)
     {
-        Directory.CreateDirectory(FolderOf("cpu", group));
-        Directory.CreateDirectory(FolderOf("memory", group));
-        string[] names = group.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        // In cgroup v2, a group has only the controllers that all its ancestors enable for their children.
-        for (int depth = 0; machine.HasUnifiedCgroups && depth < names.Length; depth++)
+        string path = Path.Join(root, quality, podUid is null ? "" : $"pod{podUid}");
+        return systemd is null ? path : SliceOf(path);
+    }
+
+    private async Task SetAsync(string group, long weight, ContainerResources? limits, CancellationToken cancellation)
+    {
+        if (systemd is not null)
         {
-            Write("", string.Join('/', names[..depth]), "cgroup.subtree_control", "+cpu +memory");
+            await systemd.SetAsync(Path.GetFileName(group), PropertiesOf(weight, limits), cancellation);
+        }
+
+        _files.WriteWeight(group, weight);
+        if (limits is not null)
+        {
+            _files.WriteLimits(group, limits);
         }
     }
 
-    private void WriteLimits(string group, ContainerResources limits)
+    /// <summary>As in systemd.resource-control(5).</summary>
+    private Dictionary<string, ulong> PropertiesOf(long weight, ContainerResources? limits)
     {
-        string Limit(long amount) => amount > 0 ? Text(amount) : machine.HasUnifiedCgroups ? "max" : "-1";
-        if (machine.HasUnifiedCgroups)
+        static ulong Limit(long amount) => amount > 0 ? (ulong)amount : ulong.MaxValue;
+        bool isUnified = machine.HasUnifiedCgroups;
+        Dictionary<string, ulong> properties = new() { [isUnified ? "CPUWeight" : "CPUShares"] = (ulong)weight };
+        if (limits is not null)
         {
-            Write("cpu", group, "cpu.max", $"{Limit(limits.CpuQuota)} {Text(limits.CpuPeriod)}");
-            Write("memory", group, "memory.max", Limit(limits.MemoryLimit));
+            // systemd keeps whole percents over a reload. Rounding down would give a pod less than its containers.
+            long percent = ((limits.CpuQuota * 100) + limits.CpuPeriod - 1) / limits.CpuPeriod;
+            properties["CPUQuotaPerSecUSec"] = Limit(percent * 10_000);
+            properties[isUnified ? "MemoryMax" : "MemoryLimit"] = Limit(limits.MemoryLimit);
         }
-        else
-        {
-            Write("cpu", group, "cpu.cfs_quota_us", Limit(limits.CpuQuota));
-            Write("memory", group, "memory.limit_in_bytes", Limit(limits.MemoryLimit));
-        }
+
+        return properties;
     }
 
     /// <summary>
     /// Sets the CPU weight with which a QoS class competes with each guaranteed pod: the sum of its pods' weights for
     /// Burstable, the minimum for BestEffort.
     /// </summary>
-    private void SetClassWeight(string quality)
+    private async Task SetClassWeightAsync(string quality, CancellationToken cancellation)
     {
-        string group = Path.Join(root, quality);
-        if (quality.Length == 0 || !Directory.Exists(FolderOf("cpu", group)))
+        string group = GroupOf(quality);
+        if (quality.Length == 0 || !_files.Exists(group))
         {
             return;
         }
 
-        long sum = quality == BestEffort ? 0 : Directory.GetDirectories(FolderOf("cpu", group))
-            .Sum(pod => long.Parse(File.ReadAllText(Path.Join(pod, WeightFile)), CultureInfo.InvariantCulture));
-        long weight = machine.HasUnifiedCgroups ? Math.Clamp(sum, 1, 10_000) : Math.Clamp(sum, 2, 262_144);
-        Write("cpu", group, WeightFile, Text(weight));
+        await ClassLock.WaitAsync(cancellation);
+        try
+        {
+            long sum = quality == BestEffort ? 0
+                : _files.ChildrenOf(group).Sum(pod => _files.ReadWeight($"{group}/{pod}"));
+            await SetAsync(group, _files.ClampWeight(sum), limits: null, cancellation);
+        }
+        finally
+        {
+            ClassLock.Release();
+        }
     }
 }

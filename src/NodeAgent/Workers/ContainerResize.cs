@@ -20,13 +20,13 @@ internal sealed class ContainerResize(AgentContext agent, PodLimits limits, Acti
             await CheckMemoryAsync(now, containers, cancellation);
             // No container may have more than its pod at any moment, and some may grow while others shrink.
             ContainerResources whole = ResourceLimits.OfPod(now.Spec);
-            limits.Set(now.Pod, whole with { CpuQuota = 0, MemoryLimit = 0 });
+            await limits.SetAsync(now.Pod, whole with { CpuQuota = 0, MemoryLimit = 0 }, cancellation);
             foreach (Container one in containers)
             {
                 await ResizeAsync(now, one, cancellation);
             }
 
-            limits.Set(now.Pod, whole);
+            await limits.SetAsync(now.Pod, whole, cancellation);
         }
         catch (Exception exception)
             when (exception is RuntimeException or ConfigException or IOException or UnauthorizedAccessException)

@@ -67,7 +67,7 @@ internal sealed class ContainerStart(
                 now, container, ContainerConfigs.Of(now.Pod, container, attempt, image, inputs), inputs);
             await IsolateAsync(now.Pod, ready, cancellation);
             // The pod may have been resized while this container did not run.
-            limits.Follow(now.Pod);
+            await limits.FollowAsync(now.Pod, cancellation);
             reason = "CreateContainerError";
             id = await agent.Runtime.CreateContainerAsync(ready.Id, config, sandbox, cancellation);
             agent.Events.Normal(now.Pod, container.Name, "Created", $"Created container: {container.Name}");

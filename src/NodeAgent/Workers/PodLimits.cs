@@ -16,26 +16,33 @@ internal sealed class PodLimits(AgentContext agent)
     /// limits: each of its containers has its own.
     /// </summary>
     /// <exception cref="ConfigException">The pod has limits of its own, and they cannot be set.</exception>
-    public void Follow(Pod pod)
+    public async Task FollowAsync(Pod pod, CancellationToken cancellation)
     {
         bool isNeeded = agent.Settings.KeepsFiles && pod.Spec.Resources?.Limits is { Count: > 0 };
         if (isNeeded && !agent.Cgroups.SetsLimits)
         {
             throw new ConfigException("this node cannot enforce spec.resources: its agent does not manage control "
-                + "groups, which needs root and the runtime's driver cgroupfs");
+                + "groups, which needs root");
         }
 
+        if (await TryFollowAsync(pod, cancellation) is { } error && isNeeded)
+        {
+            throw new ConfigException($"failed to limit the pod's control group: {error}");
+        }
+    }
+
+    /// <summary>Logs a failure, and returns its reason; null for success.</summary>
+    public async Task<string?> TryFollowAsync(Pod pod, CancellationToken cancellation)
+    {
         try
         {
-            Set(pod, ResourceLimits.OfPod(pod.Spec));
+            await SetAsync(pod, ResourceLimits.OfPod(pod.Spec), cancellation);
+            return null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             agent.Logger.PodLimitsFailed(PodIdentity.Of(pod).ToString(), exception.Message);
-            if (isNeeded)
-            {
-                throw new ConfigException($"failed to limit the pod's control group: {exception.Message}");
-            }
+            return exception.Message;
         }
     }
 
@@ -43,13 +50,13 @@ internal sealed class PodLimits(AgentContext agent)
     public void Forget() => _written = null;
 
     /// <exception cref="IOException">The kernel refuses them.</exception>
-    public void Set(Pod pod, ContainerResources limits)
+    public async Task SetAsync(Pod pod, ContainerResources limits, CancellationToken cancellation)
     {
         (long, long, long) wanted = (limits.CpuShares, limits.CpuQuota, limits.MemoryLimit);
         if (_written != wanted)
         {
             Forget();
-            agent.Cgroups.Limit(pod, limits);
+            await agent.Cgroups.LimitAsync(pod, limits, cancellation);
             _written = wanted;
         }
     }

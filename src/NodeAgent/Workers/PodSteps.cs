@@ -65,6 +65,7 @@ internal sealed class PodSteps
         switch (step)
         {
             case PodStep.PrepareVolumes:
+                await LimitAdoptedAsync(now, cancellation);
                 return await _volumes.PrepareAsync(now, cancellation);
             case PodStep.ReleaseVolumes:
                 await _volumes.ReleaseAsync(now, cancellation);
@@ -75,7 +76,7 @@ internal sealed class PodSteps
             case PodStep.RemoveVolumes:
                 RemoveLogs(now.Pod, () => _logs.Remove(now.Pod.Metadata.Uid));
                 // Cgroups first: while the pod's folder exists, this step is retried, even by the next agent.
-                _agent.Cgroups.Remove(now.Pod.Metadata.Uid);
+                await _agent.Cgroups.RemoveAsync([now.Pod.Metadata.Uid], cancellation);
                 await _volumes.RemoveAsync(now.Pod, cancellation);
                 return true;
             case PodStep.RefreshInputs:
@@ -106,6 +107,11 @@ internal sealed class PodSteps
                 throw new System.Diagnostics.UnreachableException(step.ToString());
         }
     }
+
+    /// <summary>Earlier releases gave the slices of their pods no weights and limits.</summary>
+    private Task LimitAdoptedAsync(PodSituation now, CancellationToken cancellation) =>
+        _agent.RuntimeSupport.UsesSystemd && now is { Memory.Volumes: null, Runtime.ReadySandbox: not null }
+            ? new PodLimits(_agent).TryFollowAsync(now.Pod, cancellation) : Task.CompletedTask;
 
     /// <summary>Logs may be on a disk of their own, whose failure must not keep containers and volumes.</summary>
     private void RemoveLogs(Pod pod, Action remove)

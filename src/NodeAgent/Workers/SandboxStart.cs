@@ -33,7 +33,7 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
             PodSandboxConfig config = SandboxConfigs.Of(pod, attempt, agent.Settings, _inputs);
             WarnAboutDns(pod, _inputs.NodeDns);
             limits.Forget();
-            limits.Follow(pod);
+            await limits.FollowAsync(pod, cancellation);
             CreateFolder(pod);
             using var late = new LateCancellation(agent.Time, cancellation);
             await agent.Runtime.RunPodSandboxAsync(config, late.Token);

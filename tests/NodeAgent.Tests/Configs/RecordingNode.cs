@@ -88,7 +88,7 @@ internal sealed class RecordingNode : IAsyncDisposable
             Clock = new SteadyClock(TimeProvider.System),
             Machine = new MachineSupport { HasAppArmor = true },
             RuntimeSupport = new RuntimeSupport { Handlers = [new HandlerSupport("") { HasUserNamespaces = true }] },
-            Cgroups = new PodCgroups("", new(), new()),
+            Cgroups = new PodCgroups("", new(), null),
             UserNamespaces = new UserNamespaces(settings),
             Logger = NullLogger.Instance,
             Settings = settings,

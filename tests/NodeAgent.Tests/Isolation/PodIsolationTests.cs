@@ -1,7 +1,6 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Isolation;
-using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Tests.Isolation;
 
@@ -20,11 +19,11 @@ public sealed class PodIsolationTests
     public void RemoveFolder() => Directory.Delete(_folder, recursive: true);
 
     [Test]
-    public void UnifiedGroup_HasTheSumOfItsContainers()
+    public async Task UnifiedGroup_HasTheSumOfItsContainers()
     {
         Pod pod = Burstable();
-        var groups = new PodCgroups("/kubepods", new MachineSupport { HasUnifiedCgroups = true }, new(), _folder);
-        groups.Limit(pod, ResourceLimits.OfPod(pod.Spec));
+        var groups = new PodCgroups("/kubepods", new MachineSupport { HasUnifiedCgroups = true }, null, _folder);
+        await groups.LimitAsync(pod, ResourceLimits.OfPod(pod.Spec), default);
         string[] files =
         [
             "cgroup.subtree_control", "kubepods/burstable/cgroup.subtree_control", "kubepods/burstable/cpu.weight",
@@ -52,14 +51,37 @@ public sealed class PodIsolationTests
     }
 
     [Test]
-    public void GroupOfSystemd_IsASlice_AndIsLeftToIt()
+    public async Task Slice_AndItsClass_GetWeightsAndLimits_ThroughSystemd()
     {
+        await using var systemd = new TestSystemd(_folder);
         Pod pod = Burstable();
-        var groups = new PodCgroups("/kubepods", new(), new RuntimeSupport { UsesSystemd = true }, _folder);
-        groups.Limit(pod, ResourceLimits.OfPod(pod.Spec));
-        Assert.That(groups.NameOf(pod), Is.EqualTo(
-            "/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-poduid_sloop.slice"));
-        Assert.That(Directory.GetFileSystemEntries(_folder), Is.Empty);
+        PodCgroups groups = GroupsOf(systemd);
+        await groups.LimitAsync(pod, ResourceLimits.OfPod(pod.Spec), default);
+        await groups.LimitAsync(pod, ResourceLimits.OfPod(pod.Spec) with { CpuQuota = 1500, MemoryLimit = 9 }, default);
+        const string Slice = "kubepods-burstable-poduid_sloop.slice";
+        Assert.That(groups.NameOf(pod), Is.EqualTo($"/kubepods.slice/kubepods-burstable.slice/{Slice}"));
+        Assert.That(systemd.Calls, Is.EqualTo(new[]
+        {
+            $"StartTransientUnit {Slice} CPUWeight=59 CPUQuotaPerSecUSec=1500000 MemoryMax=-1",
+            "StartTransientUnit kubepods-burstable.slice CPUWeight=59",
+            $"SetUnitProperties {Slice} CPUWeight=59 CPUQuotaPerSecUSec=20000 MemoryMax=9",
+            "SetUnitProperties kubepods-burstable.slice CPUWeight=59",
+        }));
+    }
+
+    [Test]
+    public async Task Slice_WithoutProcesses_IsFoundAndStopped()
+    {
+        await using var systemd = new TestSystemd(_folder);
+        string root = $"{_folder}/kubepods.slice";
+        Directory.CreateDirectory($"{root}/kubepods-poda_b.slice");
+        Directory.CreateDirectory($"{root}/kubepods-podc.slice/main.scope");
+        await File.WriteAllTextAsync($"{root}/kubepods-podc.slice/main.scope/cgroup.procs", "7\n");
+        PodCgroups groups = GroupsOf(systemd);
+        Assert.That(groups.FindEmptySlices(), Is.EqualTo(["a-b"]));
+        await groups.RemoveAsync(["a-b"], default);
+        Assert.That(systemd.Calls, Is.EqualTo(["StopUnit kubepods-poda_b.slice"]));
+        Assert.That(groups.FindEmptySlices(), Is.Empty);
     }
 
     [Test]
@@ -71,6 +93,9 @@ public sealed class PodIsolationTests
         new PodFolder(_folder, "a").Remove();
         Assert.That(Take("c"), Is.EqualTo(65536));
     }
+
+    private PodCgroups GroupsOf(TestSystemd systemd) =>
+        new("/kubepods", new() { HasUnifiedCgroups = true }, new(TimeProvider.System, systemd.Path), _folder);
 
     private static Pod Burstable()
     {

@@ -31,7 +31,7 @@ public sealed class PodStepsTests
         _node = await RecordingNode.StartAsync();
         AgentContext agent = _node.NewAgent();
         var machine = new MachineSupport { HasUnifiedCgroups = true };
-        _agent = agent with { Cgroups = new PodCgroups("/pods-group", machine, new(), agent.Settings.DataDirectory) };
+        _agent = agent with { Cgroups = new PodCgroups("/pods-group", machine, null, agent.Settings.DataDirectory) };
         _memory = PodMemory.Empty;
         _steps = new PodSteps(_agent, change => _memory = change(_memory));
     }
