@@ -35,8 +35,10 @@ public sealed class NodeAgentHost : IAsyncDisposable
     private readonly PodWorkers _workers;
     private readonly EventRecorder _events;
     private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenSource _stopPlugins = new();
     private NodeServer? _server;
     private Task _loops = Task.CompletedTask;
+    private Task _plugins = Task.CompletedTask;
 
     private NodeAgentHost(NodeAgentOptions options, RuntimeVersion version, RuntimeSupport support)
     {
@@ -97,19 +99,29 @@ public sealed class NodeAgentHost : IAsyncDisposable
     /// <summary>Stops the agent, but none of its pods.</summary>
     public async ValueTask DisposeAsync()
     {
-        _options.Pods.Disconnect(_options.NodeName);
-        if (_server is not null)
-        {
-            await _server.DisposeAsync();
-        }
-
-        await _stop.CancelAsync();
-        await _loops;
-        await _workers.DisposeAsync();
+        await StopWorkersAsync();
+        await _stopPlugins.CancelAsync();
+        await _plugins;
         await _agent.Drivers.Loops.StopAllAsync();
         await _agent.Drivers.Unstagings.StopAllAsync();
         await _events.DisposeAsync();
         _stop.Dispose();
+        _stopPlugins.Dispose();
+    }
+
+    /// <summary>
+    /// Stops the agent's work, ends its pods within their grace periods, and releases them. Only disposal may follow.
+    /// </summary>
+    /// <exception cref="RuntimeException">The container runtime cannot be reached.</exception>
+    /// <exception cref="IOException">Something of a pod is still in use.</exception>
+    public async Task EndPodsAsync()
+    {
+        await StopWorkersAsync();
+        Pod[] pods = [.. _workers.List().Select(static worker => worker.Pod)];
+        await new NodeShutdown(_agent).RunAsync(pods);
+        await _agent.Drivers.Unstagings.StopAllAsync();
+        ReleasePods();
+        await _agent.Cgroups.RemoveAsync(pods.Select(static pod => pod.Metadata.Uid), CancellationToken.None);
     }
 
     /// <summary>
@@ -147,6 +159,25 @@ public sealed class NodeAgentHost : IAsyncDisposable
         return options.Node with { Reserved = reserved };
     }
 
+    /// <summary>CSI drivers stay registered, for the pods that end afterwards.</summary>
+    private async Task StopWorkersAsync()
+    {
+        if (_stop.IsCancellationRequested)
+        {
+            return;
+        }
+
+        _options.Pods.Disconnect(_options.NodeName);
+        if (_server is not null)
+        {
+            await _server.DisposeAsync();
+        }
+
+        await _stop.CancelAsync();
+        await _loops;
+        await _workers.DisposeAsync();
+    }
+
     private async Task RegisterAsync(RuntimeVersion version, CancellationToken cancellation)
     {
         PrepareFiles();
@@ -179,6 +210,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await _workers.AdoptAsync(cancellation);
         _options.Pods.Connect(_options.NodeName, _workers);
         removals.Observe(_agent.Node.Latest);
+        _plugins = new BackgroundLoops(_agent.Time, _agent.Logger, _stopPlugins.Token)
+            .RunAsync(new PluginWatcher(_agent).RunAsync);
         var loops = new BackgroundLoops(_agent.Time, _agent.Logger, _stop.Token);
         _loops = Task.WhenAll(
             loops.RunAsync(images.RunAsync),
@@ -188,7 +221,6 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(FollowRuntimeAsync),
             loops.RunAsync(RemoveLeakedSlicesAsync),
             loops.RunAsync(pods.RunAsync),
-            loops.RunAsync(new PluginWatcher(_agent).RunAsync),
             loops.RunAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
     }
 

@@ -121,11 +121,8 @@ internal sealed class MachineNode : IAsyncDisposable
         _hasEnded = true;
         if (_agent is not null)
         {
+            await (EndsPods ? EndPodsAsync(_agent) : Task.CompletedTask);
             await _agent.DisposeAsync();
-            if (EndsPods)
-            {
-                await EndPodsAsync(_agent);
-            }
         }
 
         if (_network is not null)
@@ -187,13 +184,7 @@ internal sealed class MachineNode : IAsyncDisposable
     {
         try
         {
-            IReadOnlyList<RuntimeSandbox> sandboxes = await _runtime.ListPodSandboxAsync("", CancellationToken.None);
-            await Task.WhenAll(sandboxes.Select(async sandbox =>
-            {
-                await _runtime.StopPodSandboxAsync(sandbox.Id, CancellationToken.None);
-                await _runtime.RemovePodSandboxAsync(sandbox.Id, CancellationToken.None);
-            }));
-            agent.ReleasePods();
+            await agent.EndPodsAsync();
         }
         catch (Exception exception) when (exception is RuntimeException or IOException)
         {

@@ -41,6 +41,12 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4012, LogLevel.Warning, "logs of a container could not be removed, and stay on the disk")]
     public static partial void LogsNotRemoved(this ILogger logger, string pod, string reason);
 
+    [LoggerMessage(4023, LogLevel.Warning, "the node's stop waits for a pod, at most for its grace period")]
+    public static partial void PodAwaited(this ILogger logger, string pod);
+
+    [LoggerMessage(4024, LogLevel.Warning, "a pod or its volumes did not end in order, and are removed by force")]
+    public static partial void PodEndedByForce(this ILogger logger, string pod, string reason);
+
     [LoggerMessage(4030, LogLevel.Warning, "the directory of a deleted volume could not be removed; trying again")]
     public static partial void DirectoryNotRemoved(this ILogger logger, string volume, string reason);
 

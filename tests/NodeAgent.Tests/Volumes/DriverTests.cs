@@ -210,6 +210,19 @@ public sealed class DriverTests
     }
 
     [Test]
+    public async Task NodeThatEndsItsPods_StopsContainersInOrder_AndCallsTheDriver()
+    {
+        await RunAsync();
+        await _node.EndPodsAsync();
+        Assert.That(_driver.CallSequence, Is.EqualTo("Stage Publish Unpublish Unstage"));
+        Assert.That(await _node.Runtime.ListPodSandboxAsync("", default), Is.Empty);
+        await Cluster.EventAsync("data", "Killing");
+        await _node.StopAgentAsync();
+        await _node.StartAgentAsync();
+        await CalledAsync("Stage Publish Unpublish Unstage Stage Publish");
+    }
+
+    [Test]
     public async Task Claim_ListedReadOnlyAndWritable_IsPublishedWritable()
     {
         await DescribeAsync(NoAttach);

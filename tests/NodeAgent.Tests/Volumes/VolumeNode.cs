@@ -61,6 +61,8 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
         Logger = NullLogger.Instance,
     });
 
+    public Task EndPodsAsync() => _host!.EndPodsAsync();
+
     public async Task StopAgentAsync()
     {
         await (_host?.DisposeAsync() ?? default);

@@ -1,0 +1,79 @@
+using Keelson.NodeAgent.Admission;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Logging;
+using Keelson.NodeAgent.Planning;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
+
+namespace Keelson.NodeAgent.Workers;
+
+/// <summary>
+/// Ends all pods of a node whose workers have stopped, as a deletion would: hooks, signals, grace periods and CSI
+/// calls. Their objects and files stay, so that the next agent starts them again.
+/// </summary>
+internal sealed class NodeShutdown(AgentContext agent)
+{
+    /// <summary>Some operators ask for hours, and a person waits for the stop.</summary>
+    private static readonly TimeSpan GraceMax = TimeSpan.FromMinutes(5);
+
+    private static readonly TimeSpan HintDelay = TimeSpan.FromSeconds(5);
+
+    /// <summary>The next agent finds the records of what a driver has not released by then.</summary>
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>Critical pods and drivers end last, because the others need them to end in order.</summary>
+    /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
+    public async Task RunAsync(IEnumerable<Pod> pods)
+    {
+        foreach (IGrouping<int, Pod> group in pods.GroupBy(RankOf).OrderBy(static one => one.Key))
+        {
+            await Task.WhenAll(group.Select(EndAsync));
+            await Task.WhenAny(agent.Drivers.Unstagings.WaitAsync().WaitAsync(ReleaseTimeout, agent.Time));
+        }
+
+        IReadOnlyList<RuntimeSandbox> sandboxes = await agent.Runtime.ListPodSandboxAsync("", CancellationToken.None);
+        await Task.WhenAll(sandboxes.Select(async sandbox =>
+        {
+            await agent.Runtime.StopPodSandboxAsync(sandbox.Id, CancellationToken.None);
+            await agent.Runtime.RemovePodSandboxAsync(sandbox.Id, CancellationToken.None);
+        }));
+    }
+
+    /// <summary>A driver is known by mounting the node's folder.</summary>
+    private int RankOf(Pod pod)
+    {
+        var paths = new KubeletPaths(agent.Settings.DataDirectory);
+        bool isDriver =
+            pod.Spec.Volumes?.Exists(one => one.HostPath is { } on && paths.IsOwn(paths.ToMachine(on.Path))) == true;
+        return isDriver ? 2 : CriticalPods.IsCritical(pod) ? 1 : 0;
+    }
+
+    private async Task EndAsync(Pod pod)
+    {
+        var now = new PodSituation
+        {
+            Pod = pod,
+            Runtime = await RuntimePod.ReadAsync(agent.Runtime, pod.Metadata.Uid, CancellationToken.None),
+            KeepsFiles = agent.Settings.KeepsFiles,
+            HostAddresses = agent.Addresses,
+            Now = agent.Clock.Now,
+            WallTime = agent.Time.GetUtcNow(),
+        };
+        var steps = new PodSteps(agent, static _ => { });
+        var draft = new PlanDraft(now);
+        TerminationPlan.Add(draft, now.Grace < GraceMax ? now.Grace : GraceMax);
+        await using ITimer hint = agent.Time.CreateTimer(
+            _ => agent.Logger.PodAwaited(PodIdentity.Of(pod).ToString()), null, HintDelay, Timeout.InfiniteTimeSpan);
+        try
+        {
+            await steps.RunAsync(now, draft.Steps, CancellationToken.None);
+            using var timeout = new CancellationTokenSource(ReleaseTimeout, agent.Time);
+            await steps.RunAsync(now, now.KeepsFiles ? [new PodStep.ReleaseVolumes()] : [], timeout.Token);
+        }
+        catch (Exception exception) when (exception is RuntimeException or OperationCanceledException)
+        {
+            agent.Logger.PodEndedByForce(PodIdentity.Of(pod).ToString(), exception.Message);
+        }
+    }
+}
