@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Keelson.Base.Codec;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Network;
@@ -22,7 +23,7 @@ internal static class Addresses
     }
 
     public static IPAddress? Parse(string? text) =>
-        !IPAddress.TryParse(text, out IPAddress? address) ? null
+        !IPText.TryParse(text, out IPAddress? address) ? null
         : address.IsIPv4MappedToIPv6 ? address.MapToIPv4()
         : new IPAddress(address.GetAddressBytes());
 
@@ -36,7 +37,7 @@ internal static class Addresses
     {
         foreach (string text in texts ?? [])
         {
-            if (IPNetwork.TryParse(text.Trim(), out IPNetwork network))
+            if (IPText.TryParseNetwork(text.Trim(), out IPNetwork network))
             {
                 yield return network;
             }

@@ -23,6 +23,18 @@ public sealed class StyleTests
     ]);
 
     [Test]
+    public void Sources_ThatParseAddresses_ReadThemAsTheApiDoes() => Complain(
+    [
+        .. from path in Repository.FilesBelow("src", "*.cs")
+           where !path.EndsWith("/IPText.cs", StringComparison.Ordinal)
+           let text = Repository.ReadText(path).Replace("Parse(\"", "", StringComparison.Ordinal)
+           from type in (string[])["IPAddress", "IPNetwork", "IPEndPoint"]
+           where text.Contains($"{type}.Parse", StringComparison.Ordinal)
+               || text.Contains($"{type}.TryParse", StringComparison.Ordinal)
+           select $"{path}: use Keelson.Base.Codec.IPText, because {type} reads leading zeros as octal",
+    ]);
+
+    [Test]
     public void Scripts_AllFiles_PromiseNothingWithoutAnIssue()
     {
         IEnumerable<string> files = Repository.FilesBelow("eng", "*.sh")

@@ -61,7 +61,8 @@ internal sealed class ServerLeases(IKeyValueStore store)
 
         using RangeReply all = read.Value;
         return all.Values.OrderByDescending(static one => one.ModRevision.Value)
-            .Select(static one => IPEndPoint.TryParse(ObjectKeys.NameIn(one.Key.Span), out IPEndPoint? at) ? at : null)
+            .Select(static one =>
+                IPText.TryParseEndPoint(ObjectKeys.NameIn(one.Key.Span), out IPEndPoint? at) ? at : null)
             .OfType<IPEndPoint>().ToList();
     }
 }

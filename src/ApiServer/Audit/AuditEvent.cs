@@ -96,7 +96,7 @@ internal static class AuditEvent
         List<string> all =
         [
             .. $"{headers["X-Forwarded-For"]},{headers["X-Real-Ip"]}".Split(',', StringSplitOptions.TrimEntries)
-                .Select(static text => IPAddress.TryParse(text, out IPAddress? address) ? address : null)
+                .Select(static text => IPText.TryParse(text, out IPAddress? address) ? address : null)
                 .OfType<IPAddress>().Select(TextOf).Distinct(),
         ];
         // Clients in this process have no address.

@@ -69,7 +69,7 @@ internal sealed class NodeClient : IDisposable
 
     public void Dispose() => _agents.Dispose();
 
-    public static IPAddress? AddressOf(Node node) => IPAddress.TryParse(
+    public static IPAddress? AddressOf(Node node) => IPText.TryParse(
         node.Status.Addresses?.Find(static one => one.Type == "InternalIP")?.Address, out IPAddress? address)
         ? address
         : null;

@@ -66,7 +66,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         StatusErrors.Unavailable(message) with { RetryAfterSeconds = 0 };
 
     private static IPAddress? Allowed(string text) =>
-        IPAddress.TryParse(text, out IPAddress? address) && ProxiedName.IsAllowed(address) ? address : null;
+        IPText.TryParse(text, out IPAddress? address) && ProxiedName.IsAllowed(address) ? address : null;
 
     private async ValueTask<ApiResult<IPEndPoint>> ChooseAsync(
         List<EndpointSubset> subsets, string portName, ApiCall call)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Keelson.Base.Codec;
 using Keelson.Controllers.Cloud;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
@@ -62,7 +63,7 @@ internal sealed record CloudFile(Dictionary<string, CloudMachine> Machines, bool
     }
 
     private static IPAddress AddressOf(JsonElement text) =>
-        IPAddress.TryParse(text.GetString(), out IPAddress? address) && $"{address}" == text.GetString()
+        IPText.TryParse(text.GetString(), out IPAddress? address) && $"{address}" == text.GetString()
             && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)
             ? address
             : throw new FormatException($"{text.GetRawText()} is no address such as 192.168.1.5 or fd00::5");

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 using Keelson.Client;
 using Keelson.Controllers.Cloud;
 using Keelson.Objects.CoreV1;
@@ -51,8 +52,8 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     [
         .. from node in nodes
            let named = node.Status.Addresses?.Find(static one => one.Type == "InternalIP")?.Address
-           where IPAddress.TryParse(named, out _)
-           select new ProxyTarget(new Uri($"tcp://{new IPEndPoint(IPAddress.Parse(named), port)}")),
+           where IPText.TryParse(named, out _)
+           select new ProxyTarget(new Uri($"tcp://{new IPEndPoint(IPText.Parse(named), port)}")),
     ];
 
     private async Task SetAsync(

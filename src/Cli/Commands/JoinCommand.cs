@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Codec;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Machines;
 using Keelson.Cli.Tools;
@@ -187,7 +188,7 @@ internal static class JoinCommand
 
     private static string[] LineOfMaster(string directory, MachineFile machine, string[] given)
     {
-        var address = IPAddress.Parse(machine.Address);
+        var address = IPText.Parse(machine.Address);
         IPAddress bound = IPAddress.IsLoopback(address) ? address
             : address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any
             : IPAddress.IPv6Any;

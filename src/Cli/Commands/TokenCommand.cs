@@ -81,7 +81,7 @@ internal static class TokenCommand
             isForMaster ? (await ReadSecretsAsync(master)).Encrypt(key) : null);
         await Console.Out.WriteLineAsync($"keelson join {server} --token {token} --ca-hash {info.Hash}"
             + (isForMaster ? $" --master --key {Convert.ToHexStringLower(key)}" : ""));
-        if (IPEndPoint.TryParse(server, out IPEndPoint? address) && IPAddress.IsLoopback(address.Address))
+        if (IPText.TryParseEndPoint(server, out IPEndPoint? address) && IPAddress.IsLoopback(address.Address))
         {
             await Console.Error.WriteLineAsync(
                 "No other machine reaches that address. Start `keelson up` with --bind-address 0.0.0.0, and if this "

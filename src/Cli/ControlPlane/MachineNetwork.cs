@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using Keelson.Base.Codec;
 using Keelson.Client;
 using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Network.Cni;
@@ -100,7 +101,7 @@ internal static class MachineNetwork
         ObjectList<Service> found =
             await client.ListAsync<Service>("default", new ListOptions { FieldSelector = "metadata.name=kubernetes" });
         string first = found.Items is [var server] ? server.Spec.ClusterIP : "10.96.0.1";
-        byte[] address = IPAddress.Parse(first).GetAddressBytes();
+        byte[] address = IPText.Parse(first).GetAddressBytes();
         Span<byte> end = address.AsSpan(^sizeof(uint));
         BinaryPrimitives.WriteUInt32BigEndian(end, BinaryPrimitives.ReadUInt32BigEndian(end) + NameServerOffset);
         return new IPAddress(address);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Keelson.ApiServer;
+using Keelson.Base.Codec;
 using Keelson.Client;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
@@ -60,7 +61,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Node = MachineDescription.Read([address]) with { Cloud = options.Cloud },
                 Settings = SettingsOf(options, node._network?.NameServer),
                 ReadManifest = static text => ManifestReader.ReadValidPod(text),
-                Server = options.Server?.Invoke(IPAddress.Parse(address)),
+                Server = options.Server?.Invoke(IPText.Parse(address)),
                 Logger = logger,
             });
             return node;

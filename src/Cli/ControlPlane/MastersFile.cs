@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 using Keelson.Client;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Logging;
@@ -15,7 +16,7 @@ internal sealed class MastersFile(string path, ClientOptions access)
 
     public void Read() => access.Servers.Learn(
         from line in File.Exists(path) ? File.ReadAllLines(path) : []
-        let server = IPEndPoint.TryParse(line, out IPEndPoint? parsed) ? parsed : null
+        let server = IPText.TryParseEndPoint(line, out IPEndPoint? parsed) ? parsed : null
         where server is { Port: > 0 }
         select server);
 

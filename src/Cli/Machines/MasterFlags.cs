@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer.Certificates;
+using Keelson.Base.Codec;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
 using Keelson.StoreServer.Options;
@@ -47,7 +48,7 @@ internal static class MasterFlags
     /// <summary>Listening on all addresses implies that other machines, and their pods, are meant to connect.</summary>
     public static IPAddress? FindAdvertised(ParseResult flags) => ApiAddressFlags.ReadAdvertised(flags)
         ?? (ApiAddressFlags.ReadBound(flags).GetAddressBytes().Any(static part => part != 0)
-            ? null : IPAddress.Parse(MachineNode.FindAddress()));
+            ? null : IPText.Parse(MachineNode.FindAddress()));
 
     /// <summary>Configures the store to peer with the members of other masters.</summary>
     public static StoreServerOptions AsMember(
@@ -68,7 +69,7 @@ internal static class MasterFlags
             InitialAdvertisePeerUrls = [EndpointUrl.Https(new IPEndPoint(address, port))],
             // A cluster that is restored at the same address must not pass for the old one.
             InitialClusterToken = $"{Guid.NewGuid()}",
-            Introducers = [.. (machine?.Introducers ?? []).Select(IPEndPoint.Parse).Select(EndpointUrl.Https)],
+            Introducers = [.. (machine?.Introducers ?? []).Select(IPText.ParseEndPoint).Select(EndpointUrl.Https)],
             PeerSecurity = new TransportSecurity
             {
                 CertificateFile = certificate,

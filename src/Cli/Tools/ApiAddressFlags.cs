@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer;
+using Keelson.Base.Codec;
 
 namespace Keelson.Cli.Tools;
 
@@ -29,12 +30,12 @@ internal static class ApiAddressFlags
         TrustsUnknownNodes = flags.GetValue(InsecureNodes),
     };
 
-    public static IPAddress ReadBound(ParseResult flags) => IPAddress.Parse(flags.GetRequiredValue(Bound));
+    public static IPAddress ReadBound(ParseResult flags) => IPText.Parse(flags.GetRequiredValue(Bound));
 
     public static IPAddress? ReadAdvertised(ParseResult flags) =>
-        flags.GetValue(Advertised) is { } address ? IPAddress.Parse(address) : null;
+        flags.GetValue(Advertised) is { } address ? IPText.Parse(address) : null;
 
-    private static bool IsAddress(string text) => IPAddress.TryParse(text, out _);
+    private static bool IsAddress(string text) => IPText.TryParse(text, out _);
 
     private static string[] Split(string names) => names.Split(',', StringSplitOptions.TrimEntries);
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using Keelson.Base.Codec;
 using Keelson.Cli.ControlPlane;
 
 namespace Keelson.Cli.Tools;
@@ -26,7 +27,7 @@ internal sealed class NetworkFlags
 
     private readonly Option<string> _servers = RoleOptions.Text(
         "--cluster-dns", "", "Name servers that pods get instead of the node's own, with commas between.")
-        .Accepting(static text => Split(text).All(static one => IPAddress.TryParse(one, out _)), "IP addresses");
+        .Accepting(static text => Split(text).All(static one => IPText.TryParse(one, out _)), "IP addresses");
 
     private readonly Option<string> _domain = RoleOptions.Text(
         "--cluster-domain", "cluster.local", "The domain of services and pods.")
@@ -65,8 +66,8 @@ internal sealed class NetworkFlags
         HasDns = flags.GetValue(_dns) && flags.GetRequiredValue(_servers).Length == 0,
         ClusterDns = Split(flags.GetRequiredValue(_servers)),
         ClusterDomain = flags.GetRequiredValue(_domain).TrimEnd('.'),
-        HealthAddress = IPEndPoint.TryParse(flags.GetRequiredValue(_health), out IPEndPoint? health) ? health : null,
-        MetricsAddress = IPEndPoint.TryParse(flags.GetRequiredValue(_metrics), out IPEndPoint? at) ? at : null,
+        HealthAddress = IPText.TryParseEndPoint(flags.GetRequiredValue(_health), out IPEndPoint? one) ? one : null,
+        MetricsAddress = IPText.TryParseEndPoint(flags.GetRequiredValue(_metrics), out IPEndPoint? at) ? at : null,
     };
 
     private static Option<bool> Switch(string name, bool initial, string description) => new(name)
@@ -79,5 +80,5 @@ internal sealed class NetworkFlags
         text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     private static bool IsAddress(string text) =>
-        text.Length == 0 || (IPEndPoint.TryParse(text, out IPEndPoint? address) && address.Port > 0);
+        text.Length == 0 || (IPText.TryParseEndPoint(text, out IPEndPoint? address) && address.Port > 0);
 }

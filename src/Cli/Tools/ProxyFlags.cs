@@ -95,7 +95,7 @@ internal sealed class ProxyFlags
         try
         {
             IPAddress address = host.Length == 0 ? IPAddress.Any
-                : IPAddress.TryParse(host, out IPAddress? given) ? given
+                : IPText.TryParse(host, out IPAddress? given) ? given
                 : Dns.GetHostAddresses(host).MinBy(static each => each.AddressFamily)!;
             return new IPEndPoint(address, port);
         }

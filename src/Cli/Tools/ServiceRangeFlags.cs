@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Addresses;
+using Keelson.Base.Codec;
 
 namespace Keelson.Cli.Tools;
 
@@ -49,7 +50,7 @@ internal static class ServiceRangeFlags
         List<IPNetwork> networks = [];
         foreach (string part in text.Split(',', StringSplitOptions.TrimEntries))
         {
-            if (!IPNetwork.TryParse(part, out IPNetwork network) || !IsUsable(network)
+            if (!IPText.TryParseNetwork(part, out IPNetwork network) || !IsUsable(network)
                 || networks.Exists(other => other.BaseAddress.AddressFamily == network.BaseAddress.AddressFamily))
             {
                 return null;

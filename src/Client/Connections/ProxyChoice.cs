@@ -40,9 +40,9 @@ internal static class ProxyChoice
 
     private static bool Matches(Uri server, string entry)
     {
-        if (IPNetwork.TryParse(entry, out IPNetwork network))
+        if (IPText.TryParseNetwork(entry, out IPNetwork network))
         {
-            return IPAddress.TryParse(server.IdnHost, out IPAddress? address) && network.Contains(address);
+            return IPText.TryParse(server.IdnHost, out IPAddress? address) && network.Contains(address);
         }
 
         string suffix = entry.TrimStart('*') is ['.', ..] domain ? domain : $".{entry}";

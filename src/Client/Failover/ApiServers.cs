@@ -45,7 +45,7 @@ public sealed class ApiServers
 
     private static Uri Parse(string address)
     {
-        string host = IPAddress.TryParse(address, out _) && address.Contains(':') && !address.StartsWith('[')
+        string host = IPText.TryParse(address, out _) && address.Contains(':') && !address.StartsWith('[')
             ? $"[{address}]"
             : address;
         bool hasPort = host.LastIndexOf(':') > host.LastIndexOf(']');

@@ -67,7 +67,7 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
         select server;
 
     private static IPEndPoint[] ServerAt(string address, int port) =>
-        IPAddress.TryParse(address, out IPAddress? parsed) && port is > 0 and <= IPEndPoint.MaxPort
+        IPText.TryParse(address, out IPAddress? parsed) && port is > 0 and <= IPEndPoint.MaxPort
             ? [new IPEndPoint(parsed, port)]
             : [];
 

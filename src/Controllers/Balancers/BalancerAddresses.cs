@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Codec;
 
 namespace Keelson.Controllers.Balancers;
 
@@ -47,7 +48,7 @@ public sealed class BalancerAddresses
         AddressSpan part = text.Split('-', StringSplitOptions.TrimEntries) switch
         {
             [var one] when ParseAddress(one.Split('/')[0]) is { } named
-                && IPNetwork.TryParse(one, out IPNetwork network) && named.Equals(network.BaseAddress) =>
+                && IPText.TryParseNetwork(one, out IPNetwork network) && named.Equals(network.BaseAddress) =>
                 HostsOf(AllOf(network)),
             [var one] when ParseAddress(one) is { } only => new AddressSpan(only.AddressFamily, NumberOf(only), 0),
             [var from, var to] when ParseAddress(from) is { } first && ParseAddress(to) is { } last
@@ -58,15 +59,12 @@ public sealed class BalancerAddresses
         };
         string[] special =
             ["0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/64", "fe80::/10", "ff00::/8"];
-        return Array.Find(special, one => part.Overlaps(AllOf(IPNetwork.Parse(one)))) is { } found
+        return Array.Find(special, one => part.Overlaps(AllOf(IPText.ParseNetwork(one)))) is { } found
             ? throw new FormatException($"\"{text}\" has addresses of {found}, at which no service can be reached")
             : part;
     }
 
-    /// <summary>.NET alone would read "249" as 0.0.0.249.</summary>
-    private static IPAddress? ParseAddress(string text) =>
-        IPAddress.TryParse(text, out IPAddress? address)
-        && (address.AddressFamily == AddressFamily.InterNetworkV6 || address.ToString() == text) ? address : null;
+    private static IPAddress? ParseAddress(string text) => IPText.TryParse(text, out IPAddress? one) ? one : null;
 
     private static UInt128 NumberOf(IPAddress address) =>
         address.GetAddressBytes().Aggregate(UInt128.Zero, static (sum, next) => (sum << 8) | next);

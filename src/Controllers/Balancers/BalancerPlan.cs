@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Codec;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
 
@@ -78,7 +79,7 @@ internal sealed class BalancerPlan
     /// <summary>A service with a class, or with an address from elsewhere, belongs to another load balancer.</summary>
     private bool IsServed(Service service) =>
         service.Spec is { Type: "LoadBalancer", LoadBalancerClass: null } && _pool != BalancerAddresses.Empty
-        && (service.Status.LoadBalancer.Ingress ?? []).TrueForAll(entry => IPAddress.TryParse(entry.Ip, out var address)
+        && (service.Status.LoadBalancer.Ingress ?? []).TrueForAll(entry => IPText.TryParse(entry.Ip, out var address)
             && (_pool.Contains(address) || BalancerStatus.GivenTo(service).Contains(address)));
 
     private Write.UpdateStatus? Reconcile(Service service, Moment now)

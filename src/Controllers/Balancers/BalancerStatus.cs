@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -23,7 +24,7 @@ internal static class BalancerStatus
         service.Status.Conditions?.Find(static one => one.Type == ConditionType);
 
     public static IEnumerable<IPAddress> ParseAll(IEnumerable<string>? texts) =>
-        (texts ?? []).Select(static text => IPAddress.TryParse(text, out IPAddress? one) ? one : null)
+        (texts ?? []).Select(static text => IPText.TryParse(text, out IPAddress? one) ? one : null)
             .OfType<IPAddress>();
 
     /// <summary>A copy of the service with these addresses assigned from the pool.</summary>

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
 
@@ -42,9 +43,10 @@ internal static class CloudRoutePlan
         };
     }
 
-    private static CloudRoute? RouteOf(Node node, string range) => !IPNetwork.TryParse(range, out IPNetwork pods) ? null
+    private static CloudRoute? RouteOf(Node node, string range) =>
+        !IPText.TryParseNetwork(range, out IPNetwork pods) ? null
         : (node.Status.Addresses ?? []).Where(static one => one.Type == "InternalIP")
-            .Select(static one => IPAddress.TryParse(one.Address, out IPAddress? address) ? address : null)
+            .Select(static one => IPText.TryParse(one.Address, out IPAddress? address) ? address : null)
             .Where(address => address?.AddressFamily == pods.BaseAddress.AddressFamily)
             .Select(address => new CloudRoute(node.Metadata.Name, pods, address!)).FirstOrDefault();
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 using Keelson.Controllers.Ownership;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Services;
@@ -121,7 +122,7 @@ internal static class MirroringPlan
     {
         // Slices take an address only in its shortest form.
         Addresses =
-            [address.Ip.Contains(':') && IPAddress.TryParse(address.Ip, out IPAddress? ip) ? $"{ip}" : address.Ip],
+            [address.Ip.Contains(':') && IPText.TryParse(address.Ip, out IPAddress? ip) ? $"{ip}" : address.Ip],
         Conditions = new EndpointConditions { Ready = isReady },
         Hostname = address.Hostname.Length > 0 ? address.Hostname : null,
         NodeName = address.NodeName,

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Numerics;
 using Keelson.Base;
+using Keelson.Base.Codec;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
 
@@ -43,7 +44,7 @@ internal static class PodRangePlan
     }
 
     private static IEnumerable<IPNetwork> RangesOf(Node node) => (node.Spec.PodCIDRs ?? [node.Spec.PodCIDR])
-        .Select(static text => IPNetwork.TryParse(text, out IPNetwork range) ? range : (IPNetwork?)null)
+        .Select(static text => IPText.TryParseNetwork(text, out IPNetwork range) ? range : (IPNetwork?)null)
         .OfType<IPNetwork>();
 
     private static IEnumerable<IPNetwork> Free(IPNetwork cluster, IPNetwork[] taken) =>

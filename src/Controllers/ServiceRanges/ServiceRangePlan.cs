@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Keelson.Base.Codec;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.NetworkingV1;
@@ -66,7 +67,7 @@ internal static class ServiceRangePlan
                 != uint.MaxValue);
 
     private static IEnumerable<IPNetwork> NetworksOf(ServiceCIDR range) => (range.Spec.Cidrs ?? [])
-        .Select(static text => IPNetwork.TryParse(text, out IPNetwork one) ? one : (IPNetwork?)null)
+        .Select(static text => IPText.TryParseNetwork(text, out IPNetwork one) ? one : (IPNetwork?)null)
         .OfType<IPNetwork>();
 
     private static Plan SetFinalizers(ServiceCIDR range, List<string> finalizers)

@@ -72,7 +72,7 @@ internal static class DomainName
             return null;
         }
 
-        // The runtime also takes "1", "1.2" and octal numbers for IPv4 addresses.
+        // An IPv4 address has one name, without leading zeros.
         return Addresses.Parse(label.Replace('-', '.')) is { } four && Dashed(four) == label ? four
             : label.Contains('-', StringComparison.Ordinal) ? Addresses.Parse(label.Replace('-', ':'))
             : null;

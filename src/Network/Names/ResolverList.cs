@@ -1,3 +1,5 @@
+using Keelson.Base.Codec;
+
 namespace Keelson.Network.Names;
 
 /// <summary>Reads the machine's resolvers from the text of a resolv.conf.</summary>
@@ -19,7 +21,7 @@ internal static class ResolverList
     private static IPEndPoint? ParseLine(string line)
     {
         string[] words = line.Split('#', ';')[0].Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
-        if (words is not ["nameserver", string word, ..] || !IPEndPoint.TryParse(word, out IPEndPoint? resolver))
+        if (words is not ["nameserver", string word, ..] || !IPText.TryParseEndPoint(word, out IPEndPoint? resolver))
         {
             return null;
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 
 namespace Keelson.NodeAgent.Simulated;
 
@@ -41,7 +42,7 @@ internal sealed class AddressPool(IPNetwork network)
 
     private int IndexOf(string address)
     {
-        byte[] bytes = IPAddress.Parse(address).GetAddressBytes();
+        byte[] bytes = IPText.Parse(address).GetAddressBytes();
         byte[] first = network.BaseAddress.GetAddressBytes();
         return ((bytes[^2] - first[^2]) << 8) + (bytes[^1] - first[^1]) - 2;
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Base.Codec;
 
 namespace Keelson.Rpc.Server;
 
@@ -69,7 +70,7 @@ internal sealed class HostHeaderEncoding : Encoding
 
         ReadOnlySpan<char> name = hasPort ? host.AsSpan(0, colon) : host;
         return isAddress
-            ? name.EndsWith("]") && System.Net.IPAddress.TryParse(name, out _)
+            ? name.EndsWith("]") && IPText.TryParse(name, out _)
             : !name.ContainsAnyExcept(HostCharacters);
     }
 }

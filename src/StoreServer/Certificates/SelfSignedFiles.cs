@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.Base.Codec;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Options;
 
@@ -68,7 +69,7 @@ internal static class SelfSignedFiles
         var names = new SubjectAlternativeNameBuilder();
         foreach (string host in urls.Select(url => url.IsUnix ? "localhost" : url.Host).Distinct())
         {
-            if (IPAddress.TryParse(host, out IPAddress? address))
+            if (IPText.TryParse(host, out IPAddress? address))
             {
                 names.AddIpAddress(address);
             }

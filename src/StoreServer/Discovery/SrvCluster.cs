@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 
 namespace Keelson.StoreServer.Discovery;
 
@@ -42,7 +43,7 @@ internal static class SrvCluster
 
     private static string UrlOf(SrvTarget target)
     {
-        string host = IPAddress.TryParse(target.Host, out IPAddress? address) && address.GetAddressBytes().Length > 4
+        string host = IPText.TryParse(target.Host, out IPAddress? address) && address.GetAddressBytes().Length > 4
             ? $"[{target.Host}]"
             : target.Host;
         return string.Create(CultureInfo.InvariantCulture, $"{target.Scheme}://{host}:{target.Port}");

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 
 namespace Keelson.StoreServer.Options;
 
@@ -56,7 +57,7 @@ public sealed record EndpointUrl
             return new IPEndPoint(IPAddress.Loopback, Port);
         }
 
-        return IPAddress.TryParse(Host, out IPAddress? address) ? new IPEndPoint(address, Port) : null;
+        return IPText.TryParse(Host, out IPAddress? address) ? new IPEndPoint(address, Port) : null;
     }
 
     public override string ToString()

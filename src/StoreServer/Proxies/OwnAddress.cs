@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Codec;
 
 namespace Keelson.StoreServer.Proxies;
 
@@ -31,7 +32,7 @@ internal static class OwnAddress
     {
         try
         {
-            return IPAddress.TryParse(target.IdnHost, out IPAddress? address)
+            return IPText.TryParse(target.IdnHost, out IPAddress? address)
                 ? [address]
                 : await Dns.GetHostAddressesAsync(target.IdnHost);
         }
