@@ -56,4 +56,16 @@ public sealed class NodeClientTests
         using HttpResponseMessage page = await api.Admin.GetAsync("/api/v1/nodes/pier/proxy/healthz");
         Assert.That(await page.Content.ReadAsStringAsync(), Does.Contain(expected));
     }
+
+    [TestCase("a\\r\\nX-Marker: b")]
+    [TestCase("127.0.0.1")]
+    [TestCase("00000000000000000000000000000177.00000000000000000000000000000001")]
+    public async Task Annotation_ThatIsNoHash_ReachesNoAgent(string named)
+    {
+        await using TestApiServer api = await TestApiServer.StartAsync();
+        await using var agent = new TestNodeAgent(api) { Answer = http => http.Response.WriteAsync("well") };
+        await agent.StartAsync("pier", named);
+        using HttpResponseMessage page = await api.Admin.GetAsync("/api/v1/nodes/pier/proxy/healthz");
+        Assert.That(await page.Content.ReadAsStringAsync(), Does.Contain("another certificate than its object names"));
+    }
 }

@@ -1,4 +1,4 @@
-using System.Net;
+using Keelson.ApiServer.Streams;
 using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
@@ -31,7 +31,9 @@ internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string
 
         if (service.Spec.Type == "ExternalName")
         {
-            return new([$"{service.Spec.ExternalName}:{wanted.Port}"]);
+            return UrlAuthority.Of(service.Spec.ExternalName, wanted.Port) is { } external
+                ? new([external.Text])
+                : Failed("MissingEndpoints", $"the externalName of {name} is neither a DNS name nor an IP address");
         }
 
         if (service.Spec.Ports?.Find(one => one.Port == wanted.Port) is not { } port)
@@ -49,9 +51,11 @@ internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string
 
     private static IEnumerable<string> ReadyIn(EndpointSlice slice, string portName) =>
         from port in slice.Ports ?? []
-        where port.Name == portName && port.Port is > 0 and <= IPEndPoint.MaxPort
+        where port.Name == portName
         from endpoint in slice.Endpoints ?? []
         where endpoint.Conditions.Ready != false
         from address in (endpoint.Addresses ?? []).Take(1)
-        select slice.AddressType == "IPv6" ? $"[{address}]:{port.Port}" : $"{address}:{port.Port}";
+        let authority = UrlAuthority.Of(address, port.Port)
+        where authority is not null
+        select authority.Text;
 }

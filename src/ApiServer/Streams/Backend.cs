@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.ApiServer.Requests;
+using Keelson.Client.Connections;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Streams;
@@ -44,12 +45,13 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
         return await response.Content.ReadAsByteArrayAsync(cancellation);
     }
 
+    /// <exception cref="HttpRequestException">No header can carry the host.</exception>
     public HttpRequestMessage CreateRequest(HttpMethod method)
     {
         var request = new HttpRequestMessage(method, Target);
         if (Host is { Length: > 0 })
         {
-            request.Headers.TryAddWithoutValidation("Host", Host);
+            HeaderValue.Set(request.Headers, "Host", HeaderValue.Of(Host));
         }
 
         return request;

@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Requests;
+using Keelson.Client.Connections;
 
 namespace Keelson.ApiServer.Streams;
 
@@ -15,7 +16,7 @@ internal static class FrontProxy
 
     /// <summary>A line break in a name would let the user inject headers, and so impersonate anyone.</summary>
     public static bool CanForward(UserInfo user) => user.Groups.Append(user.Name).Append(user.Uid)
-        .Concat(user.Extra.Values.SelectMany(static values => values)).All(static text => !text.Any(char.IsControl));
+        .Concat(user.Extra.Values.SelectMany(static values => values)).All(HeaderValue.IsValid);
 
     /// <param name="request">In HTTP/1.1.</param>
     /// <param name="user">One that has passed <see cref="CanForward"/>.</param>
@@ -30,12 +31,6 @@ internal static class FrontProxy
         }
     }
 
-    /// <summary>.NET joins the values of a header with commas, which servers would take for one value.</summary>
-    private static void Add(HttpRequestMessage request, string name, IReadOnlyList<string> values)
-    {
-        if (values.Count > 0)
-        {
-            request.Headers.TryAddWithoutValidation(name, string.Join($"\r\n{name}: ", values));
-        }
-    }
+    private static void Add(HttpRequestMessage request, string name, IReadOnlyList<string> values) =>
+        HeaderValue.Set(request.Headers, name, [.. values.Select(HeaderValue.Of)]);
 }

@@ -82,7 +82,7 @@ internal sealed class NodeClient : IDisposable
                 _agents,
                 new Uri($"https://{new IPEndPoint(address, port)}{path}"),
                 // A node whose certificate no shared CA has signed is identified by its fingerprint.
-                node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation))
+                NodeFingerprint.Of(node)?.HostName)
             : null;
 
     /// <summary>The path on the node's agent (kubernetes, pkg/registry/core/pod/strategy.go: streamParams).</summary>

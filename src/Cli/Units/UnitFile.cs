@@ -17,25 +17,25 @@ internal static class UnitFile
     /// <exception cref="FormatException">A word cannot be written into a unit.</exception>
     public static string Of(UnitPlan plan)
     {
-        RequireWritable(plan);
-        IEnumerable<string> words = plan.Program.Append(plan.Role).Concat(plan.Flags)
-            .Select(static word => Quote(word.Replace("$", "$$", StringComparison.Ordinal)));
+        RequireRunnable(plan);
+        IEnumerable<UnitValue> words = plan.Program.Append(plan.Role).Concat(plan.Flags)
+            .Select(static word => UnitValue.Word(word.Replace("$", "$$", StringComparison.Ordinal)));
         string?[] lines =
         [
             Mark,
             "[Unit]",
             $"Description=Keelson ({plan.Role})",
             .. Order(plan),
-            plan.Directory is null ? null : $"RequiresMountsFor={Quote(plan.Directory)}",
+            plan.Directory is null ? null : $"RequiresMountsFor={UnitValue.Word(plan.Directory)}",
             plan.Condition is null ? null : "# A machine that has left its cluster stays down.",
-            plan.Condition is null ? null : $"ConditionPathExists={Literal(plan.Condition)}",
+            plan.Condition is null ? null : $"ConditionPathExists={UnitValue.Path(plan.Condition)}",
             "StartLimitIntervalSec=0",
             "",
             "[Service]",
             "Type=notify",
             $"ExecStart={string.Join(' ', words)}",
-            .. plan.Variables.Select(static variable => $"Environment={Quote(variable)}"),
-            plan.WorkingDirectory is null ? null : $"WorkingDirectory={Literal(plan.WorkingDirectory)}",
+            .. plan.Variables.Select(static variable => $"Environment={UnitValue.Word(variable)}"),
+            plan.WorkingDirectory is null ? null : $"WorkingDirectory={UnitValue.Path(plan.WorkingDirectory)}",
             $"SyslogIdentifier={UnitPlan.NameOf(plan.Role)}",
             "# It may have to wait for other machines.",
             "TimeoutStartSec=infinity",
@@ -100,7 +100,7 @@ internal static class UnitFile
         ]
         : ["NoNewPrivileges=yes"];
 
-    private static void RequireWritable(UnitPlan plan)
+    private static void RequireRunnable(UnitPlan plan)
     {
         if (plan.Program[0].AsSpan().ContainsAny("\"'\\$"))
         {
@@ -108,19 +108,5 @@ internal static class UnitFile
                 $"systemd runs no program with a quote, \\ or $ in its path, as {plan.Program[0]}: copy it to "
                 + "/usr/local/bin, and install it from there");
         }
-
-        string[] words = [.. plan.Program, .. plan.Flags, plan.Directory ?? "", plan.WorkingDirectory ?? ""];
-        if (words.FirstOrDefault(static word => word.Any(char.IsControl)) is { } word)
-        {
-            throw new FormatException(
-                $"a unit cannot have control characters, as in \"{word.ReplaceLineEndings(" ")}\"");
-        }
     }
-
-    /// <summary>A word of a list (systemd.syntax(7)).</summary>
-    private static string Quote(string word) => ShellLine.IsPlain(word)
-        ? word
-        : $"\"{string.Concat(Literal(word).Select(static one => one is '\\' or '"' ? $"\\{one}" : $"{one}"))}\"";
-
-    private static string Literal(string text) => text.Replace("%", "%%", StringComparison.Ordinal);
 }

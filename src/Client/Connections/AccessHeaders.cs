@@ -16,16 +16,13 @@ internal sealed class AccessHeaders(ServerAccess access, HttpMessageHandler inne
         request.Headers.Host = _host;
         foreach ((string name, string[] values) in access.Impersonation)
         {
-            // .NET joins the values of a header with commas, and API servers take that for one value. Only in
-            // HTTP/1.1 can each get a line of its own. UserEntry has refused values that have line breaks themselves.
+            // Only in HTTP/1.1 can each value get a line of its own.
             if (values.Length > 1)
             {
                 request.Version = HttpVersion.Version11;
             }
 
-            // It is there already when a request is sent again.
-            request.Headers.Remove(name);
-            request.Headers.TryAddWithoutValidation(name, string.Join($"\r\n{name}: ", values));
+            HeaderValue.Set(request.Headers, name, [.. values.Select(static one => HeaderValue.Of(one.Trim(' ')))]);
         }
 
         return base.SendAsync(request, cancellationToken);

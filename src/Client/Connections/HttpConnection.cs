@@ -33,7 +33,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         message.Content = BodyOf(request);
         if (request.Term is { } term)
         {
-            message.Headers.TryAddWithoutValidation(LeaseTerm.Header, term.ToString());
+            HeaderValue.Set(message.Headers, LeaseTerm.Header, HeaderValue.Of(term.ToString()));
         }
 
         using HttpResponseMessage response = await http.SendAsync(message, cancellation);

@@ -74,7 +74,9 @@ internal static class RequestUri
 
         public UriText(KindDescription kind, string ns)
         {
-            _text.Append(kind.Group.Length == 0 ? "/api/" : $"/apis/{kind.Group}/").Append(kind.Version);
+            Segment(kind.Group.Length == 0 ? "api" : "apis");
+            Segment(kind.Group);
+            Segment(kind.Version);
             if (ns.Length > 0 && kind.IsNamespaced)
             {
                 Segment("namespaces");
