@@ -31,8 +31,24 @@ public static class PodObjects
         : SecretsOf(pod.Spec).Any() ? "secrets"
         : ConfigMapsOf(pod.Spec).Any() ? "configmaps"
         : pod.Spec.ResourceClaims is { Count: > 0 } ? "resourceclaims"
-        : VolumeClaimsOf(pod).Any() ? "persistentvolumeclaims"
-        : "";
+        : pod.Spec.Volumes?.Select(ResourceOf).FirstOrDefault(static one => one is not null) ?? "";
+
+    private static string? ResourceOf(Volume volume) => volume switch
+    {
+        { Csi: not null } => "csidrivers (via CSI volumes)",
+        { Glusterfs: not null } => "endpoints (via glusterFS volumes)",
+        { PersistentVolumeClaim: not null } => "persistentvolumeclaims",
+        { Ephemeral: not null } => "persistentvolumeclaims (via ephemeral volumes)",
+        _ => volume.Projected?.Sources?.Select(ResourceOf).FirstOrDefault(static one => one is not null),
+    };
+
+    private static string? ResourceOf(VolumeProjection source) => source switch
+    {
+        { ServiceAccountToken: not null } => "serviceaccounts (via projected volumes)",
+        { ClusterTrustBundle: not null } => "clustertrustbundles",
+        { PodCertificate: not null } => "podcertificates",
+        _ => null,
+    };
 
     private static IEnumerable<(List<EnvFromSource>? From, List<EnvVar>? Env)> VariablesOf(PodSpec spec) =>
         (spec.InitContainers ?? []).Concat(spec.Containers ?? []).Select(static one => (one.EnvFrom, one.Env))

@@ -1,8 +1,10 @@
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
+using Keelson.Objects.CertificatesV1;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Credentials;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.ResourceV1;
 using Keelson.Objects.StorageV1;
@@ -29,14 +31,23 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
         string? fault = node.Length == 0
             ? $"could not determine node from user \"{request.Write.User.Name}\""
             : FaultOf(node, request);
-        return fault is not null ? new(Refuse(request, fault))
+        return fault is not null ? new(Refuse(request.Value, fault))
             : request is { IsCreate: true, Value: Pod pod } ? CheckOwnerAsync(node, pod, request)
             : default;
     }
 
-    private static StatusError Refuse(AdmissionRequest request, string why)
+    /// <summary>
+    /// Whose pod it is depends on the stored pod, not on the one that is sent. This is checked before a patch is
+    /// applied, because its errors and its "test" operations would reveal the pod.
+    /// </summary>
+    public static StatusError? CheckStored(WriteRequest write, KubernetesObject stored) =>
+        stored is Pod pod && write.Subresource == "status" && NodeUser.TryRead(write.User, out string node)
+        && pod.Spec.NodeName != node
+            ? Refuse(pod, $"node \"{node}\" can only update pod status for pods with spec.nodeName set to itself")
+            : null;
+
+    private static StatusError Refuse(KubernetesObject value, string why)
     {
-        KubernetesObject value = request.Value;
         string name = value.Metadata.Name.Length > 0 ? value.Metadata.Name : value.Metadata.GenerateName;
         return StatusErrors.Forbidden(value.Kind.Group, value.Kind.Plural, name, why);
     }
@@ -57,8 +68,16 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
         ResourceSlice slice when request.IsCreate || request.IsDelete => slice.Spec.NodeName == node ? null
             : $"can only {(request.IsDelete ? "delete" : "create")} ResourceSlice with the same NodeName as the "
                 + "requesting node",
+        CertificateSigningRequest value when request.IsCreate => FaultOfCertificate(node, value.Spec),
         _ => null,
     };
+
+    private static string? FaultOfCertificate(string node, CertificateSigningRequestSpec spec) =>
+        spec.SignerName is not ("kubernetes.io/kubelet-serving" or "kubernetes.io/kube-apiserver-client-kubelet") ? null
+        : SigningRequest.Read(spec.Request) is not { } request
+            ? "unable to parse csr: PEM block type must be CERTIFICATE REQUEST"
+        : request.CommonName != $"system:node:{node}" ? $"can only create a node CSR with CN=system:node:{node}"
+        : null;
 
     private static string? FaultOfPod(string node, Pod pod, AdmissionRequest request)
     {
@@ -69,8 +88,7 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
                 : $"node \"{node}\" can only delete pods with spec.nodeName set to itself",
             "" when request.IsCreate => MirrorPodRules.FaultOf(node, pod),
             "" => $"unexpected operation \"UPDATE\", node \"{node}\" can only create and delete mirror pods",
-            "status" => isOwn ? FaultOfStatus(node, pod, (Pod)request.Before!)
-                : $"node \"{node}\" can only update pod status for pods with spec.nodeName set to itself",
+            "status" => FaultOfStatus(node, pod, (Pod)request.Before!),
             // The eviction has already checked that the pod is the node's.
             "eviction" => null,
             var part => $"unexpected pod subresource \"{part}\", only 'status' and 'eviction' are allowed",
@@ -125,6 +143,6 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
         string expected = NodeForm.Decode(stored.Value.Span, stored.ModRevision).Metadata.Uid;
         string found = pod.Metadata.OwnerReferences![0].Uid;
         return found == expected ? null
-            : Refuse(request, $"node {node} UID mismatch: expected {found} got {expected}");
+            : Refuse(pod, $"node {node} UID mismatch: expected {found} got {expected}");
     }
 }

@@ -30,6 +30,10 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
             }
 
             before = stored.Value;
+            if (NodeRestriction.CheckStored(request, before) is { } foreign)
+            {
+                return foreign;
+            }
         }
         else if (request.AuthorizeCreation is { } authorize && await authorize() is { } refusal)
         {

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using System.Text.Json.Nodes;
 
 namespace Keelson.ApiServer.Tests.Access;
@@ -138,6 +141,10 @@ public sealed class NodeAccessTests
         "node pier can only evict pods with spec.nodeName set to itself")]
     [TestCase("PATCH", $"{Space}/pods/ketch/status", """{"status":{"phase":"Failed"}}""",
         "node \"pier\" can only update pod status for pods with spec.nodeName set to itself")]
+    [TestCase("PATCH", $"{Space}/pods/ketch/status", """{"spec":{"nodeName":"pier"}}""",
+        "node \"pier\" can only update pod status for pods with spec.nodeName set to itself")]
+    [TestCase("PATCH", $"{Space}/pods/ketch/status", """[{"op":"test","path":"/spec/containers/0/image","value":""}]""",
+        "node \"pier\" can only update pod status for pods with spec.nodeName set to itself")]
     [TestCase("PATCH", $"{Space}/pods/sloop/status", """{"metadata":{"labels":{"a":"b"}}}""",
         "node \"pier\" cannot update labels through pod status")]
     [TestCase("PATCH", $"{Core}/nodes/quay", """{"metadata":{"labels":{"a":"b"}}}""",
@@ -207,6 +214,9 @@ public sealed class NodeAccessTests
     [TestCase("\"serviceAccountName\":\"crew\",", "a mirror pod may not reference service accounts")]
     [TestCase("\"volumes\":[{\"name\":\"a\",\"configMap\":{\"name\":\"chart\"}}],",
         "node \"pier\" can not create pods that reference configmaps")]
+    [TestCase("\"volumes\":[{\"name\":\"a\",\"csi\":{\"driver\":\"d\"}}],", "csidrivers (via CSI volumes)")]
+    [TestCase("\"volumes\":[{\"name\":\"a\",\"glusterfs\":{\"endpoints\":\"e\",\"path\":\"p\"}}],",
+        "endpoints (via glusterFS volumes)")]
     public async Task MirrorPod_GivesNoRights(string more, string refusal)
     {
         (int code, JsonNode answer) = await SendAsync("POST", $"{Space}/pods", Mirror(more, _nodeUid));
@@ -221,6 +231,22 @@ public sealed class NodeAccessTests
             $"pods \"lamp-pier\" is forbidden: node pier UID mismatch: expected old got {_nodeUid}")));
     }
 
+    [TestCase("kubelet-serving", "quay", 403)]
+    [TestCase("kube-apiserver-client-kubelet", "quay", 403)]
+    [TestCase("kube-apiserver-client-kubelet", "pier", 201)]
+    [TestCase("kube-apiserver-client", "quay", 201)]
+    public async Task KubeletCertificate_IsRequestedOnlyInTheOwnName(string signer, string node, int expected)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        string pem = new CertificateRequest($"O=system:nodes,CN=system:node:{node}", key, HashAlgorithmName.SHA256)
+            .CreateSigningRequestPem();
+        (int code, _) = await SendAsync("POST", "/apis/certificates.k8s.io/v1/certificatesigningrequests", $$"""
+            {"metadata":{"generateName":"a"},"spec":{"signerName":"kubernetes.io/{{signer}}","usages":["client auth"],
+            "request":"{{Convert.ToBase64String(Encoding.ASCII.GetBytes(pem))}}"} }
+            """);
+        Assert.That(code, Is.EqualTo(expected));
+    }
+
     private static string Mirror(string more, string owner) => $$$"""
         {"metadata":{"name":"lamp-pier","annotations":{"kubernetes.io/config.mirror":"h"},"ownerReferences":[
         {"apiVersion":"v1","kind":"Node","name":"pier","uid":"{{{owner}}}","controller":true}]},
@@ -231,8 +257,8 @@ public sealed class NodeAccessTests
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), path)
         {
-            Content = new StringContent(
-                body, null, method == "PATCH" ? "application/merge-patch+json" : "application/json"),
+            Content = new StringContent(body, null, method != "PATCH" ? "application/json"
+                : $"application/{(body[0] == '[' ? "json" : "merge")}-patch+json"),
         };
         using HttpResponseMessage response = await _pier.SendAsync(request);
         return ((int)response.StatusCode, await TestApiServer.ReadAsync(response));
