@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Keelson.ApiServer.Access;
+using Keelson.ApiServer.Access.Nodes;
 using Keelson.ApiServer.Access.Reviews;
 using Keelson.ApiServer.Audit;
 using Keelson.ApiServer.Fairness;
@@ -251,7 +252,13 @@ internal sealed class ApiApplication(
             form = new AuditedRepresentation(form, notes);
         }
 
-        var call = new ApiCall(context, info, user, form)
+        representation = RedactedRepresentation.Wrap(form, info, user, request);
+        if (!representation.IsOK)
+        {
+            return representation.Error;
+        }
+
+        var call = new ApiCall(context, info, user, representation.Value)
         {
             Cancellation = cancellation,
             Unsent = server.UnsentAnswers,
