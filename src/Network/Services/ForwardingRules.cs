@@ -27,6 +27,11 @@ internal static class ForwardingRules
             items.Add(new Element(ServiceChains.ClusterIPs, destination.Address.ToString()));
         }
 
+        if (forwarding.Kind == DestinationKind.LoadBalancer)
+        {
+            items.Add(new Element(ServiceChains.Balancers, destination.ToString()));
+        }
+
         if (forwarding.Sources is { } sources)
         {
             var firewall = Chain.Shared(

@@ -22,7 +22,7 @@ internal static class HostPortPlan
                let host = Addresses.Parse(port.HostIP)
                where protocol is not null && NftKeywords.IsPort(port.HostPort)
                    && NftKeywords.IsPort(port.ContainerPortValue)
-                   && (host is null || host.Family == node.Family)
+                   && (host is null || (host.Family == node.Family && !host.Equals(node.NameServer)))
                let isAny = IPAddress.Any.Equals(host) || IPAddress.IPv6Any.Equals(host)
                select Forward(
                    pod, new(isAny ? null : host, protocol, port.HostPort), new(address, port.ContainerPortValue)),
@@ -33,6 +33,8 @@ internal static class HostPortPlan
     private static Forwarding Forward(Pod pod, Destination destination, IPEndPoint target)
     {
         ServiceBackend[] only = [new ServiceBackend(target, MayBeLocal: true)];
+        // A pod may name any hostIP, and must not get the traffic to another machine.
+        destination = destination with { IsLocalOnly = destination.Address is not null };
         return new Forwarding(destination, DestinationKind.HostPort, $"{pod.Metadata.Namespace}/{pod.Metadata.Name}")
         {
             Backends = only,

@@ -8,17 +8,23 @@ namespace Keelson.Network.Services;
 /// </summary>
 /// <param name="HasAddress">False for ports at all addresses of the node.</param>
 /// <param name="IsForOutside">It has the backends that see their clients' addresses.</param>
-internal sealed record Lookup(bool HasAddress, bool IsForOutside)
+/// <param name="IsLocalOnly">For host ports at one address.</param>
+internal sealed record Lookup(bool HasAddress, bool IsForOutside, bool IsLocalOnly = false)
 {
     public static IReadOnlyList<Lookup> All { get; } =
-        [new(true, false), new(false, false), new(true, true), new(false, true)];
+    [
+        new(true, false), new(false, false), new(true, true), new(false, true),
+        new(true, false, IsLocalOnly: true), new(true, true, IsLocalOnly: true),
+    ];
 
-    public string Destinations { get; } = (IsForOutside ? "outside-" : "") + (HasAddress ? "addresses" : "ports");
+    public string Destinations { get; } =
+        (IsForOutside ? "outside-" : "") + (IsLocalOnly ? "host-" : "") + (HasAddress ? "addresses" : "ports");
 
     public string Backends => field ??= $"{Destinations}-backends";
 
     public static Lookup Of(Destination destination, bool isForOutside) =>
-        All.First(one => one.HasAddress == destination.Address is not null && one.IsForOutside == isForOutside);
+        All.First(one => one.HasAddress == destination.Address is not null && one.IsForOutside == isForOutside
+            && one.IsLocalOnly == destination.IsLocalOnly);
 
     public string KeyOf(IPFamily family) =>
         (HasAddress ? $"{family.Keyword} daddr . " : "") + "meta l4proto . th dport";

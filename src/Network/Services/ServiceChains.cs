@@ -7,6 +7,7 @@ internal static class ServiceChains
 {
     public const string Firewalls = "firewalls";
     public const string ClusterIPs = "cluster-ips";
+    public const string Balancers = "balancers";
     public const string Hairpins = "hairpins";
     public const string ServiceRanges = "service-ranges";
     public const string NodePods = "node-pods";
@@ -14,7 +15,7 @@ internal static class ServiceChains
     public const string MarkStrangers = "mark-strangers";
 
     /// <summary>kube-proxy's bit for "masquerade this", which other programs know to leave alone.</summary>
-    private const string Masquerade = "0x4000";
+    public const string Masquerade = "0x4000";
 
     /// <summary>
     /// Policies trust source addresses, so a pod must not send with another's. IPv6 has no rp_filter, and for IPv4
@@ -36,6 +37,7 @@ internal static class ServiceChains
             NamedSet.OfNetworks(NodePods, family, pods.OfNode),
             NamedSet.OfNetworks("cluster-pods", family, pods.OfCluster?.Concat(pods.OfNode) ?? [family.AnyNetwork]),
             new NamedSet(ClusterIPs, address),
+            new NamedSet(Balancers, $"{address} . inet_proto . inet_service"),
             new NamedSet(Hairpins, $"{address} . {address}"),
             new NamedSet(Firewalls, $"{address} . inet_proto . inet_service : verdict"),
             .. Lookup.All.SelectMany(one => (NamedSet[])
@@ -68,11 +70,13 @@ internal static class ServiceChains
             goto services
             """) { Hook = "type nat hook output priority -100" },
         new("outside", $"""
+            {HostAddresses(ip)} vmap @outside-host-addresses
             {ip} daddr . meta l4proto . th dport vmap @outside-addresses
             {(nameServer is null ? "" : $"{ip} daddr {nameServer} return")}
             fib daddr type local meta l4proto . th dport vmap @outside-ports
             """),
         new("services", $"""
+            {HostAddresses(ip)} vmap @host-addresses
             {ip} daddr . meta l4proto . th dport vmap @addresses
             {ip} daddr @{ClusterIPs} goto {Refuse}
             {(nameServer is null ? "" : $"{ip} daddr {nameServer} th dport 53 return")}
@@ -85,6 +89,10 @@ internal static class ServiceChains
             reject
             """),
     ];
+
+    /// <summary>The key of a host port at a local address, ranked as <see cref="DestinationKind"/> says.</summary>
+    private static string HostAddresses(string ip) => $"{ip} daddr != @{ClusterIPs} fib daddr type local "
+        + $"{ip} daddr . meta l4proto . th dport != @{Balancers} {ip} daddr . meta l4proto . th dport";
 
     /// <summary>
     /// A reply must return through the node that did the DNAT; where it would not, the source is masqueraded too.

@@ -131,6 +131,17 @@ internal sealed class ServiceRuleTests
     }
 
     [Test]
+    public void HostPort_AtAForeignAddress_GetsNothing(
+        [Values("192.168.0.254", "10.244.2.7", "10.96.0.10")] string address,
+        [Values(Stranger, Node, "10.244.1.3")] string client)
+    {
+        _node.Rules.SetHostPorts("default", "web", Make.Pod(
+            "web", "10.244.1.2", new ContainerPort { ContainerPortValue = 80, HostPort = 53, HostIP = address }));
+
+        Assert.That(_node.Send(client, address, 53), Has.All.StartWith($"{address}:53"));
+    }
+
+    [Test]
     public void HintsForNodes_ComeBeforeThoseForZones()
     {
         EndpointSlice slice = Make.Slice("10.244.1.1", "10.244.2.1");

@@ -31,7 +31,9 @@ internal static class StaleFlows
         {
             var exact = new Destination(flow.Destination.Address, "udp", flow.Destination.Port);
             HashSet<IPEndPoint>? backends = changed.GetValueOrDefault(exact)
-                ?? (own.Contains(exact.Address!) ? changed.GetValueOrDefault(exact with { Address = null }) : null);
+                ?? (!own.Contains(exact.Address!) ? null
+                    : changed.GetValueOrDefault(exact with { IsLocalOnly = true })
+                        ?? changed.GetValueOrDefault(exact with { Address = null }));
             return backends?.Contains(flow.Replier) == false;
         });
     }
