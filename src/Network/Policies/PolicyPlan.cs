@@ -54,6 +54,8 @@ internal sealed class PolicyPlan
     private IEnumerable<(Pod Pod, IPAddress Address)> OwnPods =>
         _peers.Pods.Where(one => one.Pod.Spec.NodeName == _node.Name);
 
+    private string[] UnlistedSources => _node.Family == IPFamily.IPv4 ? ["0.0.0.0/8"] : ["::/128", "fe80::/10"];
+
     private IEnumerable<NetworkPolicy> Isolating(Pod pod, Direction direction) =>
         from policy in _policies[pod.Metadata.Namespace]
         where policy.Spec.PolicyTypes?.Contains(direction.Type) == true && Selects(policy, pod)
@@ -87,7 +89,7 @@ internal sealed class PolicyPlan
         bool isAwaited = own.Any(pod => pod.Status.PodIP.Length == 0 && Isolating(pod, direction).Any());
         string hold = isAwaited ? $"{address} @{ServiceChains.NodePods} {address} != @{KnownPods} drop" : "";
         yield return new NamedSet(map, $"{_node.Family.AddressType} : verdict");
-        yield return new Chain(direction.Name, $"{address} vmap @{map}\n{hold}");
+        yield return new Chain(direction.Name, $"{address} vmap @{map}\n{hold}\n{DropUnlisted(own, direction)}");
         foreach ((Pod pod, IPAddress of) in OwnPods.Where(one => Isolating(one.Pod, direction).Any()))
         {
             var chain = Chain.Shared(direction.Name, [.. Allow(pod, direction), "drop"]);
@@ -95,6 +97,16 @@ internal sealed class PolicyPlan
             yield return new Element(map, of.ToString(), $"jump {chain.Name}");
         }
     }
+
+    /// <summary>
+    /// A pod can also send from addresses that no status lists: the unspecified one, and its link-local IPv6 address,
+    /// which it has in an IPv4 cluster too. They do not tell which pod sends, so no pod may use them.
+    /// </summary>
+    private string DropUnlisted(Pod[] own, Direction direction) =>
+        direction == Direction.Egress && own.Any(pod => Isolating(pod, direction).Any())
+            ? string.Join('\n', UnlistedSources
+                .Select(network => $"{_ip} saddr {network} iifname \"{PodAddresses.LinkPrefix}*\" drop"))
+            : "";
 
     private IEnumerable<string> Allow(Pod pod, Direction direction) =>
         (from policy in Isolating(pod, direction)
@@ -110,6 +122,12 @@ internal sealed class PolicyPlan
         if (peer.IpBlock is not { } block)
         {
             return [$"{address} @{_peers.Select(peer, pod.Metadata.Namespace)} "];
+        }
+
+        // Skipping an exception that cannot be read would allow what it forbids.
+        if (Addresses.ParseNetworks(block.Except).Count() < block.Except?.Count)
+        {
+            return [];
         }
 
         IEnumerable<IPNetwork> OfFamily(IEnumerable<string>? texts) =>

@@ -106,6 +106,8 @@ internal sealed partial class PacketWalk(ModelTable table, IReadOnlyCollection<I
                 return Translate(Translation.Match(rule).Groups);
             case ["iifname", "\"lo\"", ..]:
                 return Then(_isFromNode, 2);
+            case ["iifname", "\"keel*\"", ..]:
+                return Then(!_isFromNode, 2);
             case ["oifname", "\"lo\"", ..]:
                 return Then(own.Contains(_packet.Address), 2);
             case ["fib", "daddr", "type", "local", ..]:
