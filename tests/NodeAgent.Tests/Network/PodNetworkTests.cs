@@ -180,7 +180,7 @@ public sealed class PodNetworkTests
     }
 
     [Test]
-    public void OtherPlugin_ThatComesLater_TakesOverForGood()
+    public void OtherPlugin_ThatComesLater_TakesOverAndOutlastsItsUpgrade()
     {
         RoutedMachine one = Join(1, "192.168.1.1/24");
         Join(2, "192.168.2.2/24");
@@ -196,6 +196,65 @@ public sealed class PodNetworkTests
         Assert.That(network.Sync(Nodes) || network.IsOurs, Is.False);
         Assert.That(one.State, Is.Empty);
         Assert.That(one.ConfigurationFile, Does.Not.Exist);
+    }
+
+    [Test]
+    public void OtherPlugin_ThatGoes_GivesTheNetworkBack([Values] bool hasPod)
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        Join(2, "192.168.1.2/24");
+        var time = new SetTime();
+        var network = new PodNetwork(one.OptionsFor(Informer) with { Time = time });
+        network.Sync(Nodes);
+        _ = hasPod ? one.StartPod() : [];
+        string other = Path.Combine(one.Folders.Configuration, "10-other.conflist");
+        File.WriteAllText(other, OtherPlugin);
+        network.Sync(Nodes);
+
+        File.Delete(other);
+        Assert.That(network.Sync(Nodes), Is.EqualTo(hasPod));
+        time.Seconds += 50;
+
+        Assert.That(network.Sync(Nodes) && network.IsOurs);
+        Assert.That(one.State, Does.Contain("10.244.2.0/24"));
+        Assert.That(one.ConfigurationFile, Does.Exist);
+    }
+
+    [TestCase("nerdctl-bridge.conflist", OtherPlugin)]
+    [TestCase("87-podman-bridge.conflist", """{"plugins":[{"type":"bridge","bridge":"cni-podman0"}]}""")]
+    [TestCase("99-loopback.conf", """{"type":"loopback"}""")]
+    [TestCase("empty.json", "")]
+    public void File_ThatIsNoPodNetwork_ComesAfterOurs(string name, string text)
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        PodNetwork network = Start(one);
+        string ours = File.ReadAllText(one.ConfigurationFile);
+        IEnumerable<string> ReadFolder() =>
+            Directory.GetFiles(one.Folders.Configuration).Order(StringComparer.Ordinal).Select(File.ReadAllText);
+
+        File.WriteAllText(Path.Combine(one.Folders.Configuration, name), text);
+
+        Assert.That(network.Sync(Nodes) && Start(one).IsOurs);
+        Assert.That(ReadFolder(), Is.EqualTo([ours, text]));
+        network.Remove();
+        Assert.That(ReadFolder(), Is.EqualTo([text]));
+    }
+
+    [Test]
+    public void Node_WithANewAddress_IsFollowed([Values("Auto", "Vxlan")] string mode, [Values(1, 2)] int subnet)
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24"), two = Join(2, "192.168.1.2/24");
+        List<PodNetwork> networks = _machines.ConvertAll(machine => Start(machine, Enum.Parse<PodNetworkMode>(mode)));
+        (string from, string to) = (one.StartPod()[0], two.StartPod()[0]);
+
+        two.Network.Ip(
+            "addr del 192.168.1.2/24 dev eth0",
+            $"addr add 192.168.{subnet}.9/24 dev eth0",
+            $"route add default via 192.168.{subnet}.254");
+        two.Node.Status.Addresses![0].Address = $"192.168.{subnet}.9";
+        networks.ForEach(network => network.Sync(Nodes));
+
+        Assert.That(Packets.Tcp(one.Pod, two.Pod, to), Is.EqualTo(from));
     }
 
     [Test]
@@ -287,5 +346,12 @@ public sealed class PodNetworkTests
         var network = new PodNetwork(machine.OptionsFor(Informer, mode));
         network.Sync(Nodes);
         return network;
+    }
+
+    private sealed class SetTime : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long GetTimestamp() => Seconds * TimestampFrequency;
     }
 }

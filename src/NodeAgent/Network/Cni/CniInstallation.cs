@@ -14,6 +14,9 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     /// <summary>It sorts last, so that the runtime prefers the file of any other plugin.</summary>
     public const string FileName = "zz-keelson.conflist";
 
+    /// <summary>Puts our file before those of nerdctl and Podman, and still after those of the usual plugins.</summary>
+    private const string EarlyPrefix = "10-";
+
     /// <summary>
     /// A script, not a link: other plugins' installers overwrite <c>loopback</c>, and through a link would overwrite
     /// our program.
@@ -25,18 +28,18 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     /// <summary>Whether this node has written the configuration that is there.</summary>
     public bool IsInstalled => $"{ReadOwnPart()?["dataDir"]}" == dataDirectory;
 
-    private string Configuration => Path.Combine(folders.Configuration, FileName);
+    private string Configuration => File.Exists(EarlyPath) ? EarlyPath : LastPath;
+
+    private string LastPath => Path.Combine(folders.Configuration, FileName);
+
+    private string EarlyPath => Path.Combine(folders.Configuration, EarlyPrefix + FileName);
 
     private string Plugin => Path.Combine(folders.Programs, CniSettings.Type);
 
     private string Loopback => Path.Combine(folders.Programs, LoopbackCommands.Type);
 
     /// <summary>The configuration of another plugin; null if there is none.</summary>
-    public string? FindOther() => !Directory.Exists(folders.Configuration) ? null
-        : Directory.GetFiles(folders.Configuration)
-            .Where(static path => Path.GetExtension(path) is ".conf" or ".conflist" or ".json")
-            .Order(StringComparer.Ordinal)
-            .FirstOrDefault(path => Path.GetFileName(path) != FileName && !DelegatesToUs(File.ReadAllText(path)));
+    public string? FindOther() => ReadOthers().Find(static one => one.Kind == CniFileKind.PodNetwork)?.Path;
 
     /// <summary>Writes only what differs. Plugins that somebody has chained behind ours stay.</summary>
     /// <returns>Whether the configuration was written.</returns>
@@ -66,11 +69,24 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             ["plugins"] = new JsonArray([wanted, .. ReadPlugins().Skip(1).Select(static one => one?.DeepClone())]),
         };
         Directory.CreateDirectory(folders.Configuration);
-        Replace(Configuration, path => File.WriteAllText(path, $"{list}\n"));
+        Replace(ChoosePath(), path => File.WriteAllText(path, $"{list}\n"));
         return true;
     }
 
-    public void RemoveConfiguration() => Delete(Configuration);
+    /// <summary>The runtime uses the first file by name. Renames ours if that would be the wrong one.</summary>
+    public void KeepOrder()
+    {
+        if (File.Exists(Configuration) && ChoosePath() is var wanted && wanted != Configuration)
+        {
+            NativeFiles.Rename(Configuration, wanted);
+        }
+    }
+
+    public void RemoveConfiguration()
+    {
+        Delete(EarlyPath);
+        Delete(LastPath);
+    }
 
     /// <summary>Removes the plugin's programs, unless another plugin's pods need our <c>loopback</c>.</summary>
     /// <param name="program">The original, which stays even if its owner keeps it among the plugins.</param>
@@ -93,11 +109,6 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             Delete(Plugin);
         }
     }
-
-    /// <summary>Whether a configuration calls our plugin, as Multus's does, or a copy with a longer chain.</summary>
-    private static bool DelegatesToUs(string text) => text.Contains(FileName, StringComparison.Ordinal)
-        || string.Concat(text.Where(static one => !char.IsWhiteSpace(one)))
-            .Contains($"\"type\":\"{CniSettings.Type}\"", StringComparison.Ordinal);
 
     /// <summary>containerd notices a file that is renamed within its folder, not one that is moved there.</summary>
     private static void Replace(string path, Action<string> write)
@@ -151,6 +162,18 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             });
         }
     }
+
+    private List<CniFile> ReadOthers() => !Directory.Exists(folders.Configuration) ? [] :
+    [
+        .. Directory.GetFiles(folders.Configuration).Except([EarlyPath, LastPath])
+            .Where(static path => Path.GetExtension(path) is ".conf" or ".conflist" or ".json")
+            .Order(StringComparer.Ordinal).Select(static path => CniFile.Read(path, FileName)),
+    ];
+
+    /// <summary>A name changes only if it must, because Multus may refer to it.</summary>
+    private string ChoosePath() => FindOther() is not null ? LastPath
+        : ReadOthers() is [{ Kind: CniFileKind.Unrelated }, ..] ? EarlyPath
+        : Configuration;
 
     private JsonObject? ReadOwnPart() => ReadPlugins().FirstOrDefault() as JsonObject;
 

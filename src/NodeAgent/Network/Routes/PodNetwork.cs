@@ -14,6 +14,9 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     /// <summary>How often to check for changes that others made on the machine.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
+    /// <summary>Another plugin's file may be missing for a while during its upgrade.</summary>
+    private static readonly TimeSpan ReturnDelay = TimeSpan.FromSeconds(40);
+
     private readonly Lock _lock = new();
     private readonly PodNetworkOptions _options;
     private readonly string _dataDirectory;
@@ -23,7 +26,9 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     private HashSet<string> _logged = [];
     private volatile bool _isOurs;
     private bool _hasWritten;
-    private bool _hasEnded;
+    private bool _hasLeft;
+    private volatile bool _hasEnded;
+    private DateTimeOffset? _otherGoneAt;
 
     public PodNetwork(PodNetworkOptions options)
     {
@@ -46,21 +51,23 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     public bool IsOurs => _isOurs;
 
     /// <summary>
-    /// Returns if another plugin owns the network; otherwise runs until cancelled. What it has set up stays, so that
-    /// pods do not notice a restart.
+    /// Returns if the mode is None; otherwise runs until cancelled. What it has set up stays, so that pods do not
+    /// notice a restart.
     /// </summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         _options.Nodes.AddHandler(this);
         await Task.Yield();
         _ = WakeWhenSyncedAsync(cancellation);
-        while (Sync(_options.Nodes.HasSynced ? _options.Nodes.Lister.List() : []))
+        using var folder = new CniFolderWatch(_options.CniFolders.Configuration, _signal.Set);
+        while (Sync(_options.Nodes.HasSynced ? _options.Nodes.Lister.List() : []) || !_hasEnded)
         {
+            folder.TryStart();
             await _signal.WaitAsync(_clock.Now + Period, cancellation);
         }
     }
 
-    /// <summary>Reconciles the machine once, and logs new problems. False if no further sync is needed.</summary>
+    /// <summary>Reconciles the machine once, and logs new problems. False if it is left to others.</summary>
     public bool Sync(IReadOnlyList<Node> nodes)
     {
         lock (_lock)
@@ -82,7 +89,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             }
 
             _logged = [.. problems];
-            return !_hasEnded;
+            return !_hasEnded && !_hasLeft;
         }
     }
 
@@ -138,6 +145,13 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
 
         string? other = _options.Mode == PodNetworkMode.None ? null : _files.FindOther();
+        _otherGoneAt = other is null ? _otherGoneAt ?? _clock.Now : null;
+        if (_hasLeft && !MayReturn())
+        {
+            return;
+        }
+
+        _hasLeft = false;
         if (_isOurs != (_options.Mode != PodNetworkMode.None && other is null))
         {
             _isOurs = !_isOurs;
@@ -150,6 +164,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             return;
         }
 
+        _files.KeepOrder();
         using var kernel = new KernelNetwork();
         var writer = new RouteWriter(kernel, problems);
         RouteSettings settings = ReadSettings(problems);
@@ -180,7 +195,19 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
     }
 
-    /// <summary>Yields to another plugin permanently: its file may be missing for a while during an upgrade.</summary>
+    /// <summary>Pods that still have our links are cut off, and do not wait.</summary>
+    private bool MayReturn()
+    {
+        if (_otherGoneAt is not { } goneAt)
+        {
+            return false;
+        }
+
+        using var kernel = new KernelNetwork();
+        return _clock.Now - goneAt >= ReturnDelay
+            || kernel.Links.List().Exists(static one => PodInterfaces.IsName(one.Name));
+    }
+
     private void Leave(string? other)
     {
         if (_hasWritten || _files.IsInstalled)
@@ -190,7 +217,8 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             Withdraw(kernel);
         }
 
-        _hasEnded = true;
+        _hasLeft = true;
+        _hasEnded = _options.Mode == PodNetworkMode.None;
         if (other is not null)
         {
             _options.Logger.PodNetworkLeft(other);
