@@ -46,7 +46,7 @@ internal static class FloorLaw
             ["Client", "Mirroring"]),
         new("Keelson.Network",
             ["Addresses.cs", "IPFamily.cs", "PodAddresses.cs"], ["Rules"], ["Names", "Routes"],
-            ["Balancers", "Services"], ["Policies"], [Floors.Top]),
+            ["Balancers", "Services"], ["Firewalls", "Policies"], [Floors.Top]),
         new("Keelson.NodeAgent",
             ["CloudMembership.cs", "MachineSupport.cs", "NodeCaller.cs", "NodeDescription.cs",
                 "NodeServerOptions.cs", "NodeSettings.cs"],

@@ -70,19 +70,36 @@ internal sealed class OneMachineTests
     }
 
     [Test]
-    public async Task WhereIptablesDropsWhatIsForwarded_PodsReachEachOther()
+    public async Task WhereFirewallsDeny_PodsReachEachOtherAndTheApi_AlsoAfterAReload()
     {
         if (!File.Exists("/usr/sbin/iptables"))
         {
             Assert.Ignore("iptables is not installed");
         }
 
-        _cluster.Outside.Execute("iptables", ["-P", "FORWARD", "DROP"]);
+        const string Load = """
+            nft 'flush ruleset; table inet wall { chain zone { counter reject; }
+              chain in { type filter hook input priority 10; policy drop; iif lo accept; }
+              chain through { type filter hook forward priority 10; jump zone; }; }'
+            iptables -P FORWARD DROP; iptables -A INPUT -i lo -j ACCEPT; iptables -A INPUT -j REJECT
+            iptables-legacy -I FORWARD -j REJECT || true
+            """;
+        _cluster.Outside.Execute("sh", ["-ec", Load]);
         PacketNode node = await _cluster.AddNodeAsync(_cluster.Outside, PacketCluster.RouterAddress);
         (PacketPod client, PacketPod server) = (await node.AddPodAsync("a"), await node.AddPodAsync("b"));
 
         await _cluster.UntilAsync(
             () => client.Network.CallAsync(server.Addresses[0], PacketPod.Port), static () => Does.StartWith("b "));
+
+        _cluster.Outside.Execute("sh", ["-ec", Load]);
+
+        await _cluster.UntilAsync(
+            () => client.Network.CallAsync(server.Addresses[0], PacketPod.Port), static () => Does.StartWith("b "));
+        await _cluster.UntilAsync(() => ReadSubjectAsync(client), static () => Does.StartWith("CN="));
+        Assert.That(
+            client.Network.Execute("dig", ["+short", "@10.96.0.10", "kubernetes.default.svc.cluster.local"]),
+            Does.Contain("10.96.0.1\n"));
+        Assert.That(await client.Network.GetAsync(node.Addresses[0], 10256, "/livez"), Does.Not.Contain("HTTP"));
     }
 
     [Test]

@@ -24,8 +24,9 @@ internal static partial class ServiceLogMessages
     [LoggerMessage(4306, LogLevel.Warning, "flows of UDP may keep endpoints that are gone")]
     public static partial void FlowsNotDeleted(this ILogger logger, string reason);
 
-    [LoggerMessage(4307, LogLevel.Debug, "it is not known whether iptables lets packets of pods pass")]
-    public static partial void ForwardPolicyUnknown(this ILogger logger, string reason);
+    [LoggerMessage(4307, LogLevel.Warning, "a firewall of this machine cannot be opened for pods; trying again. If it "
+        + "blocks them, let it accept the addresses of --cluster-cidr")]
+    public static partial void FirewallNotOpened(this ILogger logger, string firewall, string reason);
 
     [LoggerMessage(4308, LogLevel.Warning, "this node cannot answer DNS; its pods get the machine's name servers")]
     public static partial void NoNameServer(this ILogger logger, string address, string reason);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Client;
 using Keelson.Network;
+using Keelson.Network.Rules;
 using Keelson.Network.Services;
 using Keelson.NodeAgent.Network.Netlink;
 
@@ -16,6 +17,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private const string ZoneLabel = "topology.kubernetes.io/zone";
 
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FirewallPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan BatchTimeMax = TimeSpan.FromSeconds(1);
 
     private readonly NodeNetworkOptions _options;
@@ -25,6 +27,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private readonly KernelTable[] _tables;
     private readonly OpenPorts<Relay> _relays;
     private readonly OpenPorts<int> _healthChecks;
+    private readonly HostFirewall _firewall;
     private readonly TableLock _lock = new();
     private readonly HashSet<IPAddress> _relayAddresses = [];
 
@@ -32,6 +35,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private (string Zone, bool HasPodNetwork)? _planned;
 
     private long? _checkedAt;
+    private long? _firewallCheckedAt;
     private bool _isFailing;
 
     /// <param name="options">What to do.</param>
@@ -55,6 +59,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
             .. Enum.GetValues<IPFamily>().Select(family => new KernelTable(
                 new ProxyNode(options.NodeName, family) { NameServer = nameServer }, options.Time, options.Logger)),
         ];
+        _firewall = new HostFirewall(options.Time, options.Logger);
         Health = new ProxyHealth(options.Time);
         _relays = new OpenPorts<Relay>(OpenAsync, options.Logger);
         _healthChecks = new OpenPorts<int>(OpenAsync, options.Logger);
@@ -77,7 +82,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
                 // Batch changes for as long as the last write took, so that writing uses at most half a core.
                 TimeSpan took = Time.GetElapsedTime(start);
                 await Task.Delay(took < BatchTimeMax ? took : BatchTimeMax, Time, cancellation);
-                await _inputs.WaitAsync(CheckPeriod, cancellation);
+                await _inputs.WaitAsync(FirewallPeriod, cancellation);
             }
             else
             {
@@ -93,7 +98,11 @@ internal sealed class ServiceProxy : IAsyncDisposable
         foreach (KernelTable table in _tables.Where(static one => one.IsWritten))
         {
             await table.RemoveAsync(CancellationToken.None);
-            await SetForwardingAsync(table, isOpen: false, CancellationToken.None);
+        }
+
+        if (_tables.Any(static one => one.IsWritten))
+        {
+            await _firewall.SetAsync(await _firewall.ListChainsAsync(default), [], default);
         }
 
         foreach (IPAddress address in _relayAddresses)
@@ -156,7 +165,13 @@ internal sealed class ServiceProxy : IAsyncDisposable
         _metrics.CountSync(Time.GetElapsedTime(start), Health.LastWritten);
         await _relays.SetAsync(_tables.SelectMany(static one => one.Rules.Services.Relays).ToHashSet());
         await _healthChecks.SetAsync(Health.Ports);
-        if (_lock.IsHeld && (_checkedAt is not { } at || Time.GetElapsedTime(at) >= CheckPeriod))
+        if (_lock.IsHeld && IsDue(_firewallCheckedAt, FirewallPeriod))
+        {
+            _firewallCheckedAt = Time.GetTimestamp();
+            await CheckFirewallAsync(cancellation);
+        }
+
+        if (_lock.IsHeld && IsDue(_checkedAt, CheckPeriod))
         {
             _checkedAt = Time.GetTimestamp();
             await CheckAsync(cancellation);
@@ -173,7 +188,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         foreach (KernelTable table in plansAll ? _tables : [])
         {
             table.Reset(table.Rules.Node with { Zone = now.Zone });
-            _checkedAt = null;
+            _checkedAt = _firewallCheckedAt = null;
         }
 
         _planned = now;
@@ -201,24 +216,26 @@ internal sealed class ServiceProxy : IAsyncDisposable
         foreach (KernelTable table in _tables)
         {
             await table.CheckAsync(cancellation);
-            if (table.IsWritten && _hasPodNetwork())
-            {
-                await SetForwardingAsync(table, isOpen: true, cancellation);
-            }
         }
     }
 
-    private async Task SetForwardingAsync(KernelTable table, bool isOpen, CancellationToken cancellation)
+    /// <summary>A reload of the machine's firewall removes our rules in it, and often our own tables too.</summary>
+    private async Task CheckFirewallAsync(CancellationToken cancellation)
     {
-        try
+        ProxyNode[] written = [.. _tables.Where(static one => one.IsWritten).Select(static one => one.Rules.Node)];
+        string chains = await _firewall.ListChainsAsync(cancellation);
+        if (written.Any(one => new TableListing(one.Family, chains).IsEmpty))
         {
-            await new ForwardPolicy(table.Rules.Node.Family, Time).SetAsync(isOpen, cancellation);
+            _checkedAt = null;
         }
-        catch (IOException exception)
+
+        if (_hasPodNetwork())
         {
-            _options.Logger.ForwardPolicyUnknown(exception.Message);
+            await _firewall.SetAsync(chains, written, cancellation);
         }
     }
+
+    private bool IsDue(long? last, TimeSpan period) => last is not { } at || Time.GetElapsedTime(at) >= period;
 
     private Task<IAsyncDisposable> OpenAsync(Relay relay)
     {

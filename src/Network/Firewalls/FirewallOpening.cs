@@ -1,0 +1,43 @@
+using Keelson.Network.Rules;
+using Keelson.Network.Services;
+
+namespace Keelson.Network.Firewalls;
+
+/// <summary>
+/// Traffic that the machine's firewall has to accept, because no other table can override its drop. Network policies
+/// have their own table and still apply.
+/// </summary>
+/// <param name="Hook">"input" or "forward".</param>
+/// <param name="Name">Stands for the match: a rule with another match needs another name.</param>
+/// <param name="Iptables">The match, for iptables.</param>
+/// <param name="Nft">The same for nft.</param>
+internal sealed record FirewallOpening(string Hook, string Name, string Iptables, string Nft)
+{
+    /// <summary>Not just the program's name, which administrators use in their own comments.</summary>
+    public const string CommentPrefix = "keelson-managed-";
+
+    public string Comment => CommentPrefix + Name;
+
+    /// <summary>Of the node's own ports, pods get only DNS and those that a Service leads to.</summary>
+    public static IEnumerable<FirewallOpening> Of(ProxyNode node)
+    {
+        const string Pods = PodAddresses.LinkPrefix, Mark = ServiceChains.Masquerade, State = "-m conntrack --ctstate";
+        yield return new("forward", "from-pods", $"-i {Pods}+", $"iifname \"{Pods}*\"");
+        yield return new("forward", "to-pods", $"-o {Pods}+", $"oifname \"{Pods}*\"");
+        // A node port or load balancer whose backend is on another node touches no pod's link here.
+        yield return new("forward", "services", $"-m mark --mark {Mark}/{Mark}", $"meta mark & {Mark} == {Mark}");
+        yield return new(
+            "forward",
+            "established",
+            $"{State} DNAT {State} RELATED,ESTABLISHED",
+            "ct status dnat ct state established,related");
+        yield return new("input", "services", $"-i {Pods}+ {State} DNAT", $"iifname \"{Pods}*\" ct status dnat");
+        if (node.NameServer is { } dns && dns.Family == node.Family)
+        {
+            string name = $"dns-{Convert.ToHexStringLower(dns.GetAddressBytes())}";
+            string toDns = $"{node.Family.Keyword} daddr {dns}";
+            yield return new("input", name, $"-i {Pods}+ -d {dns}", $"iifname \"{Pods}*\" {toDns}");
+            yield return new("input", $"{name}-relayed", $"-d {dns} {State} DNAT", $"{toDns} ct status dnat");
+        }
+    }
+}
