@@ -6,16 +6,22 @@ public static class PrivateFiles
     public static void CreateDirectory(string path) =>
         Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 
-    /// <summary>Replaces a file atomically.</summary>
+    /// <summary>Replaces a file atomically, unless nothing would change: a start must not need disk space.</summary>
     public static void Write(string path, string text)
     {
+        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        if (File.Exists(path) && File.GetUnixFileMode(path) == Private && File.ReadAllText(path) == text)
+        {
+            return;
+        }
+
         string temporary = $"{path}.new";
         File.Delete(temporary);
         using (var stream = new FileStream(temporary, new FileStreamOptions
         {
             Mode = FileMode.CreateNew,
             Access = FileAccess.Write,
-            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            UnixCreateMode = Private,
         }))
         {
             stream.Write(System.Text.Encoding.UTF8.GetBytes(text));
