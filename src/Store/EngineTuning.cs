@@ -108,6 +108,12 @@ internal sealed record EngineTuning
     /// <summary>Whether maintenance waits for the next write after it has found nothing to do.</summary>
     public bool SleepsWhenIdle { get; init; }
 
+    /// <summary>Whether puts may use the disk's reserve, because the engine's owner limits them.</summary>
+    public bool LendsReserve { get; init; }
+
+    /// <summary>For a cluster member that goes on with a low disk, and fails fast once its log is full.</summary>
+    public EngineTuning ForUnattended() => this with { LendsReserve = true, FullDiskWait = TimeSpan.FromSeconds(1) };
+
     /// <summary>
     /// Tuning for an embedded store. It is often small, and with larger log segments the preallocated one would be its
     /// largest file. Its callers have no timeout.

@@ -67,6 +67,9 @@ public sealed class StoreNode : IAsyncDisposable
     /// <summary>The store for callers in this process; set once the node serves.</summary>
     public Etcd.IKeyValueStore? KeyValues { get; private set; }
 
+    /// <summary>Set once the node serves, if it is <see cref="StoreServerOptions.IsUnattended"/>.</summary>
+    public Etcd.IStoreSpace? Space { get; private set; }
+
     /// <summary>The store that is served.</summary>
     internal StoreEngine Engine => _member!.Engine;
 
@@ -245,6 +248,7 @@ public sealed class StoreNode : IAsyncDisposable
             CompactRevision = () => _member is null ? 0 : Engine.State.CompactRevision,
         },
         Failed = Fail,
+        Tuning = _options.IsUnattended ? EngineTuning.Default.ForUnattended() : EngineTuning.Default,
     }.Within(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     private async Task<MemberStart> FindMemberAsync(string directory, PeerTls tls)
@@ -323,8 +327,18 @@ public sealed class StoreNode : IAsyncDisposable
             StartCompacting(store, loops), loops.RunAsync(gate.RunAsync), history.RunAsync(loops),
             _keys?.RunAsync(loops) ?? Task.CompletedTask,
             _tracer is null ? Task.CompletedTask : loops.RunAsync(_tracer.RunAsync));
+        await (_options.IsUnattended ? AttendAsync(store, loops) : Task.CompletedTask);
         _health.Set("", HealthCheckResponse.Types.ServingStatus.Serving);
         _logger.Ready(identity.Member.ToString(), Addresses);
+    }
+
+    /// <summary>The first step is awaited, so that no caller meets an alarm or an address from the last run.</summary>
+    private async Task AttendAsync(ServedStore store, ServerLoops loops)
+    {
+        var member = new UnattendedMember(store, TimeProvider.System, _logger);
+        Space = member.Space;
+        await member.StepAsync();
+        _background = Task.WhenAll(_background, loops.RunAsync(member.RunAsync));
     }
 
     private Task ServeUnlessRemovedAsync() => Removed.IsCompleted ? Task.CompletedTask : ServeAsync();

@@ -43,6 +43,7 @@ internal static class StatusHandler
         // etcd prints its alarm messages with Go's protobuf text format, which ends in a space.
         response.Errors.AddRange(store.ReadAlarms().Select(alarm =>
             $"memberID:{alarm.MemberID} alarm:{(alarm.Alarm == AlarmType.Nospace ? "NOSPACE" : "CORRUPT")} "));
+        response.Errors.AddRange(store.Cluster.Roster.LowDisks.Select(static id => $"memberID:{id.Value} disk:LOW "));
         return response;
     }
 }

@@ -260,4 +260,13 @@ internal static partial class LogMessages
 
     [LoggerMessage(89, LogLevel.Warning, "etcd cannot start on this directory")]
     public static partial void CannotHandBack(this ILogger logger, string reason);
+
+    [LoggerMessage(90, LogLevel.Warning, "the store is full: new data is refused until there is room")]
+    public static partial void StoreIsFull(this ILogger logger, long usedBytes, long quotaBytes, bool disksHaveRoom);
+
+    [LoggerMessage(91, LogLevel.Warning, "the store has room again")]
+    public static partial void StoreHasRoom(this ILogger logger, long usedBytes, long quotaBytes);
+
+    [LoggerMessage(92, LogLevel.Warning, "this member's disk is nearly full: free space on it")]
+    public static partial void DiskIsLow(this ILogger logger, string directory, long bytesBeyondReserve);
 }

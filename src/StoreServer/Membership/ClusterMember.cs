@@ -52,6 +52,9 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>Completes when this member was removed from its cluster.</summary>
     public Task Removed => _removed.Task;
 
+    /// <summary>The members in the published state.</summary>
+    public MemberRoster Roster { get; private set; } = MemberRoster.Empty;
+
     /// <summary>Whether this member is a learner in the published state.</summary>
     public bool IsLearner { get; private set; }
 
@@ -112,6 +115,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         {
             Identity = Identity,
             History = History,
+            MayShareUrls = _options.IsUnattended,
             RequestTimeout = TimeSpan.FromMilliseconds(_options.RequestTimeoutMilliseconds),
         };
         _reconciler = new MembershipReconciler(member, _changes, FirstMembers())
@@ -130,7 +134,11 @@ internal sealed class ClusterMember : IAsyncDisposable
 
         _network.Begin(_start.Others, _start.Memory);
         Follow(member.Engine.State);
-        _reconciling = _reconciler.RunAsync(_stopping.Token);
+        _reconciling = Task.WhenAll(
+            _reconciler.RunAsync(_stopping.Token),
+            _options is { IsUnattended: true, ExpectsMembers: true }
+                ? new PeerSearch(member, _network, Identity.Cluster, _options).RunAsync(_stopping.Token)
+                : Task.CompletedTask);
     }
 
     /// <summary>Returns when the cluster knows this member's name and addresses, or it was removed.</summary>
@@ -219,7 +227,7 @@ internal sealed class ClusterMember : IAsyncDisposable
 
             _seen = (engine, state.Settings);
             _users.Follow(engine);
-            var roster = MemberRoster.Read(engine);
+            MemberRoster roster = Roster = MemberRoster.Read(engine);
             IsLearner = roster.Find(Identity.Member)?.IsLearner == true;
             DowngradeTarget = roster.DowngradeTarget;
             ClusterVersion = roster.DowngradeTarget ?? roster.ClusterVersion;

@@ -18,6 +18,7 @@ internal static class MemberRecord
     private const string ClientPrefix = "attributes/";
     private const string RemovedPrefix = "removed/";
     private const string VersionPrefix = "version/";
+    private const string LowDiskPrefix = "low-disk/";
     private const string DowngradeName = "downgrade";
 
     /// <summary>
@@ -50,6 +51,10 @@ internal static class MemberRecord
     public static void WriteVersion(ProtoBuffer request, MemberId id, string version) => SettingsApplier.Write(
         request, NameOf(VersionPrefix, id), System.Text.Encoding.ASCII.GetBytes(version));
 
+    /// <summary>Adds to a Settings request whether a member's disk has only its reserve left.</summary>
+    public static void WriteLowDisk(ProtoBuffer request, MemberId id, bool isLow) => SettingsApplier.Write(
+        request, NameOf(LowDiskPrefix, id), isLow ? new Member { ID = id.Value }.ToByteArray() : null);
+
     /// <summary>Adds the cluster's downgrade target to a Settings request; null for none.</summary>
     public static void WriteDowngrade(ProtoBuffer request, string? target) => SettingsApplier.Write(
         request,
@@ -65,6 +70,7 @@ internal static class MemberRecord
         SettingsApplier.Write(request, NameOf(PeerPrefix, id), null);
         SettingsApplier.Write(request, NameOf(ClientPrefix, id), null);
         SettingsApplier.Write(request, NameOf(VersionPrefix, id), null);
+        WriteLowDisk(request, id, isLow: false);
         SettingsApplier.Write(request, NameOf(RemovedPrefix, id), last.ToByteArray());
     }
 
@@ -72,6 +78,7 @@ internal static class MemberRecord
     public static IReadOnlyList<(byte[] Name, byte[] Value)> ReadSettings(ISettings settings) =>
     [
         .. new[] { PeerPrefix, ClientPrefix, RemovedPrefix, VersionPrefix, DowngradeName, ConfigurationSetting.Prefix }
+            .Append(LowDiskPrefix)
             .SelectMany(prefix => settings.List(System.Text.Encoding.ASCII.GetBytes(prefix)))
             .Select(static setting => (setting.Key, setting.Value)),
     ];
@@ -90,11 +97,13 @@ internal static class MemberRecord
             }
         }
 
+        ulong[] low = [.. Select(settings, LowDiskPrefix).Select(static member => member.ID)];
         return new MemberRoster(
             seen, members, Select(settings, RemovedPrefix), ConfigurationSetting.Find(settings))
         {
             SupportedFeatures = Find(settings, ClientPrefix).Aggregate(
                 RequestFeatures.All, static (all, setting) => all & ReadFeatures(setting.Value)),
+            LowDisks = [.. from member in members where low.Contains(member.ID) select new MemberId(member.ID)],
             ClusterVersion = ClusterVersions.Decide(members.Select(member => FindVersion(settings, member))),
             DowngradeTarget = Find(settings, DowngradeName)
                 .Select(static setting => System.Text.Encoding.ASCII.GetString(setting.Value)).FirstOrDefault(),

@@ -35,6 +35,13 @@ internal sealed record MemberRoster(
     /// <summary>The members that vote, or will once they have the log.</summary>
     public IEnumerable<Member> Voters => Members.Where(member => !member.IsLearner);
 
+    /// <summary>The members that have reported that their disk has only its reserve left.</summary>
+    public IReadOnlyList<MemberId> LowDisks { get; init; } = [];
+
+    /// <summary>Whether the cluster could go on without the members whose disks are low.</summary>
+    public bool HasMajorityRoom => LowDisks.Count == 0
+        || 2 * Voters.Count(voter => !LowDisks.Contains(new MemberId(voter.ID))) > Voters.Count();
+
     public Member? Find(MemberId id) => Members.FirstOrDefault(member => member.ID == id.Value);
 
     /// <summary>

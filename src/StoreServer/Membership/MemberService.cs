@@ -20,6 +20,9 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     /// <summary>Answers requests for this member's history hash.</summary>
     public required HistoryComparison History { get; init; }
 
+    /// <inheritdoc cref="MemberUrlChange.MayShareUrls"/>
+    public bool MayShareUrls { get; init; }
+
     /// <summary>How long a change may take, the search for a leader included.</summary>
     public required TimeSpan RequestTimeout { get; init; }
 
@@ -124,7 +127,9 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
             return PeerResponse.Of(change.Status);
         }
 
-        RpcResult<MemberRoster> result = await changes.MakeAsync(change.Value, cancellationToken);
+        RpcResult<MemberRoster> result = await changes.MakeAsync(
+            change.Value is MemberUrlChange move ? move with { MayShareUrls = MayShareUrls } : change.Value,
+            cancellationToken);
         if (!result.IsOK)
         {
             return PeerResponse.Of(result.Status);
@@ -139,7 +144,10 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     private PeerResponse ListMembers()
     {
         var roster = MemberRoster.Read(member.Engine);
-        var answer = new MemberListResponse { Header = new ResponseHeader { ClusterId = Identity.Cluster.Value } };
+        var answer = new MemberListResponse
+        {
+            Header = new ResponseHeader { ClusterId = Identity.Cluster.Value, MemberId = Identity.Member.Value },
+        };
         answer.Members.AddRange(roster.Members);
         return new PeerResponse(RpcStatus.OK, roster.Seen, answer.ToByteArray());
     }

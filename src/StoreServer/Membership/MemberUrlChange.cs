@@ -14,9 +14,15 @@ internal sealed record MemberUrlChange(MemberId Id, IReadOnlyList<string> PeerUr
 {
     public IReadOnlyList<MemberChange> Steps => [];
 
+    /// <summary>
+    /// Whether another member may still be recorded at these URLs. Machines that have swapped their addresses could
+    /// otherwise never advertise them.
+    /// </summary>
+    public bool MayShareUrls { get; init; }
+
     public RpcStatus Validate(MembershipView view)
     {
-        IEnumerable<Member> others = view.Roster.Members.Where(member => member.ID != Id.Value);
+        IEnumerable<Member> others = view.Roster.Members.Where(member => !MayShareUrls && member.ID != Id.Value);
         return view.Roster.Find(Id) is null ? EtcdErrors.MemberNotFound
             : others.Any(member => member.PeerURLs.Intersect(PeerUrls).Any()) ? EtcdErrors.PeerUrlExists
             : RpcStatus.OK;

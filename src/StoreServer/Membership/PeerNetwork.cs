@@ -17,9 +17,14 @@ namespace Keelson.StoreServer.Membership;
 internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 {
     private const int UnknownPeersMax = 64;
+    private const int SuggestedUrlsMax = 3;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<MemberId, Peer> _unknownPeers = [];
+
+    /// <summary>Where members may have moved, newest first. Tried in turn with their recorded URLs.</summary>
+    private readonly Dictionary<MemberId, EndpointUrl[]> _suggested = [];
+
     private readonly StoreServerOptions _options;
     private readonly PeerOptions _peers;
     private readonly PeerMetrics _metrics;
@@ -48,6 +53,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             SecureIncoming = tls.AcceptAsync,
         };
         _metrics = new PeerMetrics(meter, identity.Member);
+        _metrics.AddKnown(identity.Member, static () => true);
         _transport = new PeerTransport(_peers, this, _metrics, logger);
         _caller = new PeerCaller(_peers);
     }
@@ -93,6 +99,11 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             foreach (Peer other in others.Where(other => !_roster.IsGone(other.Id)))
             {
                 _unknownPeers[other.Id] = other;
+                if (_options.IsUnattended)
+                {
+                    // After a crash the state may be older than the member's move.
+                    _suggested.TryAdd(other.Id, [.. other.Urls.Take(SuggestedUrlsMax)]);
+                }
             }
 
             Connect();
@@ -146,6 +157,38 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         throw new PeerUnreachableException($"no URL of member {member} is known");
     }
 
+    /// <summary>Asks whichever member is at a URL for its member list.</summary>
+    /// <exception cref="PeerUnreachableException">The request was not sent.</exception>
+    /// <exception cref="IOException">There was no response.</exception>
+    public Task<PeerResponse> ListMembersAsync(EndpointUrl url, CancellationToken cancellationToken) =>
+        new PeerCaller(_peers with { Cluster = default, Self = default })
+            .CallAsync(default, url, new PeerRequest(PeerRequestKind.MemberList, default), cancellationToken);
+
+    /// <summary>All URLs at which other members are looked for.</summary>
+    public IReadOnlyList<EndpointUrl> ListUrls()
+    {
+        lock (_lock)
+        {
+            return [.. Others().SelectMany(static peer => peer.Urls)];
+        }
+    }
+
+    /// <summary>
+    /// Also looks for a known member at these URLs. A wrong one does no harm: a working connection stays, and members
+    /// refuse connections that are meant for another.
+    /// </summary>
+    public void Suggest(Peer peer)
+    {
+        lock (_lock)
+        {
+            if (FindUrls(peer.Id) is { Count: > 0 } known && peer.Urls.Except(known).Any())
+            {
+                _suggested[peer.Id] = [.. peer.Urls.Union(SuggestedFor(peer.Id)).Take(SuggestedUrlsMax)];
+                Connect();
+            }
+        }
+    }
+
     /// <summary>Called when the members in the state have changed. On the apply loop.</summary>
     public void Follow(MemberRoster roster)
     {
@@ -155,6 +198,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             IEnumerable<MemberId> known =
                 _unknownPeers.Keys.Where(id => roster.Find(id) is not null || roster.IsGone(id));
             known.ToList().ForEach(id => _unknownPeers.Remove(id));
+            _suggested.Keys.Where(IsSettled).ToList().ForEach(id => _suggested.Remove(id));
 
             try
             {
@@ -209,12 +253,9 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
                 return false;
             }
 
-            bool isUnknown = hello.Urls.Length > 0 && _roster.Find(hello.From) is null
-                && !_unknownPeers.ContainsKey(hello.From) && _unknownPeers.Count < UnknownPeersMax;
-            if (isUnknown && PeerUrls.Parse(hello.Urls.Split(',')) is { } urls)
+            if (hello.Urls.Length > 0 && PeerUrls.Parse(hello.Urls.Split(',')) is { } urls)
             {
-                _unknownPeers[hello.From] = new Peer(hello.From, urls);
-                Connect();
+                Learn(new Peer(hello.From, urls));
             }
 
             return true;
@@ -236,6 +277,25 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             await _listener.DisposeAsync();
         }
     }
+
+    private void Learn(Peer peer)
+    {
+        if (_roster.Find(peer.Id) is null && _unknownPeers.Count < UnknownPeersMax
+            && _unknownPeers.TryAdd(peer.Id, peer))
+        {
+            Connect();
+        }
+        else if (_options.IsUnattended)
+        {
+            Suggest(peer);
+        }
+    }
+
+    private EndpointUrl[] SuggestedFor(MemberId member) => _suggested.GetValueOrDefault(member, []);
+
+    /// <summary>Whether the state has caught up with the newest suggestion, or the member is gone.</summary>
+    private bool IsSettled(MemberId member) =>
+        _roster.IsGone(member) || _roster.Find(member)?.PeerURLs.Contains($"{_suggested[member][0]}") == true;
 
     private void Connect()
     {
@@ -261,5 +321,6 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         .Select(member => new Peer(new MemberId(member.ID), PeerUrls.Read(member.PeerURLs)))
         .Concat(_unknownPeers.Values)
         .Where(peer => peer.Id != _peers.Self)
-        .DistinctBy(peer => peer.Id);
+        .DistinctBy(peer => peer.Id)
+        .Select(peer => peer with { Urls = [.. SuggestedFor(peer.Id).Union(peer.Urls)] });
 }

@@ -82,6 +82,13 @@ public sealed record StoreServerOptions
     /// </summary>
     public IReadOnlyList<EndpointUrl> Introducers { get; init; } = [];
 
+    /// <summary>
+    /// The member recovers without an operator, unlike etcd's: it compacts before it is full and stores no NOSPACE
+    /// alarm, tolerates low disks in a minority, and follows members to new addresses. Writes from this process are not
+    /// limited by the quota: see <see cref="Etcd.IStoreSpace"/>.
+    /// </summary>
+    public bool IsUnattended { get; init; }
+
     /// <summary>Members are not changed in a way that could cost the quorum.</summary>
     public bool StrictReconfigurationCheck { get; init; } = true;
 

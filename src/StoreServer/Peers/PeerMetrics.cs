@@ -44,17 +44,22 @@ internal sealed class PeerMetrics(Meter meter, MemberId self)
             }
         }
 
-        KeyValuePair<string, object?>[] labels =
-            Labels.Of(new("Local", self.ToString()), new("Remote", member.ToString()));
-        meter.CreateObservableGauge(
-            "etcd_network_known_peers", () => isKnown() ? 1L : 0, null, "The current number of known peers.", labels);
+        AddKnown(member, isKnown);
         meter.CreateObservableGauge(
             "etcd_network_active_peers", () => isConnected() ? 1L : 0, null,
-            "The current number of active peer connections.", labels);
+            "The current number of active peer connections.", LabelsOf(member));
     }
+
+    /// <summary>Starts exporting whether a member is known. etcd also has this series for the member itself.</summary>
+    public void AddKnown(MemberId member, Func<bool> isKnown) => meter.CreateObservableGauge(
+        "etcd_network_known_peers", () => isKnown() ? 1L : 0, null, "The current number of known peers.",
+        LabelsOf(member));
 
     /// <summary>An outage began.</summary>
     public void Disconnected(MemberId member) => meter.CreateCounter<long>(
-        "etcd_network_disconnected_peers_total", null, "The total number of disconnected peers.",
-        Labels.Of(new("Local", self.ToString()), new("Remote", member.ToString()))).Add(1);
+        "etcd_network_disconnected_peers_total", null, "The total number of disconnected peers.", LabelsOf(member))
+        .Add(1);
+
+    private KeyValuePair<string, object?>[] LabelsOf(MemberId member) =>
+        Labels.Of(new("Local", self.ToString()), new("Remote", member.ToString()));
 }

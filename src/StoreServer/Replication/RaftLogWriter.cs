@@ -28,6 +28,9 @@ internal sealed class RaftLogWriter
     /// <summary>True when nothing more can be written until a write completes or a new segment is ready.</summary>
     public bool IsFull => _unstaged.Count > 0 || _log.WritesInFlight >= LogOptions.WritesInFlightMax;
 
+    /// <summary>Whether records wait although no write is in flight.</summary>
+    public bool WaitsForSegment => _unstaged.Count > 0 && _log.WritesInFlight == 0;
+
     /// <summary>Nothing is on its way to the disk.</summary>
     public bool IsIdle => _unstaged.Count == 0 && _log.IsIdle;
 

@@ -95,6 +95,8 @@ internal sealed class ReplicaOrder : IBatchOrder
 
     public bool MayBlock => !_hasOthers;
 
+    public bool WaitsForSegment => _log.WaitsForSegment;
+
     public bool KeepsTime => _core.Role == RaftRole.Leader;
 
     public long DueMilliseconds => Math.Min(
@@ -208,6 +210,10 @@ internal sealed class ReplicaOrder : IBatchOrder
             if (message.Kind is MessageKind.StateHash or MessageKind.StateHashResponse)
             {
                 _corruptionCheck.Take(message, _core.Configuration);
+            }
+            else if (message.Kind == MessageKind.Append && WaitsForSegment && _context.Segments.IsOutOfSpace)
+            {
+                // Entries would pile up in memory while the disk is full. The leader sends them again.
             }
             else if (_core.WouldInstall(message))
             {

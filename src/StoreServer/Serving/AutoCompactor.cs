@@ -2,7 +2,6 @@ using Keelson.Base.Codec;
 using Keelson.Base.Seams;
 using Keelson.Raft;
 using Keelson.Store;
-using Keelson.Store.Host.Proposals;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
 using Keelson.StoreServer.Logging;
@@ -76,11 +75,8 @@ internal sealed class AutoCompactor
 
         var request = new ProtoBuffer();
         RequestEncoder.Compaction(request, target, physical: false);
-        RequestOutcome outcome = await _store.ProposeAsync(
-            RequestKind.Compact, request.WrittenMemory, body: null, LocalCall.OfServer);
-        request.Release();
         // A manual compaction may have gone further meanwhile; after a full queue the next check tries again.
-        if (outcome.Error == StoreError.None)
+        if (await _store.ProposeOwnAsync(RequestKind.Compact, request))
         {
             _lastCompaction = _time.GetTimestamp();
             _logger.AutoCompacted(target);

@@ -73,6 +73,9 @@ internal sealed class ServedStore
 
     public QuotaGuard Quota { get; }
 
+    public SpaceUsage Usage => new(
+        Engine.BytesInUse, Quota.Bytes, Engine.DiskAvailableBytes, Cluster.Roster.HasMajorityRoom);
+
     /// <summary>Set when the node begins to stop: streams that never end by themselves end then.</summary>
     public required CancellationToken Stopping { get; init; }
 
@@ -140,6 +143,14 @@ internal sealed class ServedStore
             return [new AlarmMember { MemberID = Identity.Member.Value, Alarm = AlarmType.Corrupt }];
         }
 
+        return Options.IsUnattended && Usage.Level != SpaceLevel.Available
+            ? [.. ReadStoredAlarms(), new AlarmMember { MemberID = Identity.Member.Value, Alarm = AlarmType.Nospace }]
+            : ReadStoredAlarms();
+    }
+
+    /// <summary>The alarms in the replicated state.</summary>
+    public IReadOnlyList<AlarmMember> ReadStoredAlarms()
+    {
         if (Engine.State.Alarms == AlarmFlags.None)
         {
             return [];
@@ -162,7 +173,7 @@ internal sealed class ServedStore
     /// </summary>
     public ValueTask<RpcStatus> ProposeSmallAsync(
         RpcCall call, RequestKind kind, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) =>
-        Quota.Admits(Engine, kind, request.Span)
+        HasSpace(call, kind, request.Span)
             ? _proposed.Rent().Begin(call, kind, request, response)
             : RefuseAsync(call);
 
@@ -185,7 +196,7 @@ internal sealed class ServedStore
         }
 
         var timeout = new ProposalTimeout(Options.RequestTimeoutMilliseconds, gone);
-        if (!Quota.Admits(Engine, kind, request.Span))
+        if (!HasSpace(call, kind, request.Span))
         {
             return await RefuseAsync(timeout);
         }
@@ -196,6 +207,11 @@ internal sealed class ServedStore
         await Task.WhenAny(proposed);
         return EndOf(new ValueTask<RequestOutcome>(proposed).GetAwaiter(), kind);
     }
+
+    /// <summary>Sends a request of the server's own through the log; true if it was applied.</summary>
+    public async Task<bool> ProposeOwnAsync(RequestKind kind, ProtoBuffer request) =>
+        (await ProposeAsync(kind, request.WrittenMemory, body: null, LocalCall.OfServer, Stopping)).Error
+            == StoreError.None;
 
     /// <summary>Whether this many bytes may be stored outside the key space; NoSpace if they do not fit.</summary>
     /// <param name="bytes">0 for a deletion, which is always possible.</param>
@@ -282,6 +298,12 @@ internal sealed class ServedStore
         response.Write(body);
     }
 
+    /// <summary>The process around an unattended store limits its own writes: see <see cref="IStoreSpace"/>.</summary>
+    private bool HasSpace(RpcCall? call, RequestKind kind, ReadOnlySpan<byte> request) => Options.IsUnattended
+        ? call is LocalCall { Permit: AccessPermit.Owner } || Usage.Level == SpaceLevel.Available
+            || RequestCost.Of(kind, request) == 0
+        : Quota.Admits(Engine, kind, request);
+
     private async ValueTask<RpcStatus> RefuseAsync(RpcCall call) =>
         ErrorStatus.Of((await RefuseAsync(TimeoutOf(call))).Error);
 
@@ -290,7 +312,7 @@ internal sealed class ServedStore
         StoreError error = StoreError.NoSpace;
         try
         {
-            await Quota.RaiseAsync(Engine, timeout);
+            await (Options.IsUnattended ? default : Quota.RaiseAsync(Engine, timeout));
         }
         catch (StoreException exception)
         {

@@ -149,6 +149,7 @@ internal sealed class HttpSurfaceTests
             Assert.That(
                 scrape.Samples["grpc_server_handled_total{grpc_code=\"OK\"," + Labels], Is.GreaterThan(0));
             Assert.That(scrape.Samples["etcd_server_has_leader"], Is.EqualTo(1));
+            Assert.That(scrape.Samples.Keys, Has.One.StartsWith("etcd_network_known_peers{"));
             Assert.That(scrape.Samples["etcd_server_version{server_version=\"3.6.14\"}"], Is.EqualTo(1));
             Assert.That(scrape.Samples["etcd_cluster_version{cluster_version=\"3.6\"}"], Is.EqualTo(1));
             Assert.That(scrape.Samples["etcd_server_quota_backend_bytes"], Is.EqualTo(2147483648));

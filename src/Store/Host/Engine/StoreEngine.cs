@@ -171,6 +171,9 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <summary>Available disk space above the reserve; negative when the reserve is in use.</summary>
     public long DiskAvailableBytes => _reserve.AvailableBytes;
 
+    /// <summary>Whether the log has waited for disk space for <see cref="EngineTuning.FullDiskWait"/>.</summary>
+    public bool IsOutOfSpace => _commit.FullDisk.IsOverdue;
+
     /// <summary>Slows writes down while checkpoints cannot keep up.</summary>
     public ProposalThrottle Throttle { get; }
 
@@ -269,12 +272,10 @@ internal sealed class StoreEngine : IAsyncDisposable
         return task;
     }
 
-    /// <summary>
-    /// False when the request would use the disk's reserve. Checked before proposing: apply only knows the replicated
-    /// alarm.
-    /// </summary>
+    /// <summary>False when the request would use the disk's reserve, which the apply loop cannot know.</summary>
     public bool HasDiskSpace(RequestKind kind, ReadOnlySpan<byte> request) =>
-        _reserve.HasSpace(request.Length + _queue.WaitingBytes) || RequestCost.Of(kind, request) == 0;
+        _reserve.HasSpace(request.Length + _queue.WaitingBytes) || RequestCost.Of(kind, request) == 0
+        || (_options.Tuning.LendsReserve && !IsOutOfSpace);
 
     /// <summary>
     /// Completes when all versions that a compaction at this revision removes are gone from the tree. Waits for backups

@@ -38,10 +38,10 @@ internal interface IBatchOrder
     /// </summary>
     void Propose(Batch batch, long clusterTimeMilliseconds);
 
-    /// <summary>Whether a batch that no other member knows of waits for the log's next segment.</summary>
+    /// <summary>Whether a batch waits for the log's next segment.</summary>
     bool WaitsForSegment => false;
 
-    /// <summary>Takes the requests out of that batch, and returns their callers.</summary>
+    /// <summary>Takes the requests out of that batch if no other member knows it, and returns their callers.</summary>
     IReadOnlyList<Proposal> Withdraw() => [];
 
     /// <summary>Processes what happened since the last call: completed log writes, messages and time.</summary>
