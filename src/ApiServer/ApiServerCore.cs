@@ -36,6 +36,12 @@ namespace Keelson.ApiServer;
 /// </summary>
 internal sealed class ApiServerCore : IAsyncDisposable
 {
+    /// <summary>How long a start with an unhealthy KMS plugin waits before it listens all the same.</summary>
+    private static readonly TimeSpan DegradedStartDelay = TimeSpan.FromSeconds(3);
+
+    /// <summary>How much longer it waits if no object has needed the plugin, so that it is only slow.</summary>
+    private static readonly TimeSpan SlowStartDelay = TimeSpan.FromSeconds(20);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly ServerLoops _loops;
     private readonly NodeClient _nodes;
@@ -60,9 +66,11 @@ internal sealed class ApiServerCore : IAsyncDisposable
     private readonly ObjectCounts _counts;
     private readonly ResourceEncryption _encryption;
     private readonly HistoryCompactor _compactor;
+    private readonly RequestGate _gate;
     private readonly ServedKinds _served;
     private readonly TimeProvider _time;
     private Task _running = Task.CompletedTask;
+    private Task _initializing = Task.CompletedTask;
 
     private ApiServerCore(
         ApiServerOptions options, IKeyValueStore store, HttpServer server, TimeProvider time, ILogger logger)
@@ -71,7 +79,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _loops = new ServerLoops(time, logger, _stop.Token);
         ServedKinds kinds = _served = KindTable.Create(time, options.EventLife);
         _encryption = new ResourceEncryption(options.Encryption, kinds, () => _metrics!.Meter, time, logger);
-        var storage = new ObjectStorage(store, time) { Transformer = _encryption };
+        var storage = new ObjectStorage(store, time) { Transformer = _encryption, Space = options.StoreSpace };
         Kinds = new KindCatalog(kinds);
         var policy = new PolicyView(storage, kinds, time, logger);
         var names = new RandomNames(options.Random);
@@ -115,6 +123,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         Application = new ApiApplication(CreateDispatcher(storage, reviews), _access, _limits, server, logger)
         {
             Metrics = _metrics,
+            Gate = _gate = new RequestGate(options.StoreSpace),
             Audit = _audit,
             Flows = _flows.Control,
             Time = time,
@@ -172,12 +181,14 @@ internal sealed class ApiServerCore : IAsyncDisposable
     public void AddNode(string name, Func<byte[]> summarize) => _nodes.Summaries[name] = summarize;
 
     /// <summary>Makes this server an endpoint of the service "kubernetes", once it is known where it listens.</summary>
-    public Task AnnounceAsync(System.Net.IPEndPoint own) => _addresses.AnnounceAsync(own, Writer);
+    public Task AnnounceAsync(System.Net.IPEndPoint own) =>
+        _addresses.AnnounceAsync(own, Writer, () => _gate.IsOpen);
 
     public async ValueTask DisposeAsync()
     {
         await _addresses.DisposeAsync();
         await _stop.CancelAsync();
+        await _initializing;
         await _running;
         await _hub.DisposeAsync();
         await _aggregator.DisposeAsync();
@@ -280,16 +291,37 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     private async Task StartAsync()
     {
-        await _encryption.StartAsync();
+        bool isHealthy = await _encryption.StartAsync();
         _running = Task.WhenAll(_encryption.RunAsync(_loops), _custom.RunAsync(_stop.Token));
         _hub.Start();
+        if (isHealthy)
+        {
+            await InitializeAsync(_stop.Token);
+            return;
+        }
+
+        // The objects that a start needs may be encrypted. Until the plugin is back, the gate tells clients so.
+        _initializing = _loops.RunAsync(InitializeAsync);
+        await Task.WhenAny(_initializing, Task.Delay(DegradedStartDelay, _time));
+        if (_encryption.LastFault is null)
+        {
+            await Task.WhenAny(_initializing, Task.Delay(SlowStartDelay, _time));
+        }
+    }
+
+    private async Task InitializeAsync(CancellationToken stopping)
+    {
         // Some default roles belong to these namespaces.
-        await SystemObjects.CreateAsync(Writer, _served, _time);
-        await _addresses.StartAsync();
-        await _access.StartAsync();
-        await Task.WhenAll(_trust.WriteAsync(_stop.Token), _flows.RestoreAsync(_stop.Token));
+        bool isComplete = await SystemObjects.CreateAsync(Writer, _served, _time, stopping);
+        await _addresses.StartAsync(stopping);
+        await _access.StartAsync(stopping);
+        await Task.WhenAll(_trust.WriteAsync(stopping), _flows.RestoreAsync(stopping));
+        _gate.Open();
         _running = Task.WhenAll(
             _running,
+            isComplete
+                ? Task.CompletedTask
+                : _loops.RunAsync(stop => SystemObjects.TrackTokensAsync(Writer, _served, _time, stop)),
             _sources.RunAsync(_loops),
             _flows.RunAsync(_loops),
             _loops.RunAsync(stop => _limits.RunAsync(_time, stop)),

@@ -51,6 +51,9 @@ public sealed record ApiServerOptions
     /// </summary>
     public long HistoryBytesMax { get; init; } = 512 << 20;
 
+    /// <summary>The space of a store in this process; null if the store enforces its quota itself.</summary>
+    public Etcd.IStoreSpace? StoreSpace { get; init; }
+
     /// <summary>
     /// The network of the services' addresses, or one of each IP family with the primary one first. Once the store has
     /// the ServiceCIDR "kubernetes", that takes precedence, and this can only add the second family.

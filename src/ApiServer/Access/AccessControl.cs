@@ -42,16 +42,16 @@ internal sealed class AccessControl : IAsyncDisposable
     /// Waits until the policy has been read, and adds missing default roles. No request can be authorized before that.
     /// </summary>
     /// <exception cref="IOException">The store does not answer.</exception>
-    public async Task StartAsync()
+    public async Task StartAsync(CancellationToken stopping)
     {
         using var timeout = new CancellationTokenSource(StartTimeout, _time);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, timeout.Token);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping, timeout.Token);
         try
         {
             await _policy.WaitAsync(limit.Token);
             await _bootstrap.WriteAsync(limit.Token);
         }
-        catch (OperationCanceledException exception)
+        catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
         {
             throw new IOException("the store does not answer: nobody's permissions are known", exception);
         }

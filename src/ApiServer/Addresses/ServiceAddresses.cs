@@ -70,9 +70,10 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     /// Creates the default ServiceCIDR and repairs stored services; must finish before requests are served.
     /// </summary>
     /// <exception cref="IOException">The store did not answer in time.</exception>
-    public async Task StartAsync()
+    public async Task StartAsync(CancellationToken stopping)
     {
         using var limit = new CancellationTokenSource(ProgressTimeout, _time);
+        await using CancellationTokenRegistration stop = stopping.Register(limit.Cancel);
         try
         {
             while (await TryStartAsync(limit) is not null)
@@ -80,18 +81,19 @@ internal sealed class ServiceAddresses : IAsyncDisposable
                 await Task.Delay(RetryDelays.UntilReady, _time, limit.Token);
             }
         }
-        catch (OperationCanceledException exception)
+        catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
         {
             throw new IOException("the store does not answer: services cannot get their addresses", exception);
         }
     }
 
-    /// <summary>Makes this server an endpoint of the service "kubernetes", until it is disposed of.</summary>
-    public async Task AnnounceAsync(IPEndPoint own, ObjectWriter writer)
+    /// <summary>Makes this server an endpoint of the service "kubernetes" while it can serve.</summary>
+    public async Task AnnounceAsync(IPEndPoint own, ObjectWriter writer, Func<bool> canServe)
     {
         KubernetesService service = _createService(writer);
-        await ReconcileAsync(own, service);
-        _running = RunAsync(own, service);
+        Task RenewAsync() => canServe() ? ReconcileAsync(own, service) : Task.CompletedTask;
+        await RenewAsync();
+        _running = RunAsync(RenewAsync, service);
     }
 
     public async ValueTask DisposeAsync()
@@ -107,14 +109,14 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         ?? await _book.FinishAllAsync(limit.Token)
         ?? await _repair.AdoptAsync(() => limit.CancelAfter(ProgressTimeout), limit.Token);
 
-    private async Task RunAsync(IPEndPoint own, KubernetesService service)
+    private async Task RunAsync(Func<Task> renew, KubernetesService service)
     {
         using var timer = new PeriodicTimer(Interval, _time);
         try
         {
             while (await timer.WaitForNextTickAsync(_stop.Token))
             {
-                await ReconcileAsync(own, service);
+                await renew();
             }
         }
         catch (OperationCanceledException)

@@ -33,6 +33,8 @@ internal sealed class ApiApplication(
 
     public required ServerMetrics Metrics { get; init; }
 
+    public required RequestGate Gate { get; init; }
+
     /// <summary>Null if no request is recorded.</summary>
     public AuditTrail? Audit { get; init; }
 
@@ -135,6 +137,7 @@ internal sealed class ApiApplication(
         AuditedRequest? audited = Audit?.Begin(context, info, client.Value);
         ApiResult<UserInfo> user =
             client.IsOK ? await access.ImpersonateAsync(client.Value, request.Headers, cancellation) : client;
+        user = user.IsOK && Gate.Check(context, info) is { } closed ? closed : user;
         if (!user.IsOK)
         {
             await Answer.OfError(user.Error).SendAsync(context, cancellation);

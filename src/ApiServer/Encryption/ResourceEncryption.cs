@@ -67,13 +67,16 @@ internal sealed class ResourceEncryption : IValueTransformer
     /// <summary>
     /// Fetches the first keys from the plugins. If that fails the server still starts, but is not ready.
     /// </summary>
-    public async Task StartAsync()
+    /// <returns>Whether all plugins are healthy.</returns>
+    public async Task<bool> StartAsync()
     {
-        if (_rules is { } rules)
+        if (_rules is not { } rules)
         {
-            _metrics.Describe(() => _rules.Hash);
-            await FindFaultAsync(rules);
+            return true;
         }
+
+        _metrics.Describe(() => _rules.Hash);
+        return await FindFaultAsync(rules) is null;
     }
 
     public Task RunAsync(ServerLoops loops) => _options is null ? Task.CompletedTask : Task.WhenAll(

@@ -19,18 +19,16 @@ internal static class SystemObjects
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Creates those that are missing, and waits for the store if necessary.</summary>
+    /// <returns>False if work is left for <see cref="TrackTokensAsync"/>.</returns>
     /// <exception cref="IOException">The store did not answer in time.</exception>
-    public static async Task CreateAsync(ObjectWriter writer, ServedKinds kinds, TimeProvider time)
+    public static async Task<bool> CreateAsync(
+        ObjectWriter writer, ServedKinds kinds, TimeProvider time, CancellationToken stopping)
     {
-        using var limit = new CancellationTokenSource(StartTimeout, time);
+        using var timeout = new CancellationTokenSource(StartTimeout, time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping, timeout.Token);
         async Task CreateOneAsync(KubernetesObject value)
         {
-            var request = new WriteRequest(kinds.Find(value.Kind), value.Metadata.Namespace, "")
-            {
-                User = UserInfo.Server,
-                Cancellation = limit.Token,
-            };
-            while (!await TryCreateAsync(writer, value, request))
+            while (!await TryCreateAsync(writer, kinds, value, limit.Token))
             {
                 await Task.Delay(RetryDelays.UntilReady, time, limit.Token);
             }
@@ -38,20 +36,39 @@ internal static class SystemObjects
 
         try
         {
-            foreach (KubernetesObject value in List(time.GetUtcNow()))
+            foreach (KubernetesObject value in List())
             {
                 await CreateOneAsync(value);
             }
 
             await Task.WhenAll(LocalServices(kinds).Select(CreateOneAsync));
+            return await TryCreateAsync(writer, kinds, TokenTracking(time), limit.Token);
         }
-        catch (OperationCanceledException exception)
+        catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
         {
             throw new IOException("the store does not answer: the first objects cannot be created", exception);
         }
     }
 
-    private static IEnumerable<KubernetesObject> List(DateTimeOffset now) =>
+    /// <summary>
+    /// Retries the one ConfigMap among the objects. ConfigMaps are often encrypted, and a start does not need it.
+    /// </summary>
+    public static async Task TrackTokensAsync(
+        ObjectWriter writer, ServedKinds kinds, TimeProvider time, CancellationToken stopping)
+    {
+        while (!await TryCreateAsync(writer, kinds, TokenTracking(time), stopping))
+        {
+            await Task.Delay(RetryDelays.AfterLastingFailure, time, stopping);
+        }
+    }
+
+    private static ConfigMap TokenTracking(TimeProvider time) => new()
+    {
+        Metadata = new() { Namespace = TokenSecrets.TrackingNamespace, Name = TokenSecrets.TrackingName },
+        Data = new() { [TokenSecrets.TrackingKey] = TokenSecrets.WriteDay(time.GetUtcNow()) },
+    };
+
+    private static IEnumerable<KubernetesObject> List() =>
     [
         Named(new Namespace(), "default"),
         Named(new Namespace(), "kube-node-lease"),
@@ -63,11 +80,6 @@ internal static class SystemObjects
         Named(
             new PriorityClass { Value = 2_000_001_000, Description = "For pods that their node needs." },
             "system-node-critical"),
-        new ConfigMap
-        {
-            Metadata = new() { Namespace = TokenSecrets.TrackingNamespace, Name = TokenSecrets.TrackingName },
-            Data = new() { [TokenSecrets.TrackingKey] = TokenSecrets.WriteDay(now) },
-        },
     ];
 
     /// <summary>
@@ -110,8 +122,14 @@ internal static class SystemObjects
     /// <summary>
     /// False if the creation should be retried. A quota that is used up must not keep a server from starting.
     /// </summary>
-    private static async Task<bool> TryCreateAsync(ObjectWriter writer, KubernetesObject value, WriteRequest request)
+    private static async Task<bool> TryCreateAsync(
+        ObjectWriter writer, ServedKinds kinds, KubernetesObject value, CancellationToken cancellation)
     {
+        var request = new WriteRequest(kinds.Find(value.Kind), value.Metadata.Namespace, "")
+        {
+            User = UserInfo.Server,
+            Cancellation = cancellation,
+        };
         ApiResult<WriteResult> created = await writer.CreateAsync(value, request);
         return created.IsOK || created.Error.Reason is "AlreadyExists" or "Forbidden";
     }

@@ -34,7 +34,9 @@ internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admissio
 
         ObjectWrite write = WriteOf(attempt, stored);
         ApiResult<WriteOutcome> outcome =
-            await (Claims?.WriteAsync(write, admitted) ?? storage.WriteAsync(write, request.Cancellation));
+            await storage.HasRoomAsync(FullStoreRules.LimitOf(attempt, stored.Length), request.Cancellation)
+                ? await (Claims?.WriteAsync(write, admitted) ?? storage.WriteAsync(write, request.Cancellation))
+                : await storage.RefuseAsync(write, FullStoreRules.Refusal, request.Cancellation);
         if (!outcome.IsOK)
         {
             return outcome.Error;

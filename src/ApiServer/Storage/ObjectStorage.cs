@@ -31,6 +31,21 @@ internal sealed class ObjectStorage
     /// <summary>Encrypts what is written and decrypts what is read; null if all is stored as it comes.</summary>
     public IValueTransformer? Transformer { get; init; }
 
+    /// <summary>Null if the store enforces its quota itself.</summary>
+    public IStoreSpace? Space { get; init; }
+
+    /// <summary>Whether the store is no fuller than this.</summary>
+    public async ValueTask<bool> HasRoomAsync(SpaceLevel limit, CancellationToken cancellation) =>
+        Space is null || limit == SpaceLevel.Exhausted || await Space.MakeRoomAsync(cancellation) <= limit;
+
+    /// <summary>
+    /// Refuses a write for lack of space, unless its condition fails anyway. Servers and nodes start by creating
+    /// objects that mostly exist, and must learn that they do.
+    /// </summary>
+    public async ValueTask<ApiResult<WriteOutcome>> RefuseAsync(
+        ObjectWrite write, StatusError error, CancellationToken cancellation) =>
+        await TryAsync(write, cancellation) is { IsOK: true, Value.Succeeded: false } lost ? lost : error;
+
     /// <summary>Reads keys; the result's memory is valid until it is disposed of.</summary>
     public async ValueTask<ApiResult<RangeReply>> ReadAsync(RangeCommand query, CancellationToken cancellation)
     {
@@ -146,7 +161,8 @@ internal sealed class ObjectStorage
         RpcResult<TxnReply> result = await _store.TxnAsync(command, cancellation);
         if (!result.IsOK)
         {
-            return Explain(result.Status);
+            StatusError error = Explain(result.Status);
+            return result.Status == EtcdErrors.NoSpace ? await RefuseAsync(write, error, cancellation) : error;
         }
 
         StoredValue? current =

@@ -159,6 +159,24 @@ internal sealed class KmsTests
         await server.ExpectAsync(201, HttpMethod.Post, $"{Space}/secrets", """{"metadata":{"name":"s"}}""");
     }
 
+    [TestCase("secrets, configmaps", 200)]
+    [TestCase("'*.*'", 503)]
+    public async Task Server_ThatRestartsWithoutItsPlugin_ServesWhatItCan_AndRecovers(string resources, int meanwhile)
+    {
+        string entry = Entry(resources, _plugin.Provider);
+        await _keys.StartAsync(entry);
+        await _keys.StopAsync();
+        await _plugin.DisposeAsync();
+
+        TestApiServer server = await _keys.StartAsync(entry);
+        await server.GetAsync("/livez");
+        await server.UntilAsync($"{Space}/pods", (code, _) => code == meanwhile);
+
+        await _plugin.StartAsync();
+        await server.UntilAsync("/api/v1/configmaps", static (code, _) => code == 200);
+        await server.UntilAsync("/readyz", static (code, _) => code == 200);
+    }
+
     private static Transformed Encrypt(ResourceEncryption encryption) => encryption.Encrypt(Key, "{}"u8.ToArray());
 
     private static async Task<Transformed> DecryptAsync(ResourceEncryption encryption, Transformed stored) =>
