@@ -144,6 +144,8 @@ public sealed class ControllerHost : IAsyncDisposable
     private const string DiscoveringAccount = "generic-garbage-collector";
     private const string Provisioner = "directory-provisioner";
 
+    private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(3);
+
     private readonly ControllerHostOptions _options;
     private readonly KnownKinds _kinds = new();
     private readonly KindDiscovery _discovery;
@@ -186,7 +188,7 @@ public sealed class ControllerHost : IAsyncDisposable
             _options.Informers.Start();
             // Start discovery first, so that the wait below ends if a kind is removed meanwhile.
             discovering = _discovery.RunAsync(cancellation);
-            await _options.Informers.WaitForBuiltInAsync(cancellation);
+            await WaitForCachesAsync(cancellation);
             discovering = Task.WhenAll(discovering, _discovery.SyncAsync(cancellation));
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -203,6 +205,24 @@ public sealed class ControllerHost : IAsyncDisposable
         foreach (ControllerLoop loop in _loops ?? [])
         {
             await loop.DisposeAsync();
+        }
+    }
+
+    /// <summary>
+    /// After the timeout each controller waits only for its own caches, so that a kind that cannot be read, such as
+    /// Secrets without their KMS plugin, does not hold up all of them.
+    /// </summary>
+    private async Task WaitForCachesAsync(CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(SyncTimeout, _options.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
+        {
+            await _options.Informers.WaitForBuiltInAsync(either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            // The informer logs why it cannot read the objects, and goes on trying.
         }
     }
 

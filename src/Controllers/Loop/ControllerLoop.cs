@@ -21,6 +21,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
 
     private readonly string _name;
     private readonly Workqueue<ObjectKey> _queue;
+    private readonly Watches _watches;
     private readonly OwnWrites _ownWrites;
     private readonly IController _controller;
     private readonly ApiClient _client;
@@ -38,9 +39,9 @@ internal sealed class ControllerLoop : IAsyncDisposable
         _name = name;
         _services = services;
         _queue = new Workqueue<ObjectKey>(services.Time);
-        var watches = new Watches(services.Informers, _queue, services.Kinds);
-        _ownWrites = new OwnWrites(watches);
-        _controller = create(watches);
+        _watches = new Watches(services.Informers, _queue, services.Kinds);
+        _ownWrites = new OwnWrites(_watches);
+        _controller = create(_watches);
         _clock = new PlanClock(services.Time);
         ApiClient client = _client = services.ClientOf(name);
         _recorder = new EventRecorder(
@@ -50,8 +51,19 @@ internal sealed class ControllerLoop : IAsyncDisposable
     }
 
     /// <summary>Runs until cancelled. Changes between runs stay queued for the next run.</summary>
-    public Task RunAsync(CancellationToken stop) =>
-        Task.WhenAll(Enumerable.Range(0, Workers).Select(_ => WorkAsync(stop)));
+    public async Task RunAsync(CancellationToken stop)
+    {
+        try
+        {
+            await _watches.WaitForSyncAsync(stop);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return;
+        }
+
+        await Task.WhenAll(Enumerable.Range(0, Workers).Select(_ => WorkAsync(stop)));
+    }
 
     public async ValueTask DisposeAsync()
     {

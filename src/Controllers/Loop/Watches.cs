@@ -12,6 +12,7 @@ namespace Keelson.Controllers.Loop;
 internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> queue, KnownKinds kinds)
 {
     private readonly ConcurrentDictionary<(string Group, string Plural), IWatchedCache> _caches = [];
+    private readonly ConcurrentQueue<IInformer> _required = [];
 
     /// <summary>All that the server has.</summary>
     public KnownKinds Kinds => kinds;
@@ -39,8 +40,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
     public ILister<T> FollowSelected<T>(string ns, string fields, Func<T, IEnumerable<ObjectKey>> keysOf)
         where T : KubernetesObject, IDescribedKind
     {
-        SharedInformer<T> informer = informers.For<T>(ns, new ListOptions { FieldSelector = fields });
-        _caches[KeyOf(T.Definition)] = new WatchedCache<T>(T.Definition, informer);
+        SharedInformer<T> informer = Require(informers.For<T>(ns, new ListOptions { FieldSelector = fields }));
         Follow(informer, keysOf);
         return informer.Lister;
     }
@@ -64,12 +64,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
 
     /// <summary>A cache whose changes queue no key.</summary>
     public SharedInformer<T> Read<T>()
-        where T : KubernetesObject, IDescribedKind
-    {
-        SharedInformer<T> informer = informers.For<T>();
-        _caches[KeyOf(T.Definition)] = new WatchedCache<T>(T.Definition, informer);
-        return informer;
-    }
+        where T : KubernetesObject, IDescribedKind => Require(informers.For<T>());
 
     /// <summary>The same with nothing but the metadata of objects, for any kind.</summary>
     public SharedInformer<PartialObjectMetadata> ReadMetadata(KindDescription kind)
@@ -100,6 +95,26 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
 
     /// <summary>Null if the controller does not read objects of the kind.</summary>
     public IWatchedCache? Find(KindDescription kind) => _caches.GetValueOrDefault(KeyOf(kind));
+
+    /// <summary>
+    /// Waits until the controller's caches have synced, except those of <see cref="ReadMetadata"/>: a controller of all
+    /// kinds has to work while some cannot be read.
+    /// </summary>
+    public async Task WaitForSyncAsync(CancellationToken cancellation)
+    {
+        foreach (IInformer informer in _required)
+        {
+            await informer.WaitForSyncAsync(cancellation);
+        }
+    }
+
+    private SharedInformer<T> Require<T>(SharedInformer<T> informer)
+        where T : KubernetesObject, IDescribedKind
+    {
+        _caches[KeyOf(T.Definition)] = new WatchedCache<T>(T.Definition, informer);
+        _required.Enqueue(informer);
+        return informer;
+    }
 
     /// <summary>All versions of a kind are the same objects.</summary>
     private static (string Group, string Plural) KeyOf(KindDescription kind) => (kind.Group, kind.Plural);
