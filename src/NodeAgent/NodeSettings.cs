@@ -72,7 +72,7 @@ public sealed record NodeSettings
     /// </summary>
     internal TimeSpan ReclaimTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long the node keeps reporting a pressure condition after its cause has gone.</summary>
+    /// <summary>The longest that the node reports a recurring pressure condition after its cause has gone.</summary>
     public TimeSpan PressureHold { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The control group around all pods, "/kubepods" for example; empty for the runtime's own.</summary>

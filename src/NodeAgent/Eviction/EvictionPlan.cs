@@ -13,6 +13,18 @@ internal static class EvictionPlan
     public const string Memory = "memory";
     public const string Disk = "ephemeral-storage";
 
+    private const long SmallDiskBytes = 1 << 20;
+    private const int SparedChecks = 3;
+
+    /// <summary>A pod that would free next to no disk space outlives a short spike, which it has not caused.</summary>
+    public static bool IsSpared(string resource, long used, int checksUnderPressure) =>
+        resource == Disk && used < SmallDiskBytes && checksUnderPressure <= SparedChecks;
+
+    /// <summary>Whether the images may be on a disk that is low. One of another size is another disk.</summary>
+    public static bool HasImages(IEnumerable<ResourceSignal> low, IEnumerable<ResourceSignal> all) => all
+        .Where(static one => one.Name == EvictionThreshold.ImageDisk)
+        .All(images => low.Any(disk => disk.Capacity == images.Capacity));
+
     public static string ResourceOf(string signal) => signal == EvictionThreshold.Memory ? Memory : Disk;
 
     /// <summary>

@@ -21,6 +21,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     private readonly NodeResources _resources = new(agent);
     private readonly EvictionThreshold[] _thresholds = EvictionThreshold.ParseAll(agent.Settings.EvictionHard);
     private PodWorker? _evicting;
+    private int _checksUnderPressure;
     private DateTimeOffset _reclaimDeadline;
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -70,6 +71,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         (EvictionThreshold Threshold, ResourceSignal Signal)[] met = await FindMetAsync(cancellation);
         agent.Pressure.Observe(
             met.Select(static one => PressureRules.ConditionOf(one.Signal.Name)), agent.Clock.Now);
+        _checksUnderPressure = met.Length == 0 ? 0 : _checksUnderPressure + 1;
         IReadOnlyList<PodWorker> pods = workers.List();
         if (met.Length == 0 || pods.Any(IsAwaited))
         {
@@ -80,7 +82,8 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         (EvictionThreshold threshold, ResourceSignal signal) = met[0];
         string resource = EvictionPlan.ResourceOf(signal.Name);
         agent.Events.OfNode(agent.NodeName, "EvictionThresholdMet", $"Attempting to reclaim {resource}");
-        if (resource == EvictionPlan.Memory || !await FreeDiskAsync(pods, cancellation))
+        if (resource == EvictionPlan.Memory
+            || !await FreeDiskAsync(pods, met.Select(static one => one.Signal), cancellation))
         {
             await EvictAsync(pods, threshold, signal, cancellation);
         }
@@ -96,7 +99,8 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     private static bool IsReclaimed(PodWorker pod) => pod.HasFinished && (pod.HasFreedDisk || !pod.FreesDisk);
 
     /// <summary>Removes what no pod needs any more. False if there was nothing.</summary>
-    private async Task<bool> FreeDiskAsync(IEnumerable<PodWorker> pods, CancellationToken cancellation)
+    private async Task<bool> FreeDiskAsync(
+        IEnumerable<PodWorker> pods, IEnumerable<ResourceSignal> low, CancellationToken cancellation)
     {
         // Each pod counts once, because its cleanup may never succeed.
         PodWorker[] finished = [.. pods.Where(static one => one.HasFinished && !one.HasFreedDisk && !one.FreesDisk)];
@@ -105,7 +109,8 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
             one.FreeDisk();
         }
 
-        return await images.RemoveUnusedAsync(long.MaxValue, cancellation) > 0 || finished.Length > 0;
+        bool mayHelp = EvictionPlan.HasImages(low, await _resources.ReadSignalsAsync(cancellation));
+        return (mayHelp && await images.RemoveUnusedAsync(long.MaxValue, cancellation) > 0) || finished.Length > 0;
     }
 
     private async Task<(EvictionThreshold, ResourceSignal)[]> FindMetAsync(CancellationToken cancellation)
@@ -129,7 +134,9 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     {
         string resource = EvictionPlan.ResourceOf(signal.Name);
         IEnumerable<Pod> running = pods.Where(IsEvictable).Select(static one => one.Pod);
-        if (EvictionPlan.Choose(resource, await _resources.ReadPodsAsync(running, cancellation)) is { } chosen)
+        IEnumerable<PodUsage> candidates = (await _resources.ReadPodsAsync(running, cancellation))
+            .Where(one => !EvictionPlan.IsSpared(resource, one.Of(resource), _checksUnderPressure));
+        if (EvictionPlan.Choose(resource, candidates) is { } chosen)
         {
             string message = EvictionPlan.Explain(chosen, threshold, signal);
             _evicting = pods.First(one => one.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);

@@ -37,14 +37,41 @@ public sealed class EvictionPlanTests
     }
 
     [Test]
-    public void Pressure_Lasts()
+    public void Pressure_OutlastsItsCause_LongerEachTimeItReturnsSoon()
     {
         var pressure = new NodePressure(TimeSpan.FromMinutes(5));
-        pressure.Observe(["DiskPressure"], TestPods.Start);
-        pressure.Observe([], TestPods.Start.AddMinutes(4));
-        Assert.That(pressure.Conditions, Is.EqualTo(new[] { "DiskPressure" }));
-        pressure.Observe([], TestPods.Start.AddMinutes(5));
-        Assert.That(pressure.Conditions, Is.Empty);
+        int second = 0;
+        int HeldAfter(int calm)
+        {
+            pressure.Observe(["DiskPressure"], TestPods.Start.AddSeconds(second += calm));
+            int began = ++second;
+            pressure.Observe(["DiskPressure"], TestPods.Start.AddSeconds(began));
+            while (pressure.Conditions.Count > 0)
+            {
+                pressure.Observe([], TestPods.Start.AddSeconds(++second));
+            }
+
+            return second - began;
+        }
+
+        int[] calms = [0, 1, 1, 299, 1, 1, 1, 300];
+        Assert.That(calms.Select(HeldAfter).ToArray(), Is.EqualTo([15, 30, 60, 120, 240, 300, 300, 15]));
+    }
+
+    [TestCase(EvictionPlan.Disk, 50_000, 3, true)]
+    [TestCase(EvictionPlan.Disk, 50_000, 4, false)]
+    [TestCase(EvictionPlan.Disk, 5_000_000, 1, false)]
+    [TestCase(EvictionPlan.Memory, 50_000, 1, false)]
+    public void SmallPod_OutlivesAShortDiskSpike(string resource, long used, int checks, bool isSpared) =>
+        Assert.That(EvictionPlan.IsSpared(resource, used, checks), Is.EqualTo(isSpared));
+
+    [TestCase(100, true)]
+    [TestCase(900, false)]
+    public void Images_OnAnotherDisk_Stay(long imageDiskBytes, bool areRemoved)
+    {
+        var low = new ResourceSignal(EvictionThreshold.NodeDisk, 1, 100);
+        var images = new ResourceSignal(EvictionThreshold.ImageDisk, imageDiskBytes - 99, imageDiskBytes);
+        Assert.That(EvictionPlan.HasImages([low], [low, images]), Is.EqualTo(areRemoved));
     }
 
     [TestCase(10, 20, 0, null)]
