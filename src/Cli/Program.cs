@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Commands;
+using Keelson.Cli.Machines;
 using Keelson.Cli.Tools;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.StoreServer.Logging;
@@ -39,7 +40,14 @@ internal static class Program
             return exitCode;
         }
 
-        return await RunAsync(args);
+        int code = await RunAsync(args);
+        while (StopSignals.TakeRestart() is { } reason)
+        {
+            await Console.Error.WriteLineAsync($"starting again: {reason}");
+            code = await RunAsync(MasterFlags.WithoutOneTimeFlags(args));
+        }
+
+        return code;
     }
 
     public static RootCommand CreateCommands() =>
@@ -49,6 +57,7 @@ internal static class Program
             TokenCommand.Create(),
             JoinCommand.Create(RunAsync),
             LeaveCommand.Create(),
+            ReconnectCommand.Create(),
             StatusCommand.Create(),
             BackupCommand.Create(),
             RestoreCommand.Create(),

@@ -16,6 +16,9 @@ internal sealed partial class StopSignals
     /// <summary>The kernel's number of the last one; 0 for none.</summary>
     private static volatile int _signal;
 
+    private static volatile StopSignals? _current;
+    private static volatile string? _restartReason;
+
     private readonly TaskCompletionSource<string> _received =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -26,7 +29,16 @@ internal sealed partial class StopSignals
         Registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGTERM, Receive));
         Registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGINT, Receive));
         Registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, Receive));
+        _current = this;
+        if (_signal != 0)
+        {
+            // It came between two runs of a restart.
+            Stop("terminated");
+        }
     }
+
+    /// <summary>Whether the command is stopping only to run again.</summary>
+    public static bool IsRestarting => _restartReason is not null && _signal == 0;
 
     /// <summary>Completes with the signal's name.</summary>
     public Task<string> Received => _received.Task;
@@ -48,6 +60,16 @@ internal sealed partial class StopSignals
         }
     }
 
+    /// <summary>Stops the running command in order, to be run again in this process.</summary>
+    public static void Restart(string reason)
+    {
+        _restartReason = reason;
+        _current?.Stop(reason);
+    }
+
+    /// <summary>Why the command that has just ended is to run again; null if it is not.</summary>
+    public static string? TakeRestart() => _signal == 0 ? Interlocked.Exchange(ref _restartReason, null) : null;
+
     private void Receive(PosixSignalContext context)
     {
         context.Cancel = true;
@@ -57,7 +79,12 @@ internal sealed partial class StopSignals
             PosixSignal.SIGHUP => (1, "hangup"),
             _ => (15, "terminated"),
         };
-        _received.TrySetResult(name);
+        Stop(name);
+    }
+
+    private void Stop(string reason)
+    {
+        _received.TrySetResult(reason);
         _source.Cancel();
     }
 

@@ -9,6 +9,9 @@ internal static class Systemd
 {
     private const string SocketVariable = "NOTIFY_SOCKET";
 
+    /// <summary>Whether this process is a service, as <c>keelson install</c> makes it.</summary>
+    public static bool IsService => Environment.GetEnvironmentVariable(SocketVariable) is { Length: > 0 };
+
     /// <summary>Reports that clients are served. Returns a warning on failure; does nothing without systemd.</summary>
     public static IReadOnlyList<string> NotifyReady()
     {

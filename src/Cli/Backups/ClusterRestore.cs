@@ -1,4 +1,5 @@
 using Keelson.Base.Codec;
+using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Machines;
 using Keelson.Cli.Migration;
 using Keelson.Store;
@@ -23,7 +24,7 @@ internal static class ClusterRestore
     /// </summary>
     private static readonly string[] Harmless =
     [
-        "node", "store.sock", "lost+found", MachineDirectory.LockFile, ClusterFlagsFile.Name,
+        "node", "store.sock", "lost+found", MachineDirectory.LockFile, ClusterFlagsFile.Name, HintFile.Runtime.Name,
         SnapshotRestore.PartialSuffix,
     ];
 

@@ -31,7 +31,7 @@ internal static class CertificateSurvey
             [
                 Of(ClusterInfo.AuthorityFile, Authority),
                 Of(OfNode, "the node gets a new one while it runs and reaches a master. If the old one is of no use, "
-                    + "start it with a new line of `keelson token create`"),
+                    + "start it with a new join command from a master"),
             ];
         }
 

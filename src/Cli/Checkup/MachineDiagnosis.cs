@@ -6,9 +6,7 @@ namespace Keelson.Cli.Checkup;
 /// <summary>Derives findings from the facts about a machine. Causes come before their effects.</summary>
 internal static class MachineDiagnosis
 {
-    public const string ReadLog = "read its log (`journalctl -u keelson`, if it is installed)";
-
-    /// <summary>The store keeps a reserve of 256 MiB, and refuses writes that would touch it.</summary>
+    /// <summary>The store keeps a reserve of 256 MiB, and stores no new objects in it.</summary>
     private const long DiskFreeMin = 512 << 20;
 
     /// <summary>Warn in the last twelfth of a lifetime: nodes renew at the latest when a tenth is left.</summary>
@@ -30,6 +28,13 @@ internal static class MachineDiagnosis
         .. OfCertificates(facts),
     ];
 
+    /// <summary>Whether load alone could explain a fault: a timeout, or an election.</summary>
+    public static bool MayBeBusy(MachineFacts facts) => facts is { Runs: true, Process: not { IsPaused: true } }
+        && (facts.Store is { Leader: null or "" }
+            || facts.Servers.Any(one => one is { IsReady: false, Error: null, Reason: null })
+            || facts.Leases.Any(lease => OfLease(lease, facts.Now).Severity != FindingSeverity.Ok)
+            || Of(facts).Any(static one => one.Text.Contains("silent for", StringComparison.Ordinal)));
+
     public static string Summarize(IReadOnlyList<Finding> findings)
     {
         int faults = findings.Count(static one => one.Severity == FindingSeverity.Fault);
@@ -45,27 +50,37 @@ internal static class MachineDiagnosis
         string who = facts.Machine is { } machine
             ? $"the {(machine.IsMaster ? "master" : "node")} {machine.Name} at {machine.Address}"
             : "a cluster of one machine";
-        string start = ShellLine.Of(
-            "keelson", facts.Machine?.HasJoined == true ? "join" : "up", "--data-dir", facts.Directory);
         yield return facts.Process switch
         {
             null when facts.Runs => Finding.Ok(Topic, $"{who} runs"),
-            null => Finding.Fault(
-                Topic,
-                $"{who} does not run",
-                $"`systemctl start keelson` if it is installed, otherwise `{start}` with its usual flags"),
+            null => Finding.Fault(Topic, $"{who} does not run", facts.Start()),
             { IsPaused: true } process => Finding.Fault(
                 Topic, $"{who} is paused", $"`kill -CONT {process.Id}` lets it go on"),
             { IsReplaced: true } => Finding.Warn(
                 Topic, $"{who} runs a program whose file was replaced", "restart it, one master after the other"),
             var process => Finding.Ok(Topic, $"{who} runs as process {process.Id}"),
         };
+        if (facts.NewAddress is { } address)
+        {
+            yield return Finding.Fault(
+                Topic,
+                $"it no longer has the address {facts.Machine!.Address}, but {address}",
+                "it adapts within seconds, unless --advertise-address, --bind-address or --node-ip names the old one: "
+                    + "start it without that flag");
+        }
+
+        if (facts.RuntimeError is { } error)
+        {
+            yield return Finding.Fault(
+                Topic, $"the container runtime is down: {error}", "start it; the node then goes on by itself");
+        }
+
         if (facts.DiskFreeBytes < DiskFreeMin)
         {
             yield return Finding.Warn(
                 Topic,
                 $"the disk of {facts.Directory} has only {HumanBytes.Format(facts.DiskFreeBytes)} left",
-                "make room on it, before writes are refused and pods are evicted");
+                "make room on it, before pods are evicted and the store is full");
         }
     }
 
@@ -80,22 +95,26 @@ internal static class MachineDiagnosis
 
         foreach (ServerFacts server in facts.Servers.Where(static one => !one.IsReady))
         {
-            yield return server.Error is null
-                ? Finding.Fault(
+            yield return server switch
+            {
+                { Error: { } error } =>
+                    Finding.Fault(Topic, $"{server.Address} does not answer: {error}", AdviceFor(server, facts)),
+                { Reason: { } reason } => Finding.Fault(
+                    Topic, $"{server.Address} is not ready: {reason}", "mend that; the server then recovers by itself"),
+                _ => Finding.Fault(
                     Topic,
-                    $"{server.Address} answers, but its store does not, or its KMS plugin",
-                    facts.IsNode ? "`keelson status` on that master tells why" : "mend the store first")
-                : Finding.Fault(Topic, $"{server.Address} does not answer: {server.Error}", AdviceFor(server, facts));
+                    $"{server.Address} answers, but its store does not",
+                    facts.IsNode ? "`keelson status` on that master tells why" : "mend the store first"),
+            };
         }
     }
 
     private static string AdviceFor(ServerFacts server, MachineFacts facts) =>
         facts.IsNode && !facts.Servers.Any(static one => one.Error is null)
-            ? "pods go on meanwhile. `keelson status` on that master tells why; if the masters have moved, start this "
-                + "node with `keelson join NEW-ADDRESS`"
+            ? "pods go on meanwhile. `keelson status` on that master tells why, and what to type here if it has moved"
         : !server.IsOwn ? "`keelson status` on that master tells why"
         : facts.Process is null or { IsPaused: true } ? "that is this machine: see above"
-        : $"it starts when the store has a majority; if that is well, {ReadLog}";
+        : $"it starts when the store has a majority; if that is well, {facts.ReadLog()}";
 
     private static Finding OfLease(LeaseFacts lease, DateTimeOffset now) =>
         lease.Holder.Length == 0
@@ -118,7 +137,7 @@ internal static class MachineDiagnosis
             yield return Finding.Fault(
                 Topic,
                 $"the cluster has no node {facts.Machine!.Name}",
-                "a restart registers it; if it has left, `keelson leave --force` clears its directory");
+                $"a restart registers it; if it has left, stop it, and {facts.Command("leave", "--force")} clears it");
         }
         else if (ready.Length > 0 || facts.Nodes.Count == 0)
         {
@@ -134,15 +153,18 @@ internal static class MachineDiagnosis
             yield return Finding.Fault(
                 Topic,
                 $"not ready: {Finding.List(same.Select(static one => one.Name))} ({same.Key})",
-                facts.IsNode ? ReadLog
-                    : $"`keelson status` there tells why; if it is lost, `keelson leave {same.First().Name}`");
+                same.All(one => one.Name == facts.Machine?.Name) || facts.Machine is null ? facts.ReadLog()
+                    : $"`keelson status` there tells why{facts.Reconnect()}; if it is lost, "
+                        + facts.Command("leave", same.First(one => one.Name != facts.Machine.Name).Name));
         }
 
         foreach (IGrouping<string, string> same in
             from node in ready from pressure in node.Pressures group node.Name by pressure)
         {
             yield return Finding.Warn(
-                Topic, $"{same.Key}: {Finding.List(same)}", $"`kubectl describe node {same.First()}` tells more");
+                Topic,
+                $"{same.Key}: {Finding.List(same)}",
+                $"{facts.Kubectl("describe", "node", same.First())} tells more");
         }
     }
 

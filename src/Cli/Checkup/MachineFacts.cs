@@ -17,6 +17,18 @@ internal sealed record MachineFacts
 
     public long DiskFreeBytes { get; init; } = long.MaxValue;
 
+    /// <summary>Whether systemd runs this directory.</summary>
+    public bool IsInstalled { get; init; }
+
+    /// <summary>The arguments of the last start; empty if they are not known.</summary>
+    public IReadOnlyList<string> StartArguments { get; init; } = [];
+
+    /// <summary>The address that the machine has instead of its recorded one; null if it has that.</summary>
+    public string? NewAddress { get; init; }
+
+    /// <summary>Why the container runtime cannot be used; null if it can.</summary>
+    public string? RuntimeError { get; init; }
+
     public IReadOnlyList<ServerFacts> Servers { get; init; } = [];
 
     /// <summary>Differences between the <see cref="RuleFlags"/> of the running masters.</summary>
@@ -58,6 +70,9 @@ internal sealed record ServerFacts(string Address)
 
     public bool IsReady { get; init; }
 
+    /// <summary>Why it is not ready, if it says so.</summary>
+    public string? Reason { get; init; }
+
     public string Version { get; init; } = "";
 }
 
@@ -75,6 +90,15 @@ internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
     /// <summary>In etcd's words.</summary>
     public IReadOnlyList<string> Alarms { get; init; } = [];
 
+    /// <summary>The members for which an alarm or a warning contains a word.</summary>
+    public IReadOnlyList<string> NamesWith(string word) =>
+    [
+        .. from member in Members
+           where Alarms.Any(alarm => alarm.StartsWith($"memberID:{member.Id} ", StringComparison.Ordinal)
+               && alarm.Contains(word, StringComparison.Ordinal))
+           select member.Name,
+    ];
+
     public long UsedBytes { get; init; }
 
     /// <summary>0 if it is not known.</summary>
@@ -84,7 +108,10 @@ internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
 /// <param name="Name">Its address, if no name is known.</param>
 /// <param name="Error">Why there was no response; null if there was one.</param>
 /// <param name="IsLearner">It does not vote yet.</param>
-internal sealed record MemberFacts(string Name, string? Error = null, bool IsLearner = false);
+internal sealed record MemberFacts(string Name, string? Error = null, bool IsLearner = false)
+{
+    public ulong? Id { get; init; }
+}
 
 /// <param name="Work">"controllers" or "scheduler".</param>
 /// <param name="Holder">A machine's name; empty for none.</param>

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Machines;
 using Keelson.Client;
+using Keelson.Client.Failover;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -29,12 +30,20 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout)
             Now = TimeProvider.System.GetUtcNow(),
             Process = ProcessSurvey.Find(directory),
             DiskFreeBytes = new DriveInfo(directory).AvailableFreeSpace,
+            IsInstalled = DataDirectories.FindInstalled() == directory,
+            StartArguments = HintFile.Command.Read(directory),
+            NewAddress = machine?.PreferredAddress is null || AddressChoice.IsOwn(machine.Address)
+                ? null
+                : AddressChoice.FindByRoute(machine, directory) ?? "none",
+            RuntimeError = HintFile.Runtime.Read(directory) is [{ Length: > 0 } socket]
+                ? await ContainerRuntimes.FindErrorAsync(socket, timeout, CancellationToken.None)
+                : null,
             Certificates = CertificateSurvey.Read(directory, machine, flags),
         };
         facts = facts.IsNode
             ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
             : await QueryAsMasterAsync(facts, flags);
-        if (facts.Servers.FirstOrDefault(static one => one.IsReady) is not { } ready)
+        if (facts.Servers.OrderBy(static one => !one.IsReady).FirstOrDefault(MayServe) is not { } ready)
         {
             return facts with { Unknown = "no API server is ready" };
         }
@@ -44,12 +53,16 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout)
             UserOf(facts),
             async (client, deadline) => facts with
             {
+                Servers = facts.IsNode ? await DropFormerAsync(client, facts.Servers, deadline) : facts.Servers,
                 Nodes = await ReadNodesAsync(client, facts.IsNode ? $"metadata.name={machine!.Name}" : "", deadline),
                 Leases =
                     await Task.WhenAll(ElectionsOf(facts, flags).Select(one => ReadLeaseAsync(client, one, deadline))),
             });
         return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({error})" };
     }
+
+    /// <summary>One without its KMS plugin may still show nodes and leases.</summary>
+    private static bool MayServe(ServerFacts server) => server.IsReady || server.Reason is not null;
 
     private static (string Certificate, string Key) UserOf(MachineFacts facts) =>
         facts.IsNode ? (CertificateSurvey.OfNode, CertificateSurvey.OfNode) : ("pki/admin.crt", "pki/admin.key");
@@ -67,6 +80,15 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout)
         where facts.Machine is { IsMaster: true } || StoreContact.FindEndpoints(flags) is not null
         where !"true".Equals(SharedFlags.Find(flags, $"--disable-{election.Work}"), StringComparison.OrdinalIgnoreCase)
         select election;
+
+    /// <summary>A node also remembers masters that have moved or left.</summary>
+    private static async Task<ServerFacts[]> DropFormerAsync(
+        ApiClient client, IReadOnlyList<ServerFacts> servers, CancellationToken deadline)
+    {
+        Endpoints? endpoints = await client.FindAsync<Endpoints>("default", "kubernetes", deadline);
+        string[] live = [.. ServerFollower.ServersOf(endpoints).Select(static one => $"{one}")];
+        return [.. servers.Where(one => one.Error is null || live.Contains(one.Address))];
+    }
 
     private static async Task<LeaseFacts> ReadLeaseAsync(
         ApiClient client, (string Work, string Lease) election, CancellationToken deadline)
@@ -121,11 +143,8 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout)
     /// <summary>
     /// Prefers the masters that the node has discovered to the configured one, which may have left long ago.
     /// </summary>
-    private IReadOnlyList<string> MastersOf(MachineFile node)
-    {
-        string learned = Path.Combine(directory, "node", "masters");
-        return File.Exists(learned) && File.ReadAllLines(learned) is { Length: > 0 } masters ? masters : node.Servers;
-    }
+    private IReadOnlyList<string> MastersOf(MachineFile node) =>
+        MastersFile.Hint.Read(directory) is { Length: > 0 } masters ? masters : node.Servers;
 
     private async Task<MachineFacts> QueryAsMasterAsync(MachineFacts facts, IReadOnlyList<string> flags)
     {

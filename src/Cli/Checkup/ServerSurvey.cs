@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Keelson.Cli.Machines;
 using Keelson.Client;
 using Keelson.Client.Connections;
@@ -21,7 +22,7 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout)
         async Task<HttpResponseMessage> GetAsync(HttpClient anonymous, string path, CancellationToken deadline)
         {
             HttpResponseMessage response = await anonymous.GetAsync(UrlOf(address, path), deadline);
-            if (response.StatusCode != HttpStatusCode.Unauthorized)
+            if (response.StatusCode is not (HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden))
             {
                 return response;
             }
@@ -43,7 +44,11 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout)
                     version.RootElement.TryGetProperty("gitVersion", out JsonElement text) ? $"{text}" : "unknown",
             };
             using HttpResponseMessage ready = await GetAsync(http, "readyz", deadline);
-            return server = server with { IsReady = ready.IsSuccessStatusCode };
+            return server = server with
+            {
+                IsReady = ready.IsSuccessStatusCode,
+                Reason = ReasonIn(await ready.Content.ReadAsStringAsync(deadline)),
+            };
         });
         return server with { Error = server.Version.Length > 0 ? null : error };
     }
@@ -59,6 +64,12 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout)
             using var http = new HttpMessageInvoker(Connect(user));
             return await read(new ApiClient(new HttpConnection(http, UrlOf(address, ""), "keelson/status")), deadline);
         });
+
+    /// <param name="body">Of /readyz: its failed checks, or the Status of a server that refuses all requests.</param>
+    private static string? ReasonIn(string body) =>
+        body.StartsWith('{') ? $"{JsonNode.Parse(body)?["message"]}"
+        : body.Contains("[-]kms", StringComparison.Ordinal) ? "its KMS plugin is down"
+        : null;
 
     private static Uri UrlOf(string address, string path) => new($"https://{address}/{path}");
 

@@ -7,17 +7,17 @@ internal static class StoreDiagnosis
 {
     private const string Topic = "store";
     private const int FullPercent = 80;
-    private const string NewMaster = "`keelson token create --master` prints its line";
+    private const string ExternalAlarm = "this store is not run by the masters: its operator has to clear the alarm";
 
     public static IEnumerable<Finding> Of(StoreFacts store, MachineFacts facts) =>
         (store.Members.Count == 0 ? [Unknown(facts)] : store.IsExternal ? OfEndpoints(store) : OfMembers(store, facts))
-        .Concat(OfSpace(store));
+        .Concat(OfCorruption(store, facts)).Concat(OfSpace(store));
 
     private static Finding Unknown(MachineFacts facts) => Finding.Fault(
         Topic,
         "does not answer here",
         facts.Process is { IsPaused: false }
-            ? $"if it has just started, ask again; otherwise {MachineDiagnosis.ReadLog}"
+            ? $"if it has just started, ask again; otherwise {facts.ReadLog()}"
             : "that is this machine: see above");
 
     private static IEnumerable<Finding> OfEndpoints(StoreFacts store)
@@ -42,12 +42,14 @@ internal static class StoreDiagnosis
         int spare = up - ((voters.Length / 2) + 1);
         // A member that has a leader has a quorum, whichever members are reachable from here.
         bool hasMajority = spare >= 0 || store.Leader is { Length: > 0 };
-        yield return hasMajority ? OfMajority(store, voters.Length, up) : Finding.Fault(
+        yield return hasMajority ? OfMajority(store, facts, voters.Length, up) : Finding.Fault(
             Topic,
             $"no majority: {up} of {Finding.Count(voters.Length, "member")} running, {up - spare} needed; "
                 + "nothing can be written",
             $"start {Finding.List(voters.Where(static one => one.Error is not null).Select(static one => one.Name))}"
-                + ". Only if they are lost for ever: start one that is left, once, with --force-new-cluster");
+                // They may have a majority that this machine cannot reach, so forcing a cluster is no advice.
+                + $", or mend the network{facts.Reconnect()}. If they are lost, see "
+                + "\"When a master fails\" in the manual");
         foreach (MemberFacts member in store.Members)
         {
             if (member.Error is not null)
@@ -56,7 +58,8 @@ internal static class StoreDiagnosis
                     Topic,
                     $"{member.Name} does not answer: {member.Error}",
                     member.Name == facts.Machine?.Name ? "that is this machine: see above"
-                    : hasMajority ? $"start it; if it is lost, `keelson leave {member.Name}` and join another master"
+                    : hasMajority
+                        ? $"start it; if it is lost, {facts.Command("leave", member.Name)} and join another master"
                     : "start it, or mend the network between the masters");
             }
             else if (member.IsLearner)
@@ -67,7 +70,7 @@ internal static class StoreDiagnosis
         }
     }
 
-    private static Finding OfMajority(StoreFacts store, int voters, int up)
+    private static Finding OfMajority(StoreFacts store, MachineFacts facts, int voters, int up)
     {
         int spare = up - ((voters / 2) + 1);
         string text = $"{up} of {Finding.Count(voters, "member")} running";
@@ -84,39 +87,57 @@ internal static class StoreDiagnosis
             : voters == 2 ? Finding.Warn(
                 Topic,
                 $"{text}; two masters are worse than one, as the loss of either stops the cluster",
-                $"join a third: {NewMaster}")
+                $"join a third: {facts.Command("token", "create", "--master")} prints its line")
             : spare > 0 ? Finding.Ok(Topic, $"{text}; the majority survives the loss of {spare} more")
             : Finding.Warn(Topic, $"{text}; the next loss stops the cluster", "restart no master until all are back");
+    }
+
+    private static bool HasAlarm(StoreFacts store, string kind) =>
+        store.Alarms.Any(alarm => alarm.Contains(kind, StringComparison.Ordinal));
+
+    private static IEnumerable<Finding> OfCorruption(StoreFacts store, MachineFacts facts)
+    {
+        if (!HasAlarm(store, "CORRUPT"))
+        {
+            yield break;
+        }
+
+        yield return store.Members.Count > 1 && store.NamesWith("CORRUPT") is [var first, ..] names
+            ? Finding.Fault(
+                Topic,
+                $"alarm CORRUPT: the data of {Finding.List(names)} is damaged",
+                $"{facts.Command("leave", first)} ends the alarm; then join a master with a sound disk")
+            : Finding.Fault(
+                Topic,
+                "alarm CORRUPT: the data is damaged, or differs between the members",
+                store.IsExternal ? ExternalAlarm : "restore a backup");
     }
 
     private static IEnumerable<Finding> OfSpace(StoreFacts store)
     {
         const string Space = "store space";
-        const string Delete = "delete objects that are not needed";
+        const string Delete = "delete objects that are not needed, or raise --quota-backend-bytes";
         string used = $"{HumanBytes.Format(store.UsedBytes)} used"
             + (store.QuotaBytes > 0 ? $" of {HumanBytes.Format(store.QuotaBytes)}" : "");
-        bool HasAlarm(string kind) => store.Alarms.Any(alarm => alarm.Contains(kind, StringComparison.Ordinal));
-
-        if (HasAlarm("CORRUPT"))
+        bool isNearQuota = store.QuotaBytes > 0 && store.UsedBytes >= store.QuotaBytes / 100 * FullPercent;
+        string low = Finding.List(store.NamesWith("disk:LOW"));
+        if (low.Length > 0)
         {
-            yield return Finding.Fault(
-                Topic,
-                "alarm CORRUPT: the data of a member differs from that of the others",
-                "`etcdctl alarm list` names it: replace it by a new one, then `etcdctl alarm disarm`");
+            yield return Finding.Fault(Space, $"the disk is nearly full on {low}", "free space there");
         }
 
-        if (HasAlarm("NOSPACE"))
+        if (HasAlarm(store, "NOSPACE"))
         {
-            yield return Finding.Fault(
-                Space,
-                $"alarm NOSPACE: writes are refused; {used}",
-                $"free the disks of the members, or {Delete}; then `etcdctl alarm disarm`");
+            yield return store.IsExternal
+                ? Finding.Fault(Space, $"alarm NOSPACE: writes are refused; {used}", ExternalAlarm)
+                : Finding.Fault(
+                    Space,
+                    $"alarm NOSPACE: new objects are refused; {used}",
+                    $"{(low.Length > 0 && !isNearQuota ? "free disk space" : Delete)}; the alarm then ends by itself");
         }
         else if (store.UsedBytes > 0)
         {
-            yield return store.QuotaBytes > 0 && store.UsedBytes >= store.QuotaBytes / 100 * FullPercent
-                ? Finding.Warn(Space, used, $"{Delete}: at the quota writes are refused")
-                : Finding.Ok(Space, used);
+            yield return isNearQuota ? Finding.Warn(Space, used, Delete) : Finding.Ok(Space, used);
         }
     }
 }

@@ -96,7 +96,8 @@ internal sealed class StoreSurvey(
         MemberFacts[] members = await Task.WhenAll(list.Members.Select(async member => new MemberFacts(
             NameOf(member),
             member.ID == status?.Header.MemberId ? null : await FindErrorAsync(member, list.Header.ClusterId),
-            member.IsLearner)));
+            member.IsLearner)
+        { Id = member.ID }));
         return FactsOf(
             [.. members.OrderBy(static one => one.Name, StringComparer.Ordinal)],
             status,

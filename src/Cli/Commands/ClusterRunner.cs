@@ -4,6 +4,7 @@ using Keelson.Base;
 using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Tools;
 using Keelson.Client;
+using Keelson.NodeAgent.Runtime;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli.Commands;
@@ -15,7 +16,7 @@ internal static class ClusterRunner
     /// <param name="options">Where to work.</param>
     /// <param name="flags">The values.</param>
     /// <param name="work">
-    /// Ends when it is cancelled. It begins again if it fails because no API server is reachable.
+    /// Ends when it is cancelled. It begins again if it fails for lack of an API server or a container runtime.
     /// </param>
     /// <param name="prepare">Comes before the kubeconfig is read.</param>
     public static async Task<int> RunAsync(
@@ -44,7 +45,7 @@ internal static class ClusterRunner
             return ExitCode.Success;
         }
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
-            or CryptographicException or NodeAgent.Runtime.RuntimeException or ApiException)
+            or CryptographicException or ApiException)
         {
             await Console.Error.WriteLineAsync($"stopped: {exception.Message}");
             return ExitCode.Failure;
@@ -66,12 +67,13 @@ internal static class ClusterRunner
                 await work(session, stop);
                 return;
             }
-            catch (Exception exception) when (ApiException.IsTransient(exception))
+            catch (Exception exception) when (exception is RuntimeException || ApiException.IsTransient(exception))
             {
                 if (logged != exception.Message)
                 {
                     logged = exception.Message;
-                    await Console.Out.WriteLineAsync($"waiting for an API server: {logged}");
+                    await Console.Out.WriteLineAsync(
+                        $"waiting for {(exception is RuntimeException ? "the runtime" : "an API server")}: {logged}");
                 }
             }
 

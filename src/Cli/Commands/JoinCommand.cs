@@ -76,10 +76,24 @@ internal static class JoinCommand
             // A master locks its directory itself.
             await using FileStream? held =
                 line[0] == "node" ? MachineDirectory.TryHold(flags.GetRequiredValue(DataDirectory)) : null;
+            await using AddressMonitor? monitor = MonitorAddress(flags);
             return await run(line);
         });
         return command;
     }
+
+    /// <summary>Null if a flag fixes the address.</summary>
+    private static AddressMonitor? MonitorAddress(ParseResult flags)
+    {
+        string directory = flags.GetRequiredValue(DataDirectory);
+        MachineFile machine = MachineFile.Find(directory)!;
+        return FindAddress(flags.GetValue(Args) ?? [], machine.IsMaster) is null
+            ? new AddressMonitor(directory, machine.Address, _ => AddressChoice.Choose(machine, directory))
+            : null;
+    }
+
+    private static string? FindAddress(string[] given, bool isMaster) =>
+        SharedFlags.Find(given, isMaster ? "--advertise-address" : "--node-ip");
 
     private static bool IsKey(string text) =>
         text.Length == 2 * MasterSecrets.KeyBytes && text.All(char.IsAsciiHexDigit);
@@ -93,6 +107,7 @@ internal static class JoinCommand
         string[] servers = hasServer ? ServerList.Parse(words[0]) : [];
         string[] given = hasServer ? words[1..] : words;
         using FileStream held = MachineDirectory.Hold(directory);
+        SpareSpace.ReleaseIfNeeded(directory);
         MachineFile? machine = MachineFile.Find(directory);
         RequireSameCluster(flags, directory, machine);
         if (machine is null)
@@ -101,7 +116,7 @@ internal static class JoinCommand
             machine = await ReadJoining(flags, servers).RunAsync(
                 directory,
                 SharedFlags.Find(given, NameFlag) ?? RoleOptions.MachineName,
-                SharedFlags.Find(given, isMaster ? "--advertise-address" : "--node-ip"));
+                FindAddress(given, isMaster));
             await Console.Out.WriteLineAsync(
                 $"joining as the {(isMaster ? "master" : "node")} {machine.Name} at {machine.Address}");
         }
@@ -110,9 +125,25 @@ internal static class JoinCommand
             machine = Joining.Renew(directory, machine, servers, flags.GetValue(Token));
         }
 
+        machine = UpdateAddress(directory, machine, FindAddress(given, machine.IsMaster));
+        StartCommandHint.Write(directory, ["join", .. given]);
         return machine.IsMaster
             ? PrepareMaster(directory, machine, given, flags.ReadList(Without))
             : LineOfNode(directory, machine, given);
+    }
+
+    private static MachineFile UpdateAddress(string directory, MachineFile before, string? given)
+    {
+        MachineFile machine = IPText.TryParse(given, out _) ? before.At(given!)
+            : before.PreferredAddress is null ? before.At(before.Address)
+            : before with { Address = AddressChoice.Choose(before, directory) };
+        if (machine.Address != before.Address)
+        {
+            Console.Out.WriteLine($"this machine's address is now {machine.Address}; it was {before.Address}");
+        }
+
+        machine.Write(directory);
+        return machine;
     }
 
     private static string[] PrepareMaster(string directory, MachineFile machine, string[] given, string[] dropped)
@@ -174,13 +205,13 @@ internal static class JoinCommand
         [
             .. File.Exists(bootstrap) ? [$"--bootstrap-kubeconfig={bootstrap}"] : Array.Empty<string>(),
             $"--kubeconfig={Path.Combine(directory, "node.kubeconfig")}",
-            $"--server={string.Join(',', machine.Servers)}",
+            $"--server={string.Join(',', HintFile.Contacts.Read(directory).Union(machine.Servers))}",
             $"--client-ca-file={Path.Combine(directory, ClusterInfo.NodeCallersFile)}",
             $"--root-dir={directory}",
             $"{NameFlag}={machine.Name}",
             $"--node-ip={machine.Address}",
             $"{NodePodFlags.TakeOver}=false",
-            .. FindRuntime(),
+            .. FindRuntime(directory),
             .. machine.Flags,
         ];
         return ["node", .. SharedFlags.Merge(defaults, given)];
@@ -195,12 +226,14 @@ internal static class JoinCommand
         string[] defaults =
         [
             $"--data-dir={directory}", $"{NameFlag}={machine.Name}", $"--bind-address={bound}",
-            $"--advertise-address={address}", "--keep-pods=true", .. FindRuntime(), .. machine.Flags,
+            $"--advertise-address={address}", "--keep-pods=true", .. FindRuntime(directory), .. machine.Flags,
         ];
         return ["up", MasterFlags.Joined, "--simulated-nodes=0", .. SharedFlags.Merge(defaults, given)];
     }
 
-    private static IEnumerable<string> FindRuntime() =>
-        ContainerRuntimes.DefaultSockets.Where(Path.Exists).Take(1)
+    /// <summary>The one of the last start counts even while it is down, and has no socket.</summary>
+    private static IEnumerable<string> FindRuntime(string directory) =>
+        ContainerRuntimes.DefaultSockets.Where(Path.Exists)
+            .Concat(ContainerRuntimes.DefaultSockets.Intersect(HintFile.Runtime.Read(directory))).Take(1)
             .Select(static path => $"--container-runtime-endpoint={path}");
 }

@@ -50,6 +50,11 @@ internal static class LeaveCommand
         // A master that was added and never ran has only its address.
         Member? member = members.FirstOrDefault(
             one => one.Name == name || (one.Name.Length == 0 && new Uri(one.PeerURLs[0]).IdnHost == name));
+        if (member is not null && members.Count > 1 && await RemoveIfCorruptAsync(master, member))
+        {
+            return;
+        }
+
         Node? node = await master.Admin.FindAsync<Node>("", name);
         if (member is not null && members.Count == 1)
         {
@@ -85,6 +90,23 @@ internal static class LeaveCommand
             await Console.Out.WriteLineAsync(
                 "It still has the cluster's keys: once it is stopped, `keelson leave --force` there removes them.");
         }
+    }
+
+    /// <summary>The CORRUPT alarm blocks the API until its member is gone, so the node cannot be drained.</summary>
+    private static async Task<bool> RemoveIfCorruptAsync(LocalMaster master, Member member)
+    {
+        using StoreContact contact = StoreContact.Open(master.Directory, [], StopTimeout)[0];
+        if ((await contact.ReadStatusAsync()).Value?.Errors.Contains($"memberID:{member.ID} alarm:CORRUPT ") != true)
+        {
+            return false;
+        }
+
+        using var store = new StoreMembers(master.Directory);
+        await store.RemoveAsync(member);
+        await Console.Out.WriteLineAsync(
+            $"{member.Name} has left the store, which ends the alarm. Its pods go on: type `keelson leave --force` "
+            + "there, and join it again.");
+        return true;
     }
 
     private static async Task WaitForEndAsync(string directory)

@@ -16,7 +16,7 @@ internal static class NodeCommand
     {
         var options = new ClusterOptions(OwnPrograms.NodeAgent);
         var server = new NodeServerFlags();
-        var pods = new NodePodFlags(hasKubeletDefaults: true);
+        var pods = new NodePodFlags(isServer: static _ => true, takesOver: true);
         var network = new NetworkFlags(hasAll: true, hasPages: true);
         Option<string> runtime = RuntimeEndpoint(ContainerRuntimes.DefaultSockets[0]);
         Option<string> name = RoleOptions.NodeName();
@@ -33,19 +33,24 @@ internal static class NodeCommand
         pods.AddTo(command);
         network.AddTo(command);
         options.AddTo(command);
-        command.SetAction((flags, _) => ClusterRunner.RunAsync(
-            "Node",
-            options,
-            flags,
-            (session, stop) => RunAsync(flags, session, stop),
-            (client, stop) => access.PrepareAsync(flags, client, stop)));
+        command.SetAction(async (flags, _) =>
+        {
+            await using var monitor =
+                AddressMonitor.Start(flags.GetRequiredValue(data), flags.GetValue(address) is null);
+            return await ClusterRunner.RunAsync(
+                "Node",
+                options,
+                flags,
+                (session, stop) => RunAsync(flags, session, stop),
+                (client, stop) => access.PrepareAsync(flags, client, stop));
+        });
         return command;
 
         async Task RunAsync(ParseResult flags, ClusterSession session, CancellationToken stop)
         {
             ApiClient AsNetwork() => options.Connect(session.Access with { ActsAs = MachineNetwork.User });
             string node = flags.GetRequiredValue(name);
-            await pods.CheckRuntimeAsync(flags, flags.GetRequiredValue(runtime), flags.GetRequiredValue(data));
+            await pods.CheckRuntimeAsync(flags, flags.GetRequiredValue(runtime), flags.GetRequiredValue(data), stop);
             (NetworkChoices choices, ApiClient reader) =
                 await MachineNetwork.FindReaderAsync(network.Read(flags), session, AsNetwork);
             await using var ofNetwork = OwnPrograms.CreateCaches(reader, session.Logger);
@@ -63,6 +68,7 @@ internal static class NodeCommand
                 }),
                 session.Client,
                 session.Logger);
+            ContainerRuntimes.Record(flags.GetRequiredValue(runtime), flags.GetRequiredValue(data));
             session.Informers.Start();
             ofNetwork.Start();
             await Console.Out.WriteLineAsync($"node {node} is registered");

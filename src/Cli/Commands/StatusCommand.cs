@@ -9,10 +9,17 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson status</c>: the cluster's health, as this machine sees it.</summary>
 internal static class StatusCommand
 {
+    /// <summary>For the second look.</summary>
+    private static readonly TimeSpan PatientTimeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>Long enough for an election.</summary>
+    private static readonly TimeSpan RepeatDelay = TimeSpan.FromSeconds(2);
+
     public static Command Create()
     {
         Option<string> directory = MachineTool.DataDirectory();
-        Option<string> timeout = RoleOptions.Text("--timeout", "3s", "How long each server may take to answer.")
+        Option<string> timeout = RoleOptions.Text(
+            "--timeout", "3s", "How long each server may take to answer. Without it, a slow one is asked again.")
             .Accepting(
                 static text => GoDuration.TryParse(text, out TimeSpan time) && time is { Ticks: > 0, TotalHours: <= 1 },
                 "a time of up to an hour, such as 500ms or 10s");
@@ -22,13 +29,27 @@ internal static class StatusCommand
         };
         command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
         {
-            var survey = new MachineSurvey(
-                Path.GetFullPath(flags.GetRequiredValue(directory)), flags.ReadDuration(timeout));
-            IReadOnlyList<Finding> findings = MachineDiagnosis.Of(await survey.RunAsync());
+            IReadOnlyList<Finding> findings = await DiagnoseAsync(
+                DataDirectories.Choose(flags, directory),
+                flags.ReadDuration(timeout),
+                mayRepeat: flags.GetResult(timeout) is { Implicit: true });
             await Console.Out.WriteLineAsync(
                 $"{string.Join('\n', findings)}\n\n{MachineDiagnosis.Summarize(findings)}");
             return findings.All(static one => one.Severity == FindingSeverity.Ok) ? ExitCode.Success : ExitCode.Failure;
         }));
         return command;
+    }
+
+    private static async Task<IReadOnlyList<Finding>> DiagnoseAsync(string directory, TimeSpan timeout, bool mayRepeat)
+    {
+        MachineFacts facts = await new MachineSurvey(directory, timeout).RunAsync();
+        if (mayRepeat && MachineDiagnosis.MayBeBusy(facts))
+        {
+            await Console.Error.WriteLineAsync("some parts are slow to respond; asking again");
+            await Task.Delay(RepeatDelay);
+            facts = await new MachineSurvey(directory, PatientTimeout).RunAsync();
+        }
+
+        return MachineDiagnosis.Of(facts);
     }
 }

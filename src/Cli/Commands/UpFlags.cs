@@ -65,7 +65,8 @@ internal static class UpFlags
         $"The addresses of all pods, otherwise {PodAddresses}; for dual stack one network of each family.");
 
     private static readonly NetworkFlags Network = new(hasAll: true, hasPages: false);
-    private static readonly NodePodFlags NodePods = new(hasKubeletDefaults: false);
+    private static readonly NodePodFlags NodePods =
+        new(isServer: static flags => Systemd.IsService || MasterFlags.ReadJoined(flags), takesOver: false);
 
     public static void AddTo(Command command)
     {
@@ -91,12 +92,8 @@ internal static class UpFlags
         RemoteStore.AddTo(command);
     }
 
-    /// <inheritdoc cref="NodePodFlags.CheckRuntimeAsync"/>
-    public static Task CheckRuntimeAsync(UpSettings settings) =>
-        NodePods.CheckRuntimeAsync(settings.Flags, settings.ControlPlane.RuntimeEndpoint, settings.Directory);
-
     public static UpSettings Read(ParseResult flags) => new(
-        Path.GetFullPath(flags.GetRequiredValue(DataDirectory)),
+        ReadDirectory(flags),
         flags.GetRequiredValue(Port),
         flags.GetValue(StorePort),
         flags.GetValue(Tokens),
@@ -115,6 +112,9 @@ internal static class UpFlags
             HasProvisioner = !flags.GetValue(WithoutProvisioner),
             SimulatedNodes = flags.GetValue(Nodes),
             RuntimeEndpoint = flags.GetRequiredValue(Runtime),
+            CheckRuntime = stop => NodePods.CheckRuntimeAsync(
+                flags, flags.GetRequiredValue(Runtime), ReadDirectory(flags), stop),
+            HasRunBefore = File.Exists(Path.Combine(ReadDirectory(flags), ClusterFlagsFile.Name)),
             EndsPods = !flags.GetValue(KeepsPods),
             ConfigureNode = node => NodePods.Read(flags, node),
             PodRanges = flags.GetValue(Pods) ?? [PodAddresses],
@@ -124,6 +124,8 @@ internal static class UpFlags
             Autoscalers = AutoscalerFlags.Read(flags),
         },
     };
+
+    private static string ReadDirectory(ParseResult flags) => Path.GetFullPath(flags.GetRequiredValue(DataDirectory));
 
     /// <summary>No pool without a container runtime: simulated nodes cannot forward traffic.</summary>
     private static BalancerAddresses? DefaultPool(string runtime) =>

@@ -30,6 +30,9 @@ internal sealed class UpRun(UpSettings settings)
 
     private ParseResult Flags => settings.Flags;
 
+    /// <summary>Otherwise it is on loopback with simulated nodes, as in tests.</summary>
+    private bool IsRealMachine => settings.ControlPlane is not { Address: null, RuntimeEndpoint: "" };
+
     public async Task<int> RunAsync()
     {
         try
@@ -42,8 +45,10 @@ internal sealed class UpRun(UpSettings settings)
                     + "starts it");
             }
 
-            // Before the store starts: a master that has become a member and then exits may cost the majority.
-            await UpFlags.CheckRuntimeAsync(settings);
+            await RefuseForeignPodsAsync();
+            SpareSpace.ReleaseIfNeeded(Directory);
+            await using var monitor =
+                AddressMonitor.Start(Directory, IsRealMachine && MasterFlags.HasDefaultAddress(Flags));
             return settings.RemoteStore.ReadServers(Flags) is { Length: > 0 } servers
                 ? await RunOverRemoteStoreAsync(servers.Split(','))
                 : await RunOverOwnStoreAsync();
@@ -53,6 +58,22 @@ internal sealed class UpRun(UpSettings settings)
         {
             await Console.Error.WriteLineAsync(StartFailure.Describe(exception, "--api-port chooses another port"));
             return ExitCode.Failure;
+        }
+    }
+
+    /// <summary>Before the store starts: a master that becomes a member and then exits may cost the majority.</summary>
+    private async Task RefuseForeignPodsAsync()
+    {
+        try
+        {
+            if (settings.ControlPlane.RuntimeEndpoint.Length > 0)
+            {
+                await settings.ControlPlane.CheckRuntime(CancellationToken.None);
+            }
+        }
+        catch (RuntimeException)
+        {
+            // The node checks again when the runtime is back.
         }
     }
 
@@ -93,17 +114,24 @@ internal sealed class UpRun(UpSettings settings)
 
         await using FileStream? held = Hold();
         using var certificates = new CertificateFiles(Directory, TimeProvider.System);
-        store = OpenPort(store, certificates).AsMember(Flags, certificates, _machine);
+        await using ITimer? spare = IsRealMachine ? SpareSpace.Keep(Directory) : null;
+        if (_machine is { HasJoined: false } && settings.ControlPlane.Address is { } address)
+        {
+            // `keelson status` needs the address while this master waits for the others.
+            _machine.At($"{address}").Write(Directory);
+        }
+
+        store = OpenPort(store, certificates).AsMember(Flags, certificates, Directory);
         await using ITimer hint =
             TimeProvider.System.CreateTimer(_ => ExplainWait(), null, SlowStartDelay, Timeout.InfiniteTimeSpan);
         int code = await NodeRunner.RunAsync(
             new OptionsReading.Serve(store, []),
             async (node, logger) =>
             {
-                await AnnounceAddressAsync(store);
                 ApiServerOptions api = ApiOptions(certificates) with
                 {
                     UnsentAnswers = node.UnsentAnswers,
+                    StoreSpace = node.Space,
                     HistoryBytesMax = MasterStoreFlags.ReadHistoryBytesMax(Flags),
                 };
                 return await StartAsync(api, node.KeyValues!, node.Addresses, logger.For);
@@ -120,8 +148,8 @@ internal sealed class UpRun(UpSettings settings)
             Console.Error.WriteLine(settings.ControlPlane.Address is null
                 ? $"still starting. This was a master at {_machine.Address}: if there are others, they need "
                     + "--bind-address 0.0.0.0 here"
-                : "still starting: most masters must run and reach each other. If they are lost for ever, start "
-                    + "this one once with --force-new-cluster");
+                : $"still starting at {settings.ControlPlane.Address}: most masters must run and reach each other. "
+                    + $"`{ShellLine.Of("keelson", "status", "--data-dir", Directory)}` says what is missing");
         }
     }
 
@@ -148,20 +176,6 @@ internal sealed class UpRun(UpSettings settings)
                 [.. store.ListenClientUrls, EndpointUrl.Https(new IPEndPoint(IPAddress.Loopback, port))],
             ClientTls = certificates.ServeStore(),
         };
-
-    /// <summary>Advertises this address for a member that started out on loopback or at another address.</summary>
-    private async Task AnnounceAddressAsync(StoreServerOptions store)
-    {
-        if (settings.ControlPlane.Address is not null)
-        {
-            using var members = new StoreMembers(Directory);
-            string url = $"{store.InitialAdvertisePeerUrls[0]}";
-            if (await members.ListAsync() is [var only] && !only.PeerURLs.SequenceEqual([url]))
-            {
-                await members.MoveAsync(only, url);
-            }
-        }
-    }
 
     private ApiServerOptions ApiOptions(CertificateFiles certificates) => new ApiServerOptions
     {
@@ -211,18 +225,26 @@ internal sealed class UpRun(UpSettings settings)
     private void SaveMachineFile(Uri server)
     {
         ClusterFlagsFile.Write(Directory, SharedFlags.Read(Flags));
+        ContainerRuntimes.Record(settings.ControlPlane.RuntimeEndpoint, Directory);
+        if (!settings.ControlPlane.HasJoined)
+        {
+            StartCommandHint.Write(Directory, Environment.GetCommandLineArgs()[1..]);
+        }
+
         if (settings.ControlPlane.Address is { } address)
         {
-            new MachineFile
+            var machine = new MachineFile
             {
                 IsMaster = true,
                 HasJoined = settings.ControlPlane.HasJoined,
                 Name = settings.ControlPlane.Name,
                 Address = $"{address}",
+                PreferredAddress = _machine?.PreferredAddress,
                 Servers = [$"{server.Host}:{server.Port}"],
                 Introducers = _machine?.Introducers ?? [],
                 Flags = SharedFlags.Read(Flags),
-            }.Write(Directory);
+            };
+            (machine.HasJoined ? machine : machine.At(machine.Address)).Write(Directory);
         }
     }
 

@@ -42,6 +42,12 @@ internal sealed record ControlPlaneOptions
     /// <summary>The container runtime that makes this machine a node; empty for none.</summary>
     public string RuntimeEndpoint { get; init; } = "";
 
+    /// <summary>Throws while the runtime is down, or runs another node's pods.</summary>
+    public Func<CancellationToken, Task> CheckRuntime { get; init; } = static _ => Task.CompletedTask;
+
+    /// <inheritdoc cref="StartRetries.HasRunBefore"/>
+    public bool HasRunBefore { get; init; }
+
     /// <inheritdoc cref="MachineNodeOptions.DataDirectory"/>
     public string DataDirectory { get; init; } = "";
 

@@ -33,6 +33,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _running = [];
     private readonly List<IAsyncDisposable> _nodes = [];
+    private Task _starting = Task.CompletedTask;
 
     private LocalControlPlane(ApiServerNode server, Func<string, ILogger> logOf)
     {
@@ -46,25 +47,16 @@ internal sealed class LocalControlPlane : IAsyncDisposable
 
     private ApiClient Admin => ClientOf("system:apiserver", "system:masters");
 
+    /// <summary>Returns when all parts run, or one has to wait; that one then starts in the background.</summary>
     public static async Task<LocalControlPlane> StartAsync(
         ApiServerNode server, ControlPlaneOptions options, Func<string, ILogger> logOf)
     {
         var plane = new LocalControlPlane(server, logOf);
-        await LeftoverNodes.RetireAsync(plane.Admin, options);
-        if (options.HasControllers)
-        {
-            plane.StartControllers(options);
-        }
-
-        if (options.HasScheduler)
-        {
-            plane.StartScheduler(options);
-        }
-
+        var retries = new StartRetries(plane._ofNodes, plane._stop.Token) { HasRunBefore = options.HasRunBefore };
         try
         {
-            await plane.StartNodesAsync(options);
-            plane._informers.Start();
+            plane._starting = plane.StartPartsAsync(options, retries);
+            await await Task.WhenAny(plane._starting, retries.Waiting);
             return plane;
         }
         catch
@@ -77,6 +69,7 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
+        await Task.WhenAny(_starting);
         await Task.WhenAll(_running);
         await Task.WhenAll(_nodes.Select(static node => node.DisposeAsync().AsTask()));
         await _informers.DisposeAsync();
@@ -149,51 +142,49 @@ internal sealed class LocalControlPlane : IAsyncDisposable
     private ApiClient WriterOf(string user, string manager, LeaderElector? elector) =>
         (elector is null ? ClientOf(user) : ClientOf(user).Of(elector)).WithFieldManager(manager);
 
-    private async Task StartMachineAsync(ControlPlaneOptions options)
+    private async Task StartPartsAsync(ControlPlaneOptions options, StartRetries retries)
     {
-        var machine = new MachineNodeOptions(options.Name, options.RuntimeEndpoint)
+        await retries.RunAsync("the control plane", () => LeftoverNodes.RetireAsync(Admin, options));
+        if (options.HasControllers)
         {
-            Pods = _informers.For<Pod>(),
-            Services = _informers.For<Service>(),
-            Network = options.Network,
-            Informers = _informers,
-            Address = options.Address is { } address && MachineNode.HasAddress(address) ? $"{address}" : null,
-            DataDirectory = options.DataDirectory,
-            Server = options.NodeServer,
-            EndsPods = options.EndsPods,
-        };
-        MachineNode node =
-            await MachineNode.StartAsync(options.ConfigureNode(machine), ClientOfNode(options.Name), _ofNodes);
+            StartControllers(options);
+        }
+
+        if (options.HasScheduler)
+        {
+            StartScheduler(options);
+        }
+
+        NodePods? simulated = options.SimulatedNodes > 0 ? new NodePods(_informers.For<Pod>()) : null;
+        _informers.Start();
+        await Task.WhenAll(
+            options.RuntimeEndpoint.Length > 0 ? StartMachineAsync(options, retries) : Task.CompletedTask,
+            simulated is null ? Task.CompletedTask : StartSimulatedAsync(options.SimulatedNodes, simulated, retries));
+    }
+
+    private async Task StartMachineAsync(ControlPlaneOptions options, StartRetries retries)
+    {
+        var node = new MasterNode(options, Admin, ClientOfNode(options.Name), _ofNodes);
         _nodes.Add(node);
+        await node.StartAsync(_informers, retries, _stop.Token);
         if (options.Address is not null)
         {
-            Start(elector: null, stop => node.EndAtDepartureAsync(Admin, options.Name, stop), _ofNodes);
-            // Nodes may not give themselves a role.
-            await Admin.PatchAsync(
-                new Node { Metadata = new() { Name = options.Name } },
-                """{"metadata":{"labels":{"node-role.kubernetes.io/control-plane":""}}}"""u8.ToArray(),
-                PatchType.Merge);
+            Start(elector: null, node.EndAtDepartureAsync, _ofNodes);
         }
     }
 
-    private async Task StartNodesAsync(ControlPlaneOptions options)
+    private async Task StartSimulatedAsync(int count, NodePods pods, StartRetries retries)
     {
-        if (options.RuntimeEndpoint.Length > 0)
+        foreach (int index in Enumerable.Range(0, count))
         {
-            await StartMachineAsync(options);
-        }
-
-        if (options.SimulatedNodes > 0)
-        {
-            var pods = new NodePods(_informers.For<Pod>());
-            for (int index = 0; index < options.SimulatedNodes; index++)
+            string name = $"simulated-{index}";
+            await retries.RunAsync(name, async () =>
             {
-                string name = $"simulated-{index}";
                 NodeAgentHost node =
                     await SimulatedNode.StartAsync(index, ClientOfNode(name), pods, TimeProvider.System, _ofNodes);
                 _nodes.Add(node);
                 _server.AddNode(name, () => SimulatedNode.SummaryOf(node));
-            }
+            });
         }
     }
 

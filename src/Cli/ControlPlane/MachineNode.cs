@@ -34,7 +34,7 @@ internal sealed class MachineNode : IAsyncDisposable
     }
 
     /// <summary>Pods stop with the node. Otherwise they keep running, and the node's next agent adopts them.</summary>
-    public bool EndsPods { get; private set; }
+    public bool EndsPods { get => field && !StopSignals.IsRestarting; private set; }
 
     /// <exception cref="RuntimeException">The container runtime does not answer.</exception>
     public static async Task<MachineNode> StartAsync(MachineNodeOptions options, ApiClient client, ILogger logger)

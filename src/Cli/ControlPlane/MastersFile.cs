@@ -12,7 +12,9 @@ namespace Keelson.Cli.ControlPlane;
 /// </summary>
 internal sealed class MastersFile(string path, ClientOptions access)
 {
-    public static string PathIn(string directory) => Path.Combine(directory, "node", "masters");
+    public static HintFile Hint { get; } = new(Path.Combine("node", "masters"));
+
+    public static string PathIn(string directory) => Hint.PathIn(directory);
 
     public void Read() => access.Servers.Learn(
         from line in File.Exists(path) ? File.ReadAllLines(path) : []

@@ -50,7 +50,11 @@ internal static class MachineDirectory
             }
         }
 
-        string[] files = [.. Directory.GetFiles(directory, "*.kubeconfig*"), MastersFile.PathIn(directory)];
+        string[] files =
+        [
+            .. Directory.GetFiles(directory, "*.kubeconfig*"), MastersFile.PathIn(directory),
+            HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory), SpareSpace.PathIn(directory),
+        ];
         Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
         // Last, so that an attempt that was cut short can be repeated.
         File.Delete(MachineFile.PathIn(directory));

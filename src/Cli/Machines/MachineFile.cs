@@ -19,6 +19,13 @@ internal sealed record MachineFile
     /// <summary>The IP address by which the others reach it.</summary>
     public required string Address { get; init; }
 
+    /// <summary>
+    /// The address that the machine was given, if it has had it itself. It uses another one while it lacks this one.
+    /// Null behind NAT, where the address is never its own.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PreferredAddress { get; init; }
+
     /// <summary>API servers as HOST:PORT: a master's own, or those that a node was given.</summary>
     public required IReadOnlyList<string> Servers { get; init; }
 

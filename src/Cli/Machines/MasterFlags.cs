@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Net;
 using Keelson.ApiServer.Certificates;
 using Keelson.Base.Codec;
@@ -38,6 +39,22 @@ internal static class MasterFlags
 
     public static bool ReadJoined(ParseResult flags) => flags.GetValue(HasJoined);
 
+    /// <summary>The same for the default of another flag.</summary>
+    public static bool ReadJoined(SymbolResult flags) => flags.GetResult(HasJoined) is { Implicit: false };
+
+    /// <summary>The arguments for a later start.</summary>
+    public static string[] WithoutOneTimeFlags(IEnumerable<string> words) =>
+    [
+        .. words.Zip(words.Prepend(""))
+            .Where(static pair => !pair.First.StartsWith(ForceNewCluster.Name, StringComparison.Ordinal)
+                && !(pair.Second == ForceNewCluster.Name && bool.TryParse(pair.First, out _)))
+            .Select(static pair => pair.First),
+    ];
+
+    /// <summary>Whether no flag fixes the address that the master or its node has.</summary>
+    public static bool HasDefaultAddress(ParseResult flags) => FindAddress(flags) is null
+        || (ApiAddressFlags.ReadAdvertised(flags) is null && FindAdvertised(flags) is not null);
+
     /// <summary>Null for a master that only its own machine reaches.</summary>
     public static IPAddress? FindAddress(ParseResult flags) =>
         IPAddress.IsLoopback(ApiAddressFlags.ReadBound(flags)) && !flags.GetValue(HasJoined)
@@ -52,7 +69,7 @@ internal static class MasterFlags
 
     /// <summary>Configures the store to peer with the members of other masters.</summary>
     public static StoreServerOptions AsMember(
-        this StoreServerOptions store, ParseResult flags, CertificateFiles certificates, MachineFile? machine)
+        this StoreServerOptions store, ParseResult flags, CertificateFiles certificates, string directory)
     {
         store = store with { ForceNewCluster = flags.GetValue(ForceNewCluster) };
         if (FindAddress(flags) is not { } address)
@@ -62,6 +79,8 @@ internal static class MasterFlags
 
         (string certificate, string key, string authority) = certificates.PreparePeer(address);
         int port = flags.GetValue(PeerPort);
+        IEnumerable<IPEndPoint> others = (MachineFile.Find(directory)?.Introducers ?? []).Select(IPText.ParseEndPoint)
+            .Concat(ContactsIn(directory).Select(contact => new IPEndPoint(contact.Address, port)));
         return store with
         {
             Name = ReadName(flags),
@@ -69,7 +88,7 @@ internal static class MasterFlags
             InitialAdvertisePeerUrls = [EndpointUrl.Https(new IPEndPoint(address, port))],
             // A cluster that is restored at the same address must not pass for the old one.
             InitialClusterToken = $"{Guid.NewGuid()}",
-            Introducers = [.. (machine?.Introducers ?? []).Select(IPText.ParseEndPoint).Select(EndpointUrl.Https)],
+            Introducers = [.. others.Select(EndpointUrl.Https)],
             PeerSecurity = new TransportSecurity
             {
                 CertificateFile = certificate,
@@ -81,4 +100,8 @@ internal static class MasterFlags
             },
         };
     }
+
+    private static IEnumerable<IPEndPoint> ContactsIn(string directory) => HintFile.Contacts.Read(directory)
+        .Select(static line => IPText.TryParseEndPoint(line, out IPEndPoint? contact) ? contact : null)
+        .OfType<IPEndPoint>();
 }

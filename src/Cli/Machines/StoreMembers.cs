@@ -34,10 +34,6 @@ internal sealed class StoreMembers(string directory) : IDisposable
         (await CallAsync("MemberList", new MemberListRequest(), MemberListResponse.Parser)).Members;
 
     /// <exception cref="IOException">The store refuses.</exception>
-    public Task MoveAsync(Member member, string url) => CallAsync(
-        "MemberUpdate", new MemberUpdateRequest { ID = member.ID, PeerURLs = { url } }, MemberUpdateResponse.Parser);
-
-    /// <exception cref="IOException">The store refuses.</exception>
     public Task RemoveAsync(Member member) =>
         CallAsync("MemberRemove", new MemberRemoveRequest { ID = member.ID }, MemberRemoveResponse.Parser);
 

@@ -20,7 +20,7 @@ internal static class MasterStoreFlags
 
     private static readonly Option<long> Quota = new Option<long>("--quota-backend-bytes")
     {
-        Description = "The store refuses writes while its data is larger than this.",
+        Description = "New objects are refused while the store is larger than this.",
         DefaultValueFactory = static _ => StoreServerOptions.QuotaBytesDefault,
     }.Between(QuotaBytesMin, long.MaxValue, $"{QuotaBytesMin} or more");
 
@@ -36,6 +36,7 @@ internal static class MasterStoreFlags
     {
         ListenMetricsUrls = [.. ParseUrls(flags.GetRequiredValue(MetricsUrls)).OfType<EndpointUrl>()],
         QuotaBackendBytes = flags.GetValue(Quota),
+        IsUnattended = true,
     };
 
     private static IEnumerable<EndpointUrl?> ParseUrls(string text) =>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Keelson.Cli.ControlPlane;
 using Keelson.NodeAgent;
 
@@ -25,25 +26,26 @@ internal sealed class NodePodFlags
     private readonly Option<int> _images;
     private readonly Option<bool> _takesOver;
 
-    /// <param name="hasKubeletDefaults">
-    /// Otherwise nothing is evicted or removed unless a flag says so: the machine may be somebody's workstation.
+    /// <param name="isServer">
+    /// Whether eviction and image removal have the kubelet's defaults. Otherwise they are off unless a flag says so:
+    /// the machine may be somebody's workstation.
     /// </param>
-    public NodePodFlags(bool hasKubeletDefaults)
+    /// <param name="takesOver">The default of <see cref="TakeOver"/>.</param>
+    public NodePodFlags(Func<SymbolResult, bool> isServer, bool takesOver)
     {
-        _eviction = RoleOptions.Text(
-            "--eviction-hard",
-            hasKubeletDefaults ? "memory.available<100Mi,nodefs.available<10%,imagefs.available<15%" : "",
-            "Pods are evicted when less is left; empty for never.")
+        _eviction = RoleOptions.Text("--eviction-hard", "", "Pods are evicted when less is left; empty for never.")
             .Accepting(NodePreflight.IsEvictionValid, "thresholds such as memory.available<100Mi,nodefs.available<10%");
+        _eviction.DefaultValueFactory =
+            flags => isServer(flags) ? "memory.available<100Mi,nodefs.available<10%,imagefs.available<15%" : "";
         _images = new Option<int>("--image-gc-high-threshold")
         {
             Description = "Unused images are removed when so many percent of their disk are full; 0 for never.",
-            DefaultValueFactory = _ => hasKubeletDefaults ? 85 : 0,
+            DefaultValueFactory = flags => isServer(flags) ? 85 : 0,
         }.Between(0, 100, "0 to 100");
         _takesOver = new Option<bool>(TakeOver)
         {
             Description = "Starts even if the runtime runs pods of another node, and removes those it does not know.",
-            DefaultValueFactory = _ => hasKubeletDefaults,
+            DefaultValueFactory = _ => takesOver,
         };
     }
 
@@ -60,9 +62,13 @@ internal sealed class NodePodFlags
         ImageHighPercent = flags.GetRequiredValue(_images),
     };
 
-    /// <summary>Refuses a runtime with foreign pods, unless the flags allow that or there is no runtime.</summary>
-    public Task CheckRuntimeAsync(ParseResult flags, string endpoint, string directory) =>
-        flags.GetValue(_takesOver) || endpoint.Length == 0
-            ? Task.CompletedTask
-            : MachineNode.RequireNoForeignPodsAsync(endpoint, directory);
+    /// <summary>Throws if the runtime is down, or has foreign pods and the flags do not allow that.</summary>
+    public async Task CheckRuntimeAsync(ParseResult flags, string endpoint, string directory, CancellationToken stop)
+    {
+        await ContainerRuntimes.RequireAsync(endpoint, stop);
+        if (!flags.GetValue(_takesOver))
+        {
+            await MachineNode.RequireNoForeignPodsAsync(endpoint, directory);
+        }
+    }
 }

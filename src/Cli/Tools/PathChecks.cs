@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.Net.Sockets;
 using Keelson.Cli.Cloud;
 using Keelson.Cli.ControlPlane;
 
@@ -82,7 +81,12 @@ internal static class PathChecks
     private static Func<string, string?>? RuleOf(string name, ParseResult flags) =>
         name == "--kubeconfig" && PathsOf(flags).Any(static path => path.Name == NodeAccessFlags.Bootstrap)
             ? FaultOfOptionalFile
-            : Rules.GetValueOrDefault(name);
+        : name == "--container-runtime-endpoint" ? endpoint => MayWait(endpoint, flags) ? null : Rules[name](endpoint)
+        : Rules.GetValueOrDefault(name);
+
+    /// <summary>A machine waits for a runtime that was checked before: at its last start, or when installed.</summary>
+    private static bool MayWait(string runtime, ParseResult flags) => Systemd.IsService || PathsOf(flags).Any(
+        path => path.Name is "--data-dir" or "--root-dir" && ContainerRuntimes.IsKnown(runtime, path.Value));
 
     private static IEnumerable<(string Name, string Value)> PathsOf(ParseResult flags)
     {
@@ -130,33 +134,11 @@ internal static class PathChecks
 
     private static string? FaultOfRuntime(string endpoint)
     {
-        string path = ContainerRuntimes.PathOf(endpoint);
-        string found = Path.Exists(path) ? FaultOfSocket(path) : $"{path} does not exist";
+        string found = ContainerRuntimes.FaultOfSocket(ContainerRuntimes.PathOf(endpoint));
         return found.Length == 0
             ? null
             : $"the socket of a container runtime, and {found}: start the runtime, or name its socket "
                 + $"(usually {string.Join(" or ", ContainerRuntimes.DefaultSockets.Take(2))})";
-    }
-
-    /// <summary>Empty if somebody listens.</summary>
-    private static string FaultOfSocket(string path)
-    {
-        try
-        {
-            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            socket.Connect(new UnixDomainSocketEndPoint(path));
-            return "";
-        }
-        catch (SocketException exception)
-        {
-            return exception.SocketErrorCode == SocketError.AccessDenied
-                ? $"this user may not use {path}, which usually only root may"
-                : $"nothing listens at {path}";
-        }
-        catch (ArgumentOutOfRangeException)
-        {
-            return $"{path} is longer than the 107 bytes that the path of a socket may have";
-        }
     }
 
     private static string? FaultOfCloud(string path)

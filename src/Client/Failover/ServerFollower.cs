@@ -52,7 +52,7 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
         }
     }
 
-    private static IEnumerable<IPEndPoint> ServersOf(Endpoints? endpoints) =>
+    internal static IEnumerable<IPEndPoint> ServersOf(Endpoints? endpoints) =>
         from subset in endpoints?.Subsets ?? []
         from port in subset.Ports ?? []
         from address in subset.Addresses ?? []

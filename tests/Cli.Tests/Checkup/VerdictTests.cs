@@ -68,12 +68,12 @@ internal sealed class VerdictTests
     [TestCase("+++++", "m2")]
     [TestCase("++", "m2", "WARN*two masters are worse than one*join a third*")]
     [TestCase("+l", "m1", "WARN*m2 is catching up*")]
-    [TestCase("++-", "m2", "WARN*the next loss stops the cluster*", "FAULT*m3 does not answer*`keelson leave m3`*")]
+    [TestCase("++-", "m2", "WARN*the next loss stops the cluster*", "FAULT*m3 does not answer*`keelson leave m3 *")]
     [TestCase("+++-", "m2", "WARN*3 of 4 members*the next loss*", "FAULT*m4 does not answer*")]
     [TestCase("++++-", "m2", "FAULT*m5 does not answer*")]
     [TestCase("-++", null, "WARN*2 of 3 members running; the next loss*", "FAULT*m1 does not*this machine*")]
     [TestCase("+-", "", "FAULT*no majority: 1 of 2 members running, 2 needed*", "FAULT*m2 does not*network*")]
-    [TestCase("+--", null, "FAULT*no majority*start m2, m3*--force-new-cluster", "FAULT*m2*", "FAULT*m3*")]
+    [TestCase("+--", null, "FAULT*no majority*start m2, m3*reconnect 10.0.0.1:6443`*", "FAULT*m2*", "FAULT*m3*")]
     [TestCase("+-l", "", "FAULT*no majority: 1 of 2 members*", "FAULT*m2*", "WARN*m3 is catching up*")]
     [TestCase("+--", "m2", "WARN*m2 leads; the next loss*", "FAULT*m2*", "FAULT*m3*")]
     [TestCase("+++", "", "FAULT*knows no leader*--peer-port")]
@@ -92,10 +92,30 @@ internal sealed class VerdictTests
     [TestCaseSource(nameof(OfClusters))]
     public void Facts_AreJudged(object facts, string[] expected) => AssertLines((MachineFacts)facts, expected);
 
+    [Test]
+    public void Faults_ThatLoadCouldExplain_GetASecondLook()
+    {
+        MachineFacts[] busy =
+        [
+            Well with { Servers = [Server(1), Silent(2) with { Error = "silent for 3 s" }] },
+            Well with { Servers = [Server(1) with { IsReady = false }] },
+            Well with { Store = Store("+++") with { Leader = "" } },
+            Well with { Leases = [new("scheduler", "", Now)] },
+        ];
+        MachineFacts[] certain =
+            [Well, Node, Well with { Store = Store("++-") }, busy[0] with { Process = new(7, IsPaused: true) }];
+        Assert.That(busy.Select(MachineDiagnosis.MayBeBusy), Has.All.True);
+        Assert.That(certain.Select(MachineDiagnosis.MayBeBusy), Has.All.False);
+    }
+
     private static IEnumerable<TestCaseData> OfMachines() =>
     [
         Case("down", Well with { Process = null, Servers = [Silent(1) with { IsOwn = true }, Server(2)] },
             "FAULT*does not run*`keelson up --data-dir '/var/lib/my cluster'`*", "FAULT*10.0.0.1:6443*this machine*"),
+        Case("installed", Node with { Process = null, IsInstalled = true }, "FAULT*-> `systemctl start keelson`"),
+        Case("by hand", Node with { Process = null, StartArguments = ["join", "a b"] }, "FAULT*`keelson join 'a b'`"),
+        Case("moved", Well with { NewAddress = "10.0.0.9" }, "FAULT*no longer has the address 10.0.0.1, but 10.0.0.9*"),
+        Case("runtime", Well with { RuntimeError = Refused }, "FAULT*runtime is down: Connection refused*"),
         Case("unseen", Well with { Process = null }),
         Case("paused", Well with { Process = new(7, IsPaused: true) }, "FAULT*is paused*kill -CONT 7*"),
         Case("replaced", Well with { Process = new(7, IsReplaced: true) }, "WARN*was replaced*restart*"),
@@ -108,7 +128,7 @@ internal sealed class VerdictTests
         Case("node down", Node with { Process = null }, "FAULT*the node n1*does not run*`keelson join --data-dir*"),
         Case("node unknown", Node with { Nodes = [] }, "FAULT*the cluster has no node n1*"),
         Case("node cut off", Node with { Servers = [Silent(1)], Unknown = "none is ready" },
-            "FAULT*Connection refused*pods go on*keelson join NEW-ADDRESS*", "WARN*not known: none is ready*"),
+            "FAULT*Connection refused*pods go on*if it has moved", "WARN*not known: none is ready*"),
     ];
 
     private static IEnumerable<TestCaseData> OfClusters() =>
@@ -121,7 +141,12 @@ internal sealed class VerdictTests
         Case("unready", Well with { Servers = [Server(1) with { IsReady = false }] }, "FAULT*its store does not*"),
         Case("filling", Well with { Store = Store("+") with { UsedBytes = 80_000_000 } }, "WARN*80 MB used of 100 MB*"),
         Case("full", Well with { Store = Store("+") with { Alarms = ["memberID:1 alarm:NOSPACE "] } },
-            "FAULT*NOSPACE: writes are refused*alarm disarm*"),
+            "FAULT*NOSPACE: new objects are refused*delete objects*by itself"),
+        Case("low disk", Well with { Store = Store("+++") with { Alarms = ["memberID:3 disk:LOW "] } },
+            "FAULT*the disk is nearly full on m3*"),
+        Case("damaged member", Well with { Store = Store("+++") with { Alarms = ["memberID:2 alarm:CORRUPT "] } },
+            "FAULT*the data of m2 is damaged*`keelson leave m2 --data-dir '/var/lib/my cluster'`*"),
+        Case("kms", Well with { Servers = [Server(1) with { IsReady = false, Reason = "no KMS" }] }, "FAULT*no KMS*"),
         Case("corrupt", Well with { Store = Store("+") with { Alarms = ["memberID:1 alarm:CORRUPT "] } },
             "FAULT*CORRUPT*"),
         Case("free lease", Well with { Leases = [new("scheduler", "", Now)] }, "FAULT*scheduler*nobody holds*"),
@@ -136,7 +161,7 @@ internal sealed class VerdictTests
             {
                 Nodes = [.. Enumerable.Range(1, 9).Select(static n => Broken($"n{n}", n < 9 ? "gone" : "cni"))],
             },
-            "FAULT*not ready: n1, n2, n3, n4, n5 and 3 more (gone)*`keelson leave n1`",
+            "FAULT*not ready: n1, n2, n3, n4, n5 and 3 more (gone)*`keelson leave n1 --data-dir*",
             "FAULT*not ready: n9 (cni)*"),
         Case("pressure", Well with { Nodes = [new("n1", Version) { Pressures = ["DiskPressure"] }] },
             "WARN*DiskPressure: n1*describe node n1*"),
@@ -156,7 +181,7 @@ internal sealed class VerdictTests
         foreach ((Finding found, string pattern) in bad.Zip(expected))
         {
             Assert.That($"{found}", Does.Match($"(?s)^{string.Join(".*", pattern.Split('*').Select(Regex.Escape))}$"));
-            Assert.That(found.Advice, Is.Not.Empty);
+            Assert.That(found.Advice, Is.Not.Empty.And.Not.Contain("etcdctl").And.Not.Contain("--force-new-cluster"));
         }
 
         Assert.That(MachineDiagnosis.Summarize(all) == "All is well.", Is.EqualTo(bad.Length == 0));
@@ -171,7 +196,7 @@ internal sealed class VerdictTests
 
     private static StoreFacts Store(string members) => new(
         [.. members.Select(static (kind, at) => new MemberFacts(
-            $"m{at + 1}", kind == '-' ? Refused : null, IsLearner: kind == 'l'))])
+            $"m{at + 1}", kind == '-' ? Refused : null, IsLearner: kind == 'l') { Id = (ulong)at + 1 })])
     {
         Leader = "m2",
         UsedBytes = 5_000_000,

@@ -22,7 +22,10 @@ internal sealed class LoopbackMachines : IDisposable
     /// <summary>The last process of a machine.</summary>
     public KeelsonProcess this[int machine] => _started.FindLast(one => one.Machine == machine).Process;
 
-    public string AddressOf(int machine) => $"{_network}.{machine}";
+    /// <summary>The last byte of the address of machines that have moved.</summary>
+    public Dictionary<int, int> Moved { get; } = [];
+
+    public string AddressOf(int machine) => $"{_network}.{Moved.GetValueOrDefault(machine, machine)}";
 
     public string DirectoryOf(int machine) => Path.Combine(_root, $"m{machine}");
 

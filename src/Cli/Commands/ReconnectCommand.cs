@@ -1,0 +1,41 @@
+using System.CommandLine;
+using Keelson.Base.Codec;
+using Keelson.Cli.Checkup;
+using Keelson.Cli.ControlPlane;
+using Keelson.Cli.Machines;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary><c>keelson reconnect</c>: for a machine that knows no master's present address.</summary>
+internal static class ReconnectCommand
+{
+    public static Command Create()
+    {
+        var masters = new Argument<string>("master")
+        {
+            Description = "A master's new address as IP:PORT, or several with commas between.",
+        };
+        Option<string> directory = MachineTool.DataDirectory();
+        var command = new Command("reconnect", "Tells this machine where a master is, after all of them have moved.")
+        {
+            masters, directory,
+        };
+        command.SetAction((flags, _) => MachineTool.RunAsync(() => RunAsync(
+            DataDirectories.Choose(flags, directory), ServerList.Parse(flags.GetRequiredValue(masters)))));
+        return command;
+    }
+
+    private static Task RunAsync(string directory, string[] masters)
+    {
+        MachineFile machine = MachineDirectory.Read(directory)
+            ?? throw new IOException($"{directory} has a cluster of one machine, which needs no other master");
+        if (Array.Find(masters, static one => !IPText.TryParseEndPoint(one, out _)) is { } name)
+        {
+            throw new FormatException($"expected an IP address such as 192.168.1.5:6443, found \"{name}\"");
+        }
+
+        HintFile.Contacts.Write(directory, masters);
+        return Console.Out.WriteLineAsync(
+            $"{machine.Name} now also looks for its cluster at {string.Join(", ", masters)}; its pods keep running");
+    }
+}

@@ -1,0 +1,46 @@
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Cli.ControlPlane;
+
+/// <summary>A few lines in the data directory that help the next start or command, and may be missing.</summary>
+internal sealed record HintFile(string Name)
+{
+    /// <summary>The socket of the container runtime at the last start.</summary>
+    public static HintFile Runtime { get; } = new("runtime");
+
+    /// <summary>The arguments that start this machine as it was started last.</summary>
+    public static HintFile Command { get; } = new("command");
+
+    /// <summary>The masters given to <c>keelson reconnect</c>, as ADDRESS:PORT.</summary>
+    public static HintFile Contacts { get; } = new("contacts");
+
+    public string PathIn(string directory) => Path.Combine(directory, Name);
+
+    public string[] Read(string directory)
+    {
+        try
+        {
+            return File.Exists(PathIn(directory)) ? File.ReadAllLines(PathIn(directory)) : [];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    public void Write(string directory, IEnumerable<string> lines) =>
+        PrivateFiles.Write(PathIn(directory), string.Concat(lines.Select(static line => $"{line}\n")));
+
+    /// <summary>For a start, which has to go on with a full disk.</summary>
+    public void TryWrite(string directory, IEnumerable<string> lines)
+    {
+        try
+        {
+            Write(directory, lines);
+        }
+        catch (IOException exception)
+        {
+            Console.Error.WriteLine($"{PathIn(directory)} was not updated: {exception.Message}");
+        }
+    }
+}
