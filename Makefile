@@ -1,6 +1,6 @@
 # What people and scripts call. `make` alone lists the targets; the work is in eng/.
 .DEFAULT_GOAL := help
-.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos chaos-masters masters bench-masters overload mutants cluster bench bench-full bench-go bench-cluster bench-raft bench-micro bench-scheduler bench-network bench-sets bench-definitions bench-embedded bench-api package compare-kinds
+.PHONY: help build run check test test-memory test-connections format fuzz simulate chaos chaos-masters chaos-apps masters bench-masters overload mutants cluster bench bench-full bench-go bench-cluster bench-raft bench-micro bench-scheduler bench-network bench-sets bench-definitions bench-embedded bench-api package compare-kinds
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -39,7 +39,10 @@ chaos: ## kills, pauses and cuts off members of a real cluster, and checks what 
 	@eng/chaos.sh "$(or $(SECONDS),60)" "$(SEED)" "$(SERVER)"
 
 chaos-masters: ## the same for three masters and their nodes, with a report in HTML; as root; SECONDS=n SEED=n NODES=n
-	@eng/masters.sh masters --seconds "$(or $(SECONDS),120)" --nodes "$(or $(NODES),3)" $(if $(SEED),--seed "$(SEED)")
+	@eng/masters.sh masters --seconds "$(or $(SECONDS),300)" --nodes "$(or $(NODES),3)" $(if $(SEED),--seed "$(SEED)")
+
+chaos-apps: ## nginx and PostgreSQL under Patroni through a full disk, a drain and a restore; as root
+	@eng/applications.sh
 
 overload: ## thousands of clients against a real cluster: others must still be served, and nothing lost; SECONDS=n SERVER=program
 	@eng/chaos.sh "$(or $(SECONDS),60)" "" "$(SERVER)" --overload --clients 3072

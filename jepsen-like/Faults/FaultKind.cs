@@ -19,4 +19,19 @@ internal enum FaultKind
     /// For nodes: agent, runtime and containers die at once, without notice to peers. Only the disk survives.
     /// </summary>
     PowerLoss,
+
+    /// <summary>Another program fills the disks of machines, up to the last byte or nearly.</summary>
+    FullDisk,
+
+    /// <summary>Objects are created until the store's quota refuses them.</summary>
+    FullQuota,
+
+    /// <summary>Machines get other IP addresses, while they run or at a reboot.</summary>
+    NewAddress,
+
+    /// <summary>A container runtime is killed, and Keelson is restarted without it.</summary>
+    DeadRuntime,
+
+    /// <summary>All machines lose their power at once.</summary>
+    RebootAll,
 }

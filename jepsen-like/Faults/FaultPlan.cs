@@ -8,6 +8,10 @@ internal static class FaultPlan
     /// <summary>Most elections are over after two seconds: some faults end before, some after.</summary>
     private const double LengthSecondsMax = 5;
 
+    /// <summary>The faults that only a control plane gets, one at a time.</summary>
+    public static IReadOnlyList<FaultKind> Outages { get; } =
+        [FaultKind.FullDisk, FaultKind.FullQuota, FaultKind.NewAddress, FaultKind.DeadRuntime, FaultKind.RebootAll];
+
     /// <param name="options">Seed, time, kinds, and how many members there are.</param>
     /// <param name="canCut">Otherwise members are only killed and paused.</param>
     /// <param name="timeScale">Returns the factor by which the next fault's times are scaled.</param>
@@ -21,7 +25,7 @@ internal static class FaultPlan
         var random = new Random(options.Seed);
         FaultKind[] kinds =
         [
-            .. options.Faults.Where(kind =>
+            .. options.Faults.Except(Outages).Where(kind =>
                 kind == FaultKind.PowerLoss ? areNodes : canCut || kind is FaultKind.Kill or FaultKind.Pause),
         ];
         List<Fault> faults = [];

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters.Applications;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.Chaos.Masters.Reporting;
 using Keelson.Chaos.Servers;
@@ -42,11 +43,18 @@ internal static class MastersCommands
             {
                 clock.Log($"seed {read(line).Seed}");
                 return new MastersRun(read(line), testbed, clock).RunAsync(stopping);
+            },
+            static machines => machines with
+            {
+                MasterNodes = Math.Min(machines.Nodes, 1),
+                HasDisks = MachineDisk.IsSupported,
+                Flags = [MastersRun.QuotaFlag],
             }),
             Create("rollout", "shows a rollout while the leading master is killed", [], (_, testbed, clock, stopping) =>
                 new RolloutDemo(testbed, clock).RunAsync().WaitAsync(stopping)),
             Create("failover", "measures joins and the loss of a master", [rounds], (line, testbed, clock, stopping) =>
                 new FailoverBench(testbed, clock).RunAsync(line.GetValue(rounds), stopping)),
+            CreateApplications(),
         ];
     }
 
@@ -83,7 +91,22 @@ internal static class MastersCommands
         return code;
     }
 
-    private static Command Create(string name, string description, Option[] own, Work work)
+    private static Command CreateApplications()
+    {
+        Option<string> root = new("--root") { Description = "the image's files, also as ROOT.tar", Required = true };
+        Option<string> kubectl = new("--kubectl") { Description = "that program", Required = true };
+        return Create(
+            "applications",
+            "nginx and PostgreSQL through a full disk, a drain and a restore",
+            [root, kubectl],
+            (line, testbed, clock, stopping) =>
+                new ApplicationTrial(testbed, clock, line.GetRequiredValue(root), line.GetRequiredValue(kubectl))
+                    .RunAsync().WaitAsync(stopping),
+            static machines => machines with { Nodes = 0, MasterNodes = Testbed.MasterCount, HasDisks = true });
+    }
+
+    private static Command Create(
+        string name, string description, Option[] own, Work work, Func<TestbedOptions, TestbedOptions>? equip = null)
     {
         Command command = new(name, description) { Executable, Nodes, Folder };
         Array.ForEach(own, command.Options.Add);
@@ -92,13 +115,14 @@ internal static class MastersCommands
             string folder = Path.GetFullPath(line.GetRequiredValue(Folder));
             string[] chosen = line.GetResult(Folder) is { Implicit: false } ? [] : [Folder.Name, folder];
             string[] words = [.. line.Tokens.Select(static one => one.Value), .. chosen];
-            return Sandbox.IsInside ? RunAsync(line, folder, work)
+            return Sandbox.IsInside ? RunAsync(line, folder, work, equip ?? (static same => same))
                 : RunInSandboxAsync(words, folder, Console.WriteLine, stopping);
         });
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult line, string folder, Work work)
+    private static async Task<int> RunAsync(
+        ParseResult line, string folder, Work work, Func<TestbedOptions, TestbedOptions> equip)
     {
         using var stopping = new CancellationTokenSource();
         _ = Sandbox.SetUpAsync(folder).ContinueWith(_ => stopping.Cancel(), TaskScheduler.Default);
@@ -115,7 +139,7 @@ internal static class MastersCommands
             .Select(static word => File.Exists(word) ? Path.GetFullPath(word) : word);
         try
         {
-            using var testbed = new Testbed([.. program], nodes, clock);
+            using var testbed = new Testbed(equip(new TestbedOptions([.. program], nodes)), clock);
             await testbed.StartAsync().WaitAsync(stopping.Token);
             return await work(line, testbed, clock, stopping.Token) ? 0 : 1;
         }

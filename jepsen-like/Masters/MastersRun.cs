@@ -13,6 +13,13 @@ namespace Keelson.Chaos.Masters;
 /// </summary>
 internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock clock)
 {
+    /// <summary>Small enough to be filled within seconds.</summary>
+    public const string QuotaFlag = "--quota-backend-bytes=134217728";
+
+    /// <summary>A round has overlapping faults for this long, and then each outage once.</summary>
+    private static readonly TimeSpan FaultsPerRound = TimeSpan.FromSeconds(110);
+
+    private readonly OutageRunner _outages = new(testbed, clock, options.Seed);
     private readonly ObjectWorkload _objects = new(options, testbed.Masters, clock);
     private readonly WorkloadUser _workloads = new(testbed.Masters, options);
     private readonly RuntimeObserver _runtimes = new(testbed.Runtimes, clock);
@@ -76,26 +83,20 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         Task<List<LeaderSample>> leaders = new Leadership(testbed.Masters).FollowAsync(clock, watching.Token);
         Task polling = _runtimes.RunAsync(watching.Token);
         (Task calls, Task watches) = await _objects.StartAsync(calling.Token, watching.Token);
-        Task changes = _workloads.RunAsync(calling.Token);
-        (IReadOnlyList<Fault> ofMasters, IReadOnlyList<Fault> ofNodes) = Plan(options, testbed.Runtimes.Count);
-        await Task.WhenAll(
-            RecordFailureAsync(() => _masterFaults.RunAsync(ofMasters, stopping)),
-            RecordFailureAsync(() => _nodeFaults.RunAsync(ofNodes, stopping)),
-            Polling.SleepAsync(options.Duration, stopping));
-        TimeSpan healed = clock.Now;
+        var recovery = new RecoveryCheck(testbed, clock, FindUnsettledAsync);
+        await RecordFailureAsync(() => RunRoundsAsync(recovery, stopping));
         await calling.CancelAsync();
-        await Task.WhenAll(calls, changes);
-        clock.Log("no more faults: everything has to recover");
-        await (_unsettled.Count == 0 ? RecordFailureAsync(RecoverAsync) : Task.CompletedTask);
+        await calls;
+        await (_unsettled.Count == 0 ? RecordFailureAsync(_objects.WaitForFinalWriteAsync) : Task.CompletedTask);
         await watching.CancelAsync();
         await Task.WhenAll(leaders, polling, watches);
         return _objects.Record() with
         {
             Containers = [.. _runtimes.Spans.Where(static one => one.Pod.Split('-')[0] == WorkloadUser.SetName)],
-            Faults = [.. _masterFaults.Spans, .. _nodeFaults.Spans],
+            Faults = [.. _masterFaults.Spans, .. _nodeFaults.Spans, .. _outages.Spans],
             Leaders = await leaders,
             Unsettled = _unsettled,
-            Healed = healed,
+            Recoveries = recovery.Times,
             Ended = clock.Now,
         };
     }
@@ -111,28 +112,51 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         }
         catch (Exception exception) when (exception is MemberEndedException or TimeoutException)
         {
-            lock (_unsettled)
+            _unsettled.Add(exception.Message);
+        }
+    }
+
+    private async Task RunRoundsAsync(RecoveryCheck recovery, CancellationToken stopping)
+    {
+        TimeSpan end = clock.Now + options.Duration;
+        bool GoesOn() => clock.Now < end && !stopping.IsCancellationRequested;
+        for (int round = 0; GoesOn(); round++)
+        {
+            TimeSpan length = end - clock.Now < FaultsPerRound ? end - clock.Now : FaultsPerRound;
+            ChaosOptions next = options with { Seed = options.Seed + (2 * round), Duration = length };
+            await WhileWorkloadsChangeAsync(RunFaultsAsync(next, stopping));
+            await recovery.RunAsync();
+            foreach (FaultKind kind in _outages.Choose(options.Faults).TakeWhile(_ => GoesOn()))
             {
-                _unsettled.Insert(0, exception.Message);
+                await WhileWorkloadsChangeAsync(_outages.RunAsync(kind));
+                await recovery.RunAsync();
             }
         }
     }
 
-    private async Task RecoverAsync()
+    private Task RunFaultsAsync(ChaosOptions round, CancellationToken stopping)
     {
-        await testbed.WaitForMastersAsync();
-        await _objects.WaitForFinalWriteAsync();
-        await Polling.UntilAsync("the workloads run as they were asked for", async cancellation =>
-        {
-            foreach (ServerProcess server in testbed.Servers)
-            {
-                server.RequireRunning();
-            }
+        (IReadOnlyList<Fault> ofMasters, IReadOnlyList<Fault> ofNodes) =
+            Plan(round, testbed.Machines.Count - Testbed.MasterCount);
+        return Task.WhenAll(
+            _masterFaults.RunAsync(ofMasters, stopping),
+            _nodeFaults.RunAsync(ofNodes, stopping),
+            // The last fault may end early, and a short run would then get an outage.
+            Polling.SleepAsync(round.Duration < FaultsPerRound ? round.Duration : default, stopping));
+    }
 
-            ControlPlaneState state = await WorkloadUser.ReadAsync(testbed.Masters[0].Api, cancellation);
-            _unsettled.Clear();
-            _unsettled.AddRange((state with { Running = _runtimes.Running }).FindUnsettled());
-            return _unsettled.Count == 0;
-        });
+    private async Task WhileWorkloadsChangeAsync(Task faults)
+    {
+        using var changing = new CancellationTokenSource();
+        Task changes = _workloads.RunAsync(changing.Token);
+        await Task.WhenAny(faults);
+        await changing.CancelAsync();
+        await Task.WhenAll(changes, faults);
+    }
+
+    private async Task<string[]> FindUnsettledAsync(CancellationToken cancellation)
+    {
+        ControlPlaneState state = await WorkloadUser.ReadAsync(testbed.Masters[0].Api, cancellation);
+        return [.. (state with { Running = _runtimes.Running }).FindUnsettled()];
     }
 }

@@ -26,6 +26,7 @@ internal sealed class MemberNetwork : IDisposable
     /// <summary>The common prefix of the addresses of the bridge (1) and the members (11, 12, ...).</summary>
     private readonly string _prefix;
     private readonly string _bridge;
+    private int _changes;
 
     private MemberNetwork(int number)
     {
@@ -68,6 +69,23 @@ internal sealed class MemberNetwork : IDisposable
     public void Cut(int from, int to) => CountCut(from, to, 1);
 
     public void Heal(int from, int to) => CountCut(from, to, -1);
+
+    /// <summary>Gives a member an address that none has had for a while, as DHCP may. No link may be cut.</summary>
+    public void ChangeAddress(int member)
+    {
+        const int First = 100;
+        IPAddress next;
+        do
+        {
+            next = IPAddress.Parse($"{_prefix}{First + (_changes++ % First)}");
+        }
+        while (Members.Any(one => one.Client.Address.Equals(next)));
+
+        Tool.Run("ip", "-n", NamespaceOf(member), "-4", "address", "flush", "dev", "eth0");
+        Tool.Run("ip", "-n", NamespaceOf(member), "address", "add", $"{next}/24", "dev", "eth0");
+        AddGateway(member);
+        Members[member].Client.Address = Members[member].Peer.Address = next;
+    }
 
     public void Unplug(int member) => Tool.Run("ip", "link", "set", NamespaceOf(member), "down");
 

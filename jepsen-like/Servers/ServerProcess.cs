@@ -44,6 +44,13 @@ internal sealed class ServerProcess(string name, string log, Func<string[]> comm
         End();
     }
 
+    /// <summary>Stops it in order, as a service manager does.</summary>
+    public Task StopAsync()
+    {
+        Signal("-TERM");
+        return _process!.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(1));
+    }
+
     public void Pause() => Signal("-STOP");
 
     public void Resume() => Signal("-CONT");

@@ -15,6 +15,6 @@ internal enum Guarantee
     /// <summary>No two containers of an ordinal of a StatefulSet run at once.</summary>
     OnePerOrdinal,
 
-    /// <summary>No process exits on its own, and after the last fault the cluster reaches its desired state.</summary>
+    /// <summary>No process exits on its own, and a minute after each fault the cluster is healthy.</summary>
     Converges,
 }

@@ -62,7 +62,12 @@ internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOp
         Nodes = (await api.ListAsync<Node>("", null, cancellation)).Items,
         Deployments = (await api.ListAsync<Deployment>(NamespaceName, null, cancellation)).Items,
         Sets = (await api.ListAsync<StatefulSet>(NamespaceName, null, cancellation)).Items,
-        Pods = (await api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items,
+        // Evicted pods stay as a record, as in Kubernetes.
+        Pods =
+        [
+            .. (await api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items
+                .Where(static pod => pod.Status.Reason != "Evicted"),
+        ],
     };
 
     /// <summary>Applies the object, and retries until that succeeds.</summary>

@@ -25,8 +25,8 @@ internal sealed record RunHistory
     /// <summary>What was still wrong when the time to recover was over.</summary>
     public IReadOnlyList<string> Unsettled { get; init; } = [];
 
-    /// <summary>When the last fault ended.</summary>
-    public TimeSpan Healed { get; init; }
+    /// <summary>How long the cluster took to be healthy again, each time.</summary>
+    public IReadOnlyList<TimeSpan> Recoveries { get; init; } = [];
 
     public TimeSpan Ended { get; init; }
 }

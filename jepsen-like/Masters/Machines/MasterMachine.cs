@@ -1,4 +1,4 @@
-using System.Net;
+using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
 using Keelson.Chaos.Servers;
@@ -20,12 +20,11 @@ internal sealed class MasterMachine : IDisposable
     private readonly HttpMessageInvoker _http;
     private readonly EtcdChannel _store;
 
-    /// <param name="process">Its process, already started.</param>
-    /// <param name="address">Where it listens.</param>
-    public MasterMachine(ServerProcess process, IPAddress address)
+    /// <param name="machine">Already started.</param>
+    public MasterMachine(TestMachine machine)
     {
-        Process = process;
-        string folder = Path.Combine(Sandbox.Folder, Name);
+        Machine = machine;
+        string folder = machine.DataDirectory;
         ServerAccess access = ConfigurationFiles.ReadKubeconfig(Path.Combine(folder, "admin.kubeconfig"), null);
         var identity = new TlsIdentity(access.Authorities.Text, access.Certificate.Text, access.Key.Text);
         // The regular connection retries requests. This one sends each once, and only to this master.
@@ -34,14 +33,21 @@ internal sealed class MasterMachine : IDisposable
             SslOptions = identity.CreateOptions(),
             UseProxy = false,
             EnableMultipleHttp2Connections = true,
+            // Connections to a former address, or from before a reboot, end without notice.
+            KeepAlivePingDelay = TimeSpan.FromSeconds(2),
+            KeepAlivePingTimeout = TimeSpan.FromSeconds(11),
+            ConnectTimeout = TimeSpan.FromSeconds(5),
+            ConnectCallback = ConnectAsync,
         });
-        Api = new ApiClient(new HttpConnection(_http, new Uri($"https://{address}:6443"), "keelson-chaos"));
+        Api = new ApiClient(new HttpConnection(_http, new Uri("https://kubernetes:6443"), "keelson-chaos"));
         _store = new EtcdChannel(new EtcdChannelOptions { Endpoints = [new Uri($"unix://{folder}/store.sock")] });
     }
 
     public string Name => Process.Name;
 
-    public ServerProcess Process { get; }
+    public TestMachine Machine { get; }
+
+    public ServerProcess Process => Machine.Server;
 
     public ApiClient Api { get; }
 
@@ -54,6 +60,8 @@ internal sealed class MasterMachine : IDisposable
             && await FindStatusAsync() is { IsLearner: false };
     }
 
+    public Task WaitUntilServingAsync() => Polling.UntilAsync($"{Name} serves", ServesAsync);
+
     /// <summary>The status of its store member; null without an answer.</summary>
     public Task<StatusResponse?> FindStatusAsync() => CallAsync("Status", new StatusRequest(), StatusResponse.Parser);
 
@@ -65,6 +73,21 @@ internal sealed class MasterMachine : IDisposable
     {
         _http.Dispose();
         _store.Dispose();
+    }
+
+    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(Machine.Address, context.DnsEndPoint.Port, cancellation);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 
     private async Task<TResponse?> CallAsync<TRequest, TResponse>(

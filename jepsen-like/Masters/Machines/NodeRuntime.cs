@@ -14,6 +14,9 @@ internal sealed class NodeRuntime : IDisposable
     private static readonly string[] RequiredPrograms =
         ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/bin/ctr", "/usr/bin/busybox"];
 
+    /// <summary>Holds the node's namespaces, also while containerd is dead.</summary>
+    private readonly ServerProcess _init;
+
     private readonly ServerProcess _daemon;
     private readonly string _folder;
     private long _lostAt;
@@ -29,12 +32,16 @@ internal sealed class NodeRuntime : IDisposable
             for own in /var/log /var/lib/cni /run/containerd /run/netns; do
                 mkdir -p $own; mount -t tmpfs none $own
             done
-            exec containerd -c {_folder}/config.toml
+            echo ready; exec sleep infinity
             """;
+        _init = new ServerProcess(
+            $"init of {name}",
+            $"{_folder}.log",
+            () => ["nsenter", $"--net={network}", "unshare", "--mount", "--uts", "sh", "-c", script]);
         _daemon = new ServerProcess(
             $"containerd of {name}",
             $"{_folder}.log",
-            () => ["nsenter", $"--net={network}", "unshare", "--mount", "--uts", "sh", "-c", script]);
+            () => [.. CommandPrefix, "containerd", "-c", $"{_folder}/config.toml"]);
         Cri = new CriRuntime(Socket, TimeProvider.System);
     }
 
@@ -54,7 +61,7 @@ internal sealed class NodeRuntime : IDisposable
     public DateTimeOffset LostAt => new(Interlocked.Read(ref _lostAt), TimeSpan.Zero);
 
     /// <summary>The prefix that makes a command run on this node.</summary>
-    public string[] CommandPrefix => ["nsenter", $"--target={_daemon.Id}", "--net", "--mount", "--uts"];
+    public string[] CommandPrefix => ["nsenter", $"--target={_init.Id}", "--net", "--mount", "--uts"];
 
     public async Task StartAsync()
     {
@@ -74,12 +81,24 @@ internal sealed class NodeRuntime : IDisposable
               path = "{_folder}/opt"
             """);
         await BootAsync();
-        Import(PauseImage, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
-        Import(Image, "/bin/sh");
+        ImportBusybox(PauseImage, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
+        ImportBusybox(Image, "/bin/sh");
     }
 
+    public void Import(string archive) => Tool.Run("ctr", "-a", Socket, "-n", "k8s.io", "images", "import", archive);
+
     /// <summary>Boots with fresh mounts, so everything that is not on the disk is reset.</summary>
-    public Task BootAsync()
+    public async Task BootAsync()
+    {
+        _init.Start();
+        await Polling.UntilAsync($"{Name} has booted", _ => Task.FromResult(_init.HasLoggedReady));
+        await StartDaemonAsync();
+    }
+
+    /// <summary>Its containers go on.</summary>
+    public void KillDaemon() => _daemon.Kill();
+
+    public Task StartDaemonAsync()
     {
         _daemon.Start();
         return Polling.UntilAsync($"{_daemon.Name} answers", async cancellation =>
@@ -99,6 +118,7 @@ internal sealed class NodeRuntime : IDisposable
         Interlocked.Exchange(ref _lostAt, DateTimeOffset.UtcNow.UtcTicks);
         agent.Kill();
         _daemon.Kill();
+        _init.Kill();
         Tool.TryRun("kill", ["-KILL", .. all]);
     }
 
@@ -106,12 +126,13 @@ internal sealed class NodeRuntime : IDisposable
     {
         Cri.Dispose();
         _daemon.Dispose();
+        _init.Dispose();
     }
 
-    private void Import(string name, params string[] command)
+    private void ImportBusybox(string name, params string[] command)
     {
         string archive = Path.Combine(_folder, "image.tar");
         TestImage.Write(archive, name, command);
-        Tool.Run("ctr", "-a", Socket, "-n", "k8s.io", "images", "import", archive);
+        Import(archive);
     }
 }

@@ -8,47 +8,48 @@ namespace Keelson.Chaos.Masters.Machines;
 /// <summary>
 /// Three masters and some nodes, each in a network namespace, joined with the commands that users type.
 /// </summary>
-/// <param name="program">The keelson executable and the arguments that come before its command.</param>
-/// <param name="nodes">How many run containers. With none, the first master simulates three.</param>
+/// <param name="options">If no machine runs containers, the first master simulates three nodes.</param>
 /// <param name="clock">Logs each machine that has joined.</param>
-internal sealed class Testbed(IReadOnlyList<string> program, int nodes, RunClock clock) : IPowerSwitch, IDisposable
+internal sealed class Testbed(TestbedOptions options, RunClock clock) : IPowerSwitch, IDisposable
 {
     public const int MasterCount = 3;
 
-    private readonly List<ServerProcess> _servers = [];
+    private readonly List<TestMachine> _machines = [];
     private readonly List<MasterMachine> _masters = [];
-    private readonly List<NodeRuntime> _runtimes = [];
     private readonly Dictionary<string, TimeSpan> _joinTimes = [];
 
-    public MemberNetwork Network { get; } = MemberNetwork.Create(MasterCount + nodes);
+    public MemberNetwork Network { get; } = MemberNetwork.Create(MasterCount + options.Nodes);
 
-    /// <summary>The masters, then the nodes' agents, as in the network.</summary>
-    public IReadOnlyList<ServerProcess> Servers => _servers;
+    /// <summary>The masters, then the nodes, as in the network.</summary>
+    public IReadOnlyList<TestMachine> Machines => _machines;
+
+    public IReadOnlyList<ServerProcess> Servers => [.. _machines.Select(static one => one.Server)];
 
     public IReadOnlyList<MasterMachine> Masters => _masters;
 
-    public IReadOnlyList<NodeRuntime> Runtimes => _runtimes;
+    public IReadOnlyList<NodeRuntime> Runtimes =>
+        [.. _machines.Select(static one => one.Runtime).OfType<NodeRuntime>()];
 
     /// <summary>From the start of <c>keelson join</c> until a master serves and votes, or a node is ready.</summary>
     public IReadOnlyDictionary<string, TimeSpan> JoinTimes => _joinTimes;
 
     public async Task StartAsync()
     {
-        await AddMasterAsync(["up", "--bind-address=0.0.0.0", $"--simulated-nodes={(nodes == 0 ? 3 : 0)}"]);
+        int simulated = options.Nodes + options.MasterNodes == 0 ? 3 : 0;
+        await StartMasterAsync(
+            await AddMachineAsync(),
+            ["up", "--bind-address=0.0.0.0", "--keep-pods", $"--simulated-nodes={simulated}", .. options.Flags]);
         clock.Log("m1 serves: keelson up --bind-address 0.0.0.0");
         string[] line = CreateJoinArguments("--master");
         while (_masters.Count < MasterCount)
         {
-            await TimeAsync($"m{_masters.Count + 1}", "master", () => AddMasterAsync(line));
+            await TimeAsync(await AddMachineAsync(), "master", machine => StartMasterAsync(machine, line));
         }
 
-        line = nodes > 0 ? CreateJoinArguments() : [];
-        while (_runtimes.Count < nodes)
+        line = options.Nodes > 0 ? CreateJoinArguments() : [];
+        while (_machines.Count < MasterCount + options.Nodes)
         {
-            var runtime = new NodeRuntime($"n{_runtimes.Count + 1}", Network.PathOf(_servers.Count));
-            _runtimes.Add(runtime);
-            await runtime.StartAsync();
-            await TimeAsync(runtime.Name, "node", () => AddNodeAsync(runtime, line));
+            await TimeAsync(await AddMachineAsync(), "node", machine => StartNodeAsync(machine, line));
         }
     }
 
@@ -56,87 +57,62 @@ internal sealed class Testbed(IReadOnlyList<string> program, int nodes, RunClock
     {
         foreach (MasterMachine master in _masters)
         {
-            await Polling.UntilAsync($"{master.Name} serves", master.ServesAsync);
+            await master.WaitUntilServingAsync();
         }
     }
 
-    /// <summary>Take the link down first, so that no connection is closed cleanly.</summary>
-    public void TurnOff(int member)
-    {
-        Network.Unplug(member);
-        _runtimes[member - MasterCount].LosePower(_servers[member]);
-    }
+    public void TurnOff(int member) => _machines[member].TurnOff();
 
-    public async Task TurnOnAsync(int member)
-    {
-        Network.Renew(member);
-        await _runtimes[member - MasterCount].BootAsync();
-        _servers[member].Start();
-    }
+    public Task TurnOnAsync(int member) => _machines[member].TurnOnAsync();
+
+    /// <summary>The arguments after "keelson".</summary>
+    public string[] CreateJoinArguments(params string[] flags) =>
+        _machines[0].Run(["token", "create", .. flags]).Split('\n')[0].Split(' ')[1..];
 
     public void Dispose()
     {
         _masters.ForEach(static master => master.Dispose());
-        _servers.ForEach(static server => server.Dispose());
-        _runtimes.ForEach(static runtime => runtime.Dispose());
+        _machines.ForEach(static machine => machine.Dispose());
         Network.Dispose();
     }
 
-    /// <summary>The arguments after "keelson".</summary>
-    private string[] CreateJoinArguments(params string[] flags)
+    private async Task<TestMachine> AddMachineAsync()
     {
-        string[] command =
-            [.. Network.CommandPrefixOf(0), .. program, "token", "create", $"--data-dir={Sandbox.Folder}/m1", .. flags];
-        return Tool.Run(command[0], command[1..]).Split('\n')[0].Split(' ')[1..];
+        int member = _machines.Count;
+        string name = member < MasterCount ? $"m{member + 1}" : $"n{member - MasterCount + 1}";
+        _machines.Add(new TestMachine(name, options.Program, Network, member));
+        await _machines[member].EquipAsync(options.HasDisks, hasRuntime: member >= MasterCount - options.MasterNodes);
+        return _machines[member];
     }
 
-    private async Task TimeAsync(string name, string role, Func<Task> join)
+    private async Task TimeAsync(TestMachine machine, string role, Func<TestMachine, Task> join)
     {
         TimeSpan began = clock.Now;
-        await join();
-        _joinTimes[name] = clock.Now - began;
+        await join(machine);
+        TimeSpan took = _joinTimes[machine.Name] = clock.Now - began;
         clock.Log(string.Create(
-            CultureInfo.InvariantCulture, $"{name} has joined as a {role} in {_joinTimes[name].TotalSeconds:0.0} s"));
+            CultureInfo.InvariantCulture, $"{machine.Name} has joined as a {role} in {took.TotalSeconds:0.0} s"));
     }
 
-    private ServerProcess Launch(string name, Func<string[]> entry, string[] words)
+    private async Task StartMasterAsync(TestMachine machine, string[] words)
     {
-        string folder = Path.Combine(Sandbox.Folder, name);
-        var server = new ServerProcess(
-            name,
-            $"{folder}.log",
-            () => [.. entry(), .. program, .. words, $"--data-dir={folder}", $"--hostname-override={name}"]);
-        Network.AddGateway(_servers.Count);
-        _servers.Add(server);
-        server.Start();
-        return server;
-    }
-
-    private async Task AddMasterAsync(string[] words)
-    {
-        int number = _masters.Count;
-        ServerProcess server = Launch($"m{number + 1}", () => Network.CommandPrefixOf(number), words);
-        await Polling.UntilAsync($"{server.Name} is ready", _ =>
+        machine.Start(words);
+        await Polling.UntilAsync($"{machine.Name} is ready", _ =>
         {
-            server.RequireRunning();
-            return Task.FromResult(server.HasLoggedReady);
+            machine.Server.RequireRunning();
+            return Task.FromResult(machine.Server.HasLoggedReady);
         });
-        _masters.Add(new MasterMachine(server, Network.Members[number].Client.Address));
-        await Polling.UntilAsync($"{server.Name} serves", _masters[number].ServesAsync);
+        _masters.Add(new MasterMachine(machine));
+        await _masters[^1].WaitUntilServingAsync();
     }
 
-    private Task AddNodeAsync(NodeRuntime runtime, string[] line)
+    private Task StartNodeAsync(TestMachine machine, string[] line)
     {
-        // A full host disk must not evict pods or remove images.
-        ServerProcess agent = Launch(runtime.Name, () => runtime.CommandPrefix,
-        [
-            .. line, $"--container-runtime-endpoint={runtime.Socket}", "--resolv-conf=/dev/null",
-            "--eviction-hard", "", "--image-gc-high-threshold=0",
-        ]);
-        return Polling.UntilAsync($"{agent.Name} is ready", async cancellation =>
+        machine.Start(line);
+        return Polling.UntilAsync($"{machine.Name} is ready", async cancellation =>
         {
-            agent.RequireRunning();
-            return ControlPlaneState.IsReady(await _masters[0].Api.GetAsync<Node>("", agent.Name, cancellation));
+            machine.Server.RequireRunning();
+            return ControlPlaneState.IsReady(await _masters[0].Api.GetAsync<Node>("", machine.Name, cancellation));
         });
     }
 }

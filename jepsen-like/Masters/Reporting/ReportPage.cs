@@ -70,7 +70,7 @@ internal sealed class ReportPage(
             + RowOf(Guarantee.OnePerOrdinal, "One container for each ordinal of the StatefulSet",
                 $"{history.Containers.Count} containers", history.Containers.Count > 0)
             + RowOf(Guarantee.Converges, "Everything recovers",
-                $"looked at for {Math.Ceiling((history.Ended - history.Healed).TotalSeconds)} s after the faults");
+                $"{history.Recoveries.Count} times, in {history.Recoveries.DefaultIfEmpty().Max().TotalSeconds:0} s");
     }
 
     private string RowOf(Guarantee guarantee, string text, string basis, bool isChecked = true)

@@ -17,9 +17,11 @@ internal static class TestImage
     /// <param name="path">Where the archive goes.</param>
     /// <param name="name">With registry and tag.</param>
     /// <param name="command">What it runs by default.</param>
-    public static void Write(string path, string name, params string[] command)
+    public static void Write(string path, string name, params string[] command) => Write(path, name, Layer(), command);
+
+    /// <summary>An image of any root file system, given as a tar archive.</summary>
+    public static void Write(string path, string name, byte[] layer, string[] command)
     {
-        byte[] layer = Layer();
         string words = string.Join(',', command.Select(static word => $"\"{word.Replace("\"", "\\\"")}\""));
         byte[] config = Encoding.UTF8.GetBytes($$$"""
             {"architecture":"amd64","os":"linux","config":{"Entrypoint":[{{{words}}}],"Env":["PATH=/bin"]},

@@ -1,0 +1,103 @@
+using System.Net;
+using Keelson.Chaos.Servers;
+
+namespace Keelson.Chaos.Masters.Machines;
+
+/// <summary>A master or a node: Keelson, a network namespace, and perhaps a disk and a container runtime.</summary>
+internal sealed class TestMachine : IDisposable
+{
+    private readonly IReadOnlyList<string> _program;
+    private readonly MemberNetwork _network;
+    private readonly int _member;
+    private string[] _words = [];
+
+    /// <param name="name">Its host name.</param>
+    /// <param name="program">The keelson executable and the arguments that come before its command.</param>
+    /// <param name="network">The network of all machines.</param>
+    /// <param name="member">Its index there.</param>
+    public TestMachine(string name, IReadOnlyList<string> program, MemberNetwork network, int member)
+    {
+        (_program, _network, _member) = (program, network, member);
+        Server = new ServerProcess(name, $"{Sandbox.Folder}/{name}.log", () => LineOf([.. _words, .. OwnFlags]));
+        network.AddGateway(member);
+    }
+
+    public ServerProcess Server { get; }
+
+    public string Name => Server.Name;
+
+    public MachineDisk? Disk { get; private set; }
+
+    public NodeRuntime? Runtime { get; private set; }
+
+    public IPAddress Address => _network.Members[_member].Client.Address;
+
+    public string DataDirectory => Path.Combine(Sandbox.Folder, Name, "data");
+
+    /// <summary>A full host disk must not evict pods or remove images.</summary>
+    private string[] OwnFlags => Runtime is null ? [$"--hostname-override={Name}"] :
+    [
+        $"--hostname-override={Name}", $"--container-runtime-endpoint={Runtime.Socket}", "--resolv-conf=/dev/null",
+        "--eviction-hard", Disk is null ? "" : "nodefs.available<10%", "--image-gc-high-threshold=0",
+    ];
+
+    public Task EquipAsync(bool hasDisk, bool hasRuntime)
+    {
+        Disk = hasDisk ? new MachineDisk(Path.Combine(Sandbox.Folder, Name)) : null;
+        Runtime = hasRuntime ? new NodeRuntime(Name, _network.PathOf(_member)) : null;
+        return Runtime?.StartAsync() ?? Task.CompletedTask;
+    }
+
+    /// <summary>Starts Keelson with this command, now and at each boot.</summary>
+    public void Start(string[] words)
+    {
+        _words = words;
+        Server.Start();
+    }
+
+    /// <summary>Types a command of Keelson on this machine, and returns what it printed.</summary>
+    /// <exception cref="InvalidOperationException">It failed.</exception>
+    public string Run(params string[] words)
+    {
+        string[] line = LineOf(words);
+        return Tool.Run(line[0], line[1..]);
+    }
+
+    public void ChangeAddress() => _network.ChangeAddress(_member);
+
+    /// <summary>Takes the link down first, so that no connection is closed cleanly.</summary>
+    public void TurnOff()
+    {
+        _network.Unplug(_member);
+        if (Runtime is null)
+        {
+            Server.Kill();
+        }
+
+        Runtime?.LosePower(Server);
+    }
+
+    public async Task TurnOnAsync(bool hasNewAddress = false)
+    {
+        _network.Renew(_member);
+        if (hasNewAddress)
+        {
+            ChangeAddress();
+        }
+
+        await (Runtime?.BootAsync() ?? Task.CompletedTask);
+        Server.Start();
+    }
+
+    public void Dispose()
+    {
+        Server.Dispose();
+        Runtime?.Dispose();
+    }
+
+    private string[] LineOf(string[] words) =>
+    [
+        .. Runtime?.CommandPrefix ?? _network.CommandPrefixOf(_member), .. _program, .. words,
+        $"--data-dir={DataDirectory}",
+    ];
+}

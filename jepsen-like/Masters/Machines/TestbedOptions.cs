@@ -1,0 +1,16 @@
+namespace Keelson.Chaos.Masters.Machines;
+
+/// <summary>The machines of a <see cref="Testbed"/>.</summary>
+/// <param name="Program">The keelson executable and the arguments that come before its command.</param>
+/// <param name="Nodes">How many there are besides the masters.</param>
+internal sealed record TestbedOptions(IReadOnlyList<string> Program, int Nodes)
+{
+    /// <summary>How many masters, counted from the last, run containers too.</summary>
+    public int MasterNodes { get; init; }
+
+    /// <summary>Whether each machine has a <see cref="MachineDisk"/>.</summary>
+    public bool HasDisks { get; init; }
+
+    /// <summary>Further flags of the cluster.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
+}

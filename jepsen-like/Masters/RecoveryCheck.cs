@@ -1,0 +1,88 @@
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters.Machines;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Chaos.Masters;
+
+/// <summary>A minute after a fault's cause is gone, the cluster has to be healthy with no command typed.</summary>
+/// <param name="testbed">The machines.</param>
+/// <param name="clock">Logs how long each recovery took.</param>
+/// <param name="findUnsettled">Lists where the workloads differ from what was asked for.</param>
+internal sealed class RecoveryCheck(
+    Testbed testbed, RunClock clock, Func<CancellationToken, Task<string[]>> findUnsettled)
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly List<TimeSpan> _times = [];
+
+    /// <summary>How long each recovery took.</summary>
+    public IReadOnlyList<TimeSpan> Times => _times;
+
+    /// <exception cref="TimeoutException">It is not healthy in time; the message says how.</exception>
+    public async Task RunAsync()
+    {
+        TimeSpan began = clock.Now;
+        while (await FindProblemAsync() is { } problem)
+        {
+            if (clock.Now - began > Limit)
+            {
+                throw new TimeoutException($"{Limit.TotalSeconds} s after the fault: {problem}");
+            }
+
+            await Task.Delay(PollInterval);
+        }
+
+        _times.Add(clock.Now - began);
+        clock.Log($"healthy after {_times[^1].TotalSeconds:0} s");
+    }
+
+    private static async Task<bool> TakesWritesAsync(MasterMachine master, CancellationToken cancellation)
+    {
+        var probe = new ConfigMap { Metadata = { Namespace = "kube-system", GenerateName = "probe-" } };
+        await master.Api.DeleteAsync(await master.Api.CreateAsync(probe, cancellation), null, cancellation);
+        return await master.ServesAsync(cancellation);
+    }
+
+    private static string? FindInStatus(TestMachine machine)
+    {
+        try
+        {
+            machine.Run("status", "--timeout=5s");
+            return null;
+        }
+        catch (InvalidOperationException exception)
+        {
+            return exception.Message;
+        }
+    }
+
+    private async Task<string?> FindProblemAsync()
+    {
+        testbed.Servers.ToList().ForEach(static server => server.RequireRunning());
+        foreach (MasterMachine master in testbed.Masters)
+        {
+            if (!await Polling.TryAsync(cancellation => TakesWritesAsync(master, cancellation)))
+            {
+                return $"{master.Name} takes no new object";
+            }
+        }
+
+        string[] problems =
+        [
+            .. await Polling.TryAsync(FindOldAddressesAsync) ?? ["the nodes cannot be read"],
+            .. await Polling.TryAsync(findUnsettled) ?? ["the workloads cannot be read"],
+        ];
+        return problems.Length > 0
+            ? string.Join("; ", problems)
+            : await Task.Run(() => testbed.Machines.Select(FindInStatus).FirstOrDefault(static one => one is not null));
+    }
+
+    private async Task<string[]> FindOldAddressesAsync(CancellationToken cancellation) =>
+    [
+        .. from node in (await testbed.Masters[0].Api.ListAsync<Node>("", null, cancellation)).Items
+           join machine in testbed.Machines on node.Metadata.Name equals machine.Name
+           where node.Status.Addresses?.Exists(one => one.Address == $"{machine.Address}") != true
+           select $"node {machine.Name} does not report its address {machine.Address}",
+    ];
+}
