@@ -112,7 +112,7 @@ public abstract class CustomResource<TSelf, TSpec, TStatus> : KubernetesObject, 
 
     private static T? Read<T>(RawJson? part)
         where T : class =>
-        part is null ? null : (T?)JsonSerializer.Deserialize(part.Utf8.Span, Class.Value.InfoOf(typeof(T)));
+        part is null ? null : (T?)Class.Value.Read(part, typeof(T));
 
     private static RawJson? Write<T>(T? part)
         where T : class =>

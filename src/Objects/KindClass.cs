@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Objects.ApiextensionsV1;
@@ -31,10 +32,14 @@ internal sealed class KindClass
         _options = new JsonSerializerOptions
         {
             TypeInfoResolver = names.CreateContext(),
+            Converters = { new BuiltInConverters() },
+            // Servers sort fields by name, a type discriminator too.
+            AllowOutOfOrderMetadataProperties = true,
             PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
             DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
             MaxDepth = JsonObjectReader.DepthMax,
         };
+        _options.MakeReadOnly();
         if (Array.Find([spec, status], part => !_options.TryGetTypeInfo(part, out _)) is { } missing)
         {
             throw new InvalidOperationException(
@@ -61,6 +66,25 @@ internal sealed class KindClass
     public KindDescription Description { get; }
 
     public JsonTypeInfo InfoOf(Type part) => _options.GetTypeInfo(part);
+
+    /// <summary>Reads a spec or a status.</summary>
+    /// <exception cref="ObjectFormatException">The class cannot hold it.</exception>
+    public object? Read(RawJson json, Type part)
+    {
+        try
+        {
+            var tree = JsonNode.Parse(json.Utf8.Span, documentOptions: new() { MaxDepth = _options.MaxDepth });
+            PropertyInitializers.Apply(tree, InfoOf(part));
+            return tree.Deserialize(InfoOf(part));
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            // The program's constructors, setters and converters may throw anything.
+            Exception cause = exception is TargetInvocationException { InnerException: { } inner } ? inner : exception;
+            string? path = (cause as JsonException)?.Path?.TrimStart('$');
+            throw new ObjectFormatException($"{(part == _spec ? "spec" : "status")}{path}: {cause.Message}");
+        }
+    }
 
     public CustomResourceDefinition Define()
     {

@@ -1,6 +1,6 @@
 namespace Keelson.Kinds.Emitting;
 
-/// <summary>Generates the list of all kinds.</summary>
+/// <summary>Generates the list of all kinds, and the converters of all types.</summary>
 internal static class SchemeEmitter
 {
     public static string Emit(TypeCatalog catalog)
@@ -20,6 +20,19 @@ internal static class SchemeEmitter
             }
 
             code.Line("];");
+            code.Line();
+            code.Line("/// <summary>Null for a type that is not described.</summary>");
+            code.Block("internal static Custom.ITableConverter? FindConverter(Type type)", () =>
+            {
+                foreach (DescribedType type in catalog.Types)
+                {
+                    string name = type.FullName;
+                    code.Line($"if (type == typeof({name})) return new Custom.CodecConverter<{name}>({name}.ReadJson, "
+                        + $"{name}.WriteJson, {(type.HasJsonByHand ? "null" : $"{name}.Table")});");
+                }
+
+                code.Line("return null;");
+            });
         });
         return code.ToString();
     }

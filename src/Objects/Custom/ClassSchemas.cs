@@ -4,13 +4,14 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
+using System.Text.RegularExpressions;
 using Keelson.Objects.ApiextensionsV1;
 
 namespace Keelson.Objects.Custom;
 
 /// <summary>
-/// Makes structural schemas of the types that System.Text.Json reads and writes. Its own exporter describes the
-/// scalars; for the rest it uses references and lists of types, which a definition may not have.
+/// Makes structural schemas of the types that System.Text.Json reads and writes. Its own exporter knows the
+/// enums; for the rest it uses references and lists of types, which a definition may not have.
 /// </summary>
 internal sealed class ClassSchemas(JsonSerializerOptions options)
 {
@@ -27,20 +28,15 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
         // No schema can contain itself.
         if (!_entered.Add(type))
         {
-            return new JSONSchemaProps { XKubernetesPreserveUnknownFields = true };
+            return ScalarSchemas.Anything();
         }
 
         JsonTypeInfo info = options.GetTypeInfo(type);
         JSONSchemaProps schema = info.Kind switch
         {
             JsonTypeInfoKind.Object => OfObject(info, path),
-            JsonTypeInfoKind.Enumerable =>
-                new() { Type = "array", Items = new() { Schema = Of(info.ElementType!, $"{path}[*]") } },
-            JsonTypeInfoKind.Dictionary => new()
-            {
-                Type = "object",
-                AdditionalProperties = new() { Allows = true, Schema = Of(info.ElementType!, $"{path}.*") },
-            },
+            JsonTypeInfoKind.Enumerable => ScalarSchemas.ListOf(OfElement(info, $"{path}[*]")),
+            JsonTypeInfoKind.Dictionary => ScalarSchemas.MapOf(OfElement(info, $"{path}.*")),
             _ => OfScalar(info),
         };
         _entered.Remove(type);
@@ -49,42 +45,70 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
 
     private static JSONSchemaProps OfScalar(JsonTypeInfo info)
     {
+        Type own = Nullable.GetUnderlyingType(info.Type) ?? info.Type;
+        if (info.Converter is ITableConverter builtIn)
+        {
+            return builtIn.Table is { } table ? BuiltInSchemas.Of(table)
+                : ScalarSchemas.Find(own) ?? ScalarSchemas.Anything();
+        }
+
         var exported = info.GetJsonSchemaAsNode() as JsonObject;
         JsonNode[] values = [.. (exported?["enum"] as JsonArray ?? []).OfType<JsonNode>()];
         string? type = exported?["type"] is JsonArray several ? (string?)several[0] : (string?)exported?["type"];
-        if (type is null && values.Length == 0)
+        if (values.Length > 0)
         {
-            return new JSONSchemaProps { XKubernetesPreserveUnknownFields = true };
+            return new JSONSchemaProps
+            {
+                Type = type ?? "string",
+                Enum = [.. values.Select(static one => RawJson.Parse(Encoding.UTF8.GetBytes(one.ToJsonString()))!)],
+            };
         }
 
-        return new JSONSchemaProps
-        {
-            Type = type ?? "string",
-            Format = info.Type == typeof(int) ? "int32"
-                : info.Type == typeof(long) ? "int64"
-                : info.Type == typeof(byte[]) ? "byte"
-                : (string?)exported!["format"] ?? "",
-            Enum = [.. values.Select(static value => RawJson.Parse(Encoding.UTF8.GetBytes(value.ToJsonString()))!)],
-        };
+        // Nothing is known of what a program's own converter writes.
+        return type is null ? ScalarSchemas.Anything()
+            : own.IsEnum && type == "string" ? OfFlags(own, info)
+            : ScalarSchemas.Find(own.IsEnum ? Enum.GetUnderlyingType(own) : own) ?? new() { Type = type };
+    }
+
+    private static JSONSchemaProps OfFlags(Type type, JsonTypeInfo info)
+    {
+        string names = string.Join('|', Enum.GetValuesAsUnderlyingType(type).Cast<object>().Select(value =>
+            Regex.Escape($"{JsonSerializer.SerializeToElement(Enum.ToObject(type, value), info)}")));
+        return ScalarSchemas.Text($"({names})(, ?({names}))*");
     }
 
     private static CustomFieldAttribute? Find(ICustomAttributeProvider? member) =>
         member?.GetCustomAttributes(typeof(CustomFieldAttribute), inherit: true).Cast<CustomFieldAttribute>()
             .FirstOrDefault();
 
+    private JSONSchemaProps OfElement(JsonTypeInfo collection, string path)
+    {
+        JSONSchemaProps schema = Of(collection.ElementType!, path);
+        schema.Nullable = Nullable.GetUnderlyingType(collection.ElementType!) is not null;
+        return schema;
+    }
+
     private JSONSchemaProps OfObject(JsonTypeInfo info, string path)
     {
         var schema = new JSONSchemaProps { Type = "object", Properties = [], Required = [] };
+        if (info.PolymorphismOptions is not null || info.Properties.Any(static one => one.IsExtensionData))
+        {
+            // The server must not prune the fields of derived types, or those that the class collects.
+            schema.XKubernetesPreserveUnknownFields = true;
+        }
+
         // A property that JSON ignores has no getter.
-        foreach (JsonPropertyInfo property in info.Properties.Where(static property => property.Get is not null))
+        foreach (JsonPropertyInfo property in info.Properties
+            .Where(static one => one is { Get: { }, IsExtensionData: false }))
         {
             string fieldPath = $"{path}.{property.Name}";
-            JSONSchemaProps field = schema.Properties[property.Name] = Of(property.PropertyType, fieldPath);
+            JsonTypeInfo ofValue = PropertyInitializers.InfoOf(property);
+            JSONSchemaProps field = schema.Properties[property.Name] =
+                property.CustomConverter is null ? Of(property.PropertyType, fieldPath) : OfScalar(ofValue);
             JsonParameterInfo? parameter = property.AssociatedParameter;
             if (parameter is { HasDefaultValue: true, DefaultValue: { } given })
             {
-                field.Default = RawJson.Parse(
-                    JsonSerializer.SerializeToUtf8Bytes(given, options.GetTypeInfo(property.PropertyType)));
+                field.Default = RawJson.Parse(JsonSerializer.SerializeToUtf8Bytes(given, ofValue));
             }
             else if (property.IsRequired
                 || parameter is { HasDefaultValue: false, IsNullable: false, IsMemberInitializer: false })
@@ -104,11 +128,17 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
     private void Mark(JSONSchemaProps field, CustomFieldAttribute marks, string path)
     {
         field.Description = marks.Description;
-        field.Pattern = marks.Pattern;
-        field.Minimum = double.IsFinite(marks.Minimum) ? marks.Minimum : null;
-        field.Maximum = double.IsFinite(marks.Maximum) ? marks.Maximum : null;
+        // The attribute narrows what the type admits, and never widens it.
+        if (marks.Pattern.Length > 0)
+        {
+            field.AllOf = field.Pattern.Length > 0 ? [new() { Pattern = field.Pattern }] : null;
+            field.Pattern = marks.Pattern;
+        }
+
+        field.Minimum = marks.Minimum > (field.Minimum ?? double.NegativeInfinity) ? marks.Minimum : field.Minimum;
+        field.Maximum = marks.Maximum < (field.Maximum ?? double.PositiveInfinity) ? marks.Maximum : field.Maximum;
         long? max = marks.MaxLength > 0 ? marks.MaxLength : null;
-        field.MaxLength = field.Type == "string" ? max : null;
+        field.MaxLength = field.Type == "string" || field.XKubernetesIntOrString ? max : null;
         field.MaxItems = field.Type == "array" ? max : null;
         field.MaxProperties = field.Type == "object" ? max : null;
         field.XKubernetesValidations = marks.Rule.Length > 0 ? [new() { Rule = marks.Rule }] : null;

@@ -1,0 +1,37 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Keelson.Objects.Codecs;
+using Keelson.Objects.Json;
+using Keelson.Objects.Tables;
+
+namespace Keelson.Objects.Custom;
+
+/// <summary>Lets System.Text.Json read and write a type as the API does, not by its properties.</summary>
+internal sealed class CodecConverter<T>(JsonValueReader<T> read, JsonValueWriter<T> write, TypeTable? table = null)
+    : JsonConverter<T>, ITableConverter
+{
+    public TypeTable? Table => table;
+
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        using var value = JsonDocument.ParseValue(ref reader);
+        try
+        {
+            return JsonDocumentReader.Read(JsonMarshal.GetRawUtf8Value(value.RootElement), read, problems: null);
+        }
+        catch (ObjectFormatException exception)
+        {
+            // The serializer adds the path to this type of exception only.
+            throw new JsonException(exception.Message.TrimStart(':', ' '), exception);
+        }
+    }
+
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
+    {
+        var output = new PooledBuffer();
+        write(new JsonWriter(output), value);
+        writer.WriteRawValue(output.Written, skipInputValidation: true);
+        output.Release();
+    }
+}
