@@ -91,7 +91,7 @@ public sealed class ApiClient(IApiConnection connection)
         await foreach (WatchEvent<KubernetesObject> next in Connection.WatchAsync(
             RequestOf<T>(space, options), cancellation))
         {
-            yield return new WatchEvent<T>(next.Type, (T)next.Object);
+            yield return new WatchEvent<T>(next.Type, (T)next.Object) { Undecodable = next.Undecodable };
         }
     }
 

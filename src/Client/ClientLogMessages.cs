@@ -26,6 +26,9 @@ internal static partial class ClientLogMessages
     [LoggerMessage(2007, LogLevel.Warning, "the work for a key failed; trying again after a pause")]
     public static partial void WorkFailed(this ILogger logger, string key, string reason);
 
+    [LoggerMessage(2008, LogLevel.Error, "an object cannot be decoded, and is ignored until it is corrected")]
+    public static partial void ObjectUndecodable(this ILogger logger, string kind, string key, string reason);
+
     [LoggerMessage(2011, LogLevel.Information, "became leader")]
     public static partial void LeadershipWon(this ILogger logger, string lease, string identity);
 

@@ -8,6 +8,9 @@ namespace Keelson.Client;
 public sealed record ObjectList<T>(ListMeta Metadata, IReadOnlyList<T> Items)
     where T : KubernetesObject
 {
+    /// <summary>The objects that exist too, but are missing from <see cref="Items"/>.</summary>
+    public IReadOnlyList<UndecodableObject> Undecodable { get; init; } = [];
+
     internal ObjectList<TOther> Cast<TOther>()
-        where TOther : KubernetesObject => new(Metadata, [.. Items.Cast<TOther>()]);
+        where TOther : KubernetesObject => new(Metadata, [.. Items.Cast<TOther>()]) { Undecodable = Undecodable };
 }

@@ -12,11 +12,20 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
 {
     private readonly Lock _lock = new();
     private readonly List<HandlerFeed<T>> _feeds = [];
+    private readonly Dictionary<ObjectKey, UndecodableObject> _undecodable = [];
 
     public Indexer<T> Objects { get; } = new() { Detector = detectsChanges ? new ChangeDetector<T>() : null };
 
     /// <summary>The version that the objects have; -1 before the first list.</summary>
     public VersionWatermark Version { get; } = new();
+
+    public UndecodableObject[] ListUndecodable()
+    {
+        lock (_lock)
+        {
+            return [.. _undecodable.Values];
+        }
+    }
 
     /// <summary>Adds a handler, which is notified of the existing objects first.</summary>
     public HandlerFeed<T> AddHandler(IObjectHandler<T> handler)
@@ -52,6 +61,13 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
                 Set((T)value);
             }
 
+            _undecodable.Clear();
+            foreach (UndecodableObject value in list.Undecodable)
+            {
+                listed.Add(value.Key);
+                SetUndecodable(value);
+            }
+
             foreach (T value in Objects.List())
             {
                 if (!listed.Contains(ObjectKey.Of(value)))
@@ -75,10 +91,16 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
         {
             if (next.Type == WatchEventType.Deleted)
             {
-                Remove((T)next.Object, (T)next.Object);
+                _undecodable.Remove(ObjectKey.Of(next.Object));
+                Remove((T)next.Object, next.Undecodable is null ? (T)next.Object : null);
+            }
+            else if (next.Undecodable is { } undecodable)
+            {
+                SetUndecodable(undecodable);
             }
             else if (next.Type != WatchEventType.Bookmark)
             {
+                _undecodable.Remove(ObjectKey.Of(next.Object));
                 Set((T)next.Object);
             }
 
@@ -97,6 +119,17 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
         if (Objects.Find(metadata.Namespace, metadata.Name)?.Metadata.ResourceVersion != metadata.ResourceVersion)
         {
             Notify(value, new Delta<T>(Objects.Set(value), value));
+        }
+    }
+
+    /// <summary>The last good state stays: handlers that saw a deletion would remove what the object owns.</summary>
+    private void SetUndecodable(UndecodableObject value)
+    {
+        logger.ObjectUndecodable(typeof(T).Name, value.Key.ToString(), value.Error);
+        _undecodable[value.Key] = value;
+        if (Objects.Find(value.Key.Namespace, value.Key.Name) is { } old && old.Metadata.Uid != value.Metadata.Uid)
+        {
+            Remove(old, last: null);
         }
     }
 

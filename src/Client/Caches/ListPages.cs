@@ -24,6 +24,7 @@ internal static class ListPages
 
         ListMeta first = page.Metadata;
         List<KubernetesObject> items = [.. page.Items];
+        List<UndecodableObject> undecodable = [.. page.Undecodable];
         while (page.Metadata.Continue.Length > 0)
         {
             try
@@ -37,9 +38,10 @@ internal static class ListPages
             }
 
             items.AddRange(page.Items);
+            undecodable.AddRange(page.Undecodable);
         }
 
-        return (new ObjectList<KubernetesObject>(first, items), true);
+        return (new ObjectList<KubernetesObject>(first, items) { Undecodable = undecodable }, true);
     }
 
     private static ListRequest Limited(ListRequest request, int size)

@@ -44,6 +44,12 @@ public sealed class SharedInformer<T> : IInformer
 
     public ILister<T> Lister => _cache.Objects;
 
+    /// <summary>
+    /// The objects whose current state cannot be decoded. Each is logged, and <see cref="Lister"/> keeps its last good
+    /// state if it had one.
+    /// </summary>
+    public IReadOnlyList<UndecodableObject> Undecodable => _cache.ListUndecodable();
+
     /// <summary>The cache has received its first complete list.</summary>
     public bool HasSynced => _cache.Version.Reached >= 0;
 

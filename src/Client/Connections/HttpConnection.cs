@@ -58,8 +58,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         try
         {
             await ReadAsync(response, body, cancellation);
-            (ListMeta metadata, IReadOnlyList<ApiDocument> items) = ObjectJson.ReadList(request.Kind, body.Written);
-            return new ObjectList<KubernetesObject>(metadata, [.. items.Cast<KubernetesObject>()]);
+            return TolerantDecoder.ReadList(request.Kind, body.Written);
         }
         finally
         {

@@ -42,11 +42,11 @@ internal static class WatchDecoder
 
     private static WatchEvent<KubernetesObject> Decode(KindDescription kind, ReadOnlySequence<byte> line)
     {
-        (string type, ApiDocument value) =
-            ObjectJson.ReadEvent(kind, line.IsSingleSegment ? line.FirstSpan : line.ToArray());
+        (string type, ApiDocument value, UndecodableObject? undecodable) =
+            TolerantDecoder.ReadEvent(kind, line.IsSingleSegment ? line.FirstSpan : line.ToArray());
         return value is Status error
             ? throw new ApiException(error)
-            : new WatchEvent<KubernetesObject>(TypeOf(type), (KubernetesObject)value);
+            : new WatchEvent<KubernetesObject>(TypeOf(type), (KubernetesObject)value) { Undecodable = undecodable };
     }
 
     private static WatchEventType TypeOf(string text) => text switch
