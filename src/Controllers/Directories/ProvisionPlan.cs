@@ -50,7 +50,7 @@ internal static class ProvisionPlan
         }
 
         IEnumerable<Node> capable = nodes
-            .Where(static one => one.Annotation(NodeDirectories.RootAnnotation) is not null)
+            .Where(static one => DirectoryRoot.Of(one) is not null)
             .Where(one => selected is null ? IsEligible(one, storageClass) : one.Metadata.Name == selected);
         return ClaimChoice.Among(capable, claim) is { } node ? Create(claim, storageClass, node)
             : selected is not null ? Reschedule(claim, selected)
@@ -91,7 +91,7 @@ internal static class ProvisionPlan
     private static Plan Create(PersistentVolumeClaim claim, StorageClass storageClass, Node node)
     {
         string name = VolumeNameOf(claim);
-        string path = $"{node.Annotation(NodeDirectories.RootAnnotation)}/{name}";
+        string path = DirectoryRoot.Of(node)!.PathOf(name);
         // Backup tools skip hostPath volumes (velero, pkg/podvolume/backupper.go: isHostPathVolume).
         bool isLocal = node.Annotation(NodeDirectories.LocalAnnotation) == "true";
         var volume = new PersistentVolume

@@ -1,5 +1,6 @@
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Configs;
 
@@ -47,7 +48,7 @@ internal static class ContainerConfigs
 
     /// <summary>Below the pod's folder for logs.</summary>
     public static string LogPathOf(string container, int attempt) =>
-        string.Create(CultureInfo.InvariantCulture, $"{container}/{attempt}.log");
+        string.Create(CultureInfo.InvariantCulture, $"{PathSegment.Of(container)}/{attempt}.log");
 
     /// <summary>A container of any sort.</summary>
     public static Container Find(PodSpec spec, string name) =>

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Configs;
 
@@ -13,7 +14,13 @@ internal static class DnsSettings
     /// <param name="pod">The pod.</param>
     /// <param name="settings">With the cluster's DNS service.</param>
     /// <param name="node">How the node itself looks names up.</param>
-    public static DnsConfig Of(Pod pod, NodeSettings settings, DnsConfig node) => Limit(Wanted(pod, settings, node));
+    public static DnsConfig Of(Pod pod, NodeSettings settings, DnsConfig node)
+    {
+        // The runtime writes them into resolv.conf as they are, and the API checks no options.
+        static string[] Checked(IEnumerable<string> words) => [.. words.Select(static one => LineText.Of(one).Text)];
+        DnsConfig given = Limit(Wanted(pod, settings, node));
+        return new DnsConfig(Checked(given.Servers), Checked(given.Searches), Checked(given.Options));
+    }
 
     /// <summary>Reasons and messages of events about what the pod does not get.</summary>
     public static IEnumerable<(string Reason, string Message)> WarningsOf(

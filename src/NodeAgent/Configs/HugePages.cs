@@ -7,9 +7,19 @@ internal static class HugePages
 
     public static string ResourceOf(long pageBytes) => Prefix + Quantity.Of(pageBytes, QuantityFormat.BinarySI);
 
-    /// <summary>In bytes; null for another resource.</summary>
-    public static long? SizeOf(string resource) =>
-        resource.StartsWith(Prefix, StringComparison.Ordinal) ? Quantity.Parse(resource[Prefix.Length..]).Value : null;
+    /// <summary>In bytes; null for another resource, or a size that is no quantity.</summary>
+    public static long? SizeOf(string resource)
+    {
+        try
+        {
+            return resource.StartsWith(Prefix, StringComparison.Ordinal)
+                ? Quantity.Parse(resource[Prefix.Length..]).Value : null;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>As control groups name a size: 64KB, 2MB, 1GB.</summary>
     public static string KernelNameOf(long pageBytes) => Quantity.Of(pageBytes, QuantityFormat.BinarySI).ToString()

@@ -1,5 +1,6 @@
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Configs;
 
@@ -40,7 +41,7 @@ internal static class SandboxConfigs
     };
 
     public static string LogFolderOf(Pod pod, NodeSettings settings) =>
-        $"{settings.LogDirectory}/{pod.Metadata.Namespace}_{pod.Metadata.Name}_{pod.Metadata.Uid}";
+        PathSegment.Of($"{pod.Metadata.Namespace}_{pod.Metadata.Name}_{pod.Metadata.Uid}").In(settings.LogDirectory);
 
     private static PodNamespaces NamespacesOf(Pod pod, SandboxInputs inputs) =>
         SecuritySettings.NamespacesOf(pod.Spec) with { FirstHostUser = inputs.FirstHostUser };

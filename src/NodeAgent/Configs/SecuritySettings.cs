@@ -1,5 +1,6 @@
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Configs;
 
@@ -58,7 +59,7 @@ internal static class SecuritySettings
             RunAsUser = lacksUser && image.UserName.Length == 0 ? image.UserId ?? 0 : security.RunAsUser,
             RunAsUserName = lacksUser ? image.UserName : "",
             SeccompProfile = seccomp?.LocalhostProfile is { } file
-                ? Path.Join(inputs.SeccompFolder, file) : security.SeccompProfile,
+                ? RelativePath.Of(file).In(inputs.SeccompFolder) : security.SeccompProfile,
             AppArmor = AppArmorOf(pod, container),
         };
     }

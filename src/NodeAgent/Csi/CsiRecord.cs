@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Csi;
 
@@ -39,20 +40,23 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
     public string UniqueName => CsiNames.OfVolume(Driver, Handle);
 
     /// <summary>The folder with the record.</summary>
-    public string RecordFolder => Path.Combine(Folder.VolumeOf(Type), Name);
+    public string RecordFolder => Segment.In(Folder.VolumeOf(Type));
 
     public string Target => IsBlock
-        ? Path.Combine(Plugins, "volumeDevices/publish", Name, Folder.Uid) : Path.Combine(RecordFolder, "mount");
+        ? Path.Combine(Plugins, "volumeDevices/publish", Segment.Text, Folder.Uid)
+        : Path.Combine(RecordFolder, "mount");
 
     public string Staging => IsBlock
-        ? Path.Combine(Plugins, "volumeDevices/staging", Name)
-        : Path.Combine(Plugins, Driver, HashOf(Handle), "globalmount");
+        ? Path.Combine(Plugins, "volumeDevices/staging", Segment.Text)
+        : Path.Combine(PathSegment.Of(Driver).In(Plugins), HashOf(Handle), "globalmount");
 
     /// <summary>Checks the mount table first: a file system whose server is gone cannot be queried.</summary>
     public bool MayBeStaged => MountPoints.IsListed(Staging) || Directory.Exists(Staging);
 
     /// <summary>Where the record is while the volume has no pod and awaits unstaging.</summary>
     public string UnstageFile => Path.Combine(Plugins, HashOf(Path.GetRelativePath(Plugins, Staging)) + UnstageSuffix);
+
+    private PathSegment Segment => PathSegment.Of(Name);
 
     private string Plugins => Path.Combine(Folder.Data, PluginsFolder);
 
@@ -121,7 +125,9 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
         try
         {
             JsonNode? json = JsonNode.Parse(File.ReadAllBytes(file));
-            return new CsiRecord(folder, $"{json?["specVolID"]}", $"{json?["driverName"]}", $"{json?["volumeHandle"]}")
+            (string name, string driver) = ($"{json?["specVolID"]}", $"{json?["driverName"]}");
+            return !PathSegment.IsValid(name) || !PathSegment.IsValid(driver) ? null : new CsiRecord(
+                folder, name, driver, $"{json?["volumeHandle"]}")
             {
                 IsBlock = $"{json?["volumeMode"]}" == "Block",
                 IsAttached = $"{json?["attached"]}" == "true",

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Text;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Files;
 
@@ -159,7 +160,8 @@ internal static class NativeFiles
     }
 
     /// <summary>A C string: UTF-8 that ends with a zero byte.</summary>
-    public static byte[] Text(string text) => Encoding.UTF8.GetBytes(text + '\0');
+    public static byte[] Text(string text) => text.Contains('\0')
+        ? throw new InvalidTextException("text without a zero byte", text) : Encoding.UTF8.GetBytes(text + '\0');
 
     /// <summary>Decodes a C string for a message. Bytes that are not UTF-8 are replaced.</summary>
     public static string Show(byte[] path) => Encoding.UTF8.GetString(path.AsSpan(..^1));

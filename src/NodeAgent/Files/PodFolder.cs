@@ -1,3 +1,5 @@
+using Keelson.NodeAgent.Values;
+
 namespace Keelson.NodeAgent.Files;
 
 /// <summary>Where the agent keeps the files of a pod.</summary>
@@ -19,7 +21,7 @@ internal sealed class PodFolder(string data, string uid)
 
     public string Uid => uid;
 
-    public string Root { get; } = Path.Combine(data, "pods", uid);
+    public string Root { get; } = PathSegment.Of(uid).In(Path.Combine(data, "pods"));
 
     public string Hosts => Path.Combine(Root, "hosts");
 
@@ -38,22 +40,22 @@ internal sealed class PodFolder(string data, string uid)
         File.SetUnixFileMode(Root, FileModes.ClosedFolder);
     }
 
-    public string VolumeOf(string name) => Path.Combine(Root, "volumes", name);
+    public string VolumeOf(string name) => EntryOf("volumes", name);
 
     /// <summary>The volumes of a type that were mounted, or were about to be.</summary>
     public string[] VolumesOf(string type) => EntriesOf(VolumeOf(type));
 
-    public string MarkOf(string persistentVolume) => Path.Combine(Root, "claims", persistentVolume);
+    public string MarkOf(string persistentVolume) => EntryOf("claims", persistentVolume);
 
     /// <summary>Another pod of the node has the persistent volume, or is about to get it.</summary>
     public bool Shares(string persistentVolume) =>
         All(data).Any(one => one.Uid != uid && File.Exists(one.MarkOf(persistentVolume)));
 
-    public string SubPathOf(string volume, string container, int index) => Path.Combine(
-        Root, "parts", string.Create(CultureInfo.InvariantCulture, $"{volume}-{container}-{index}"));
+    public string SubPathOf(string volume, string container, int index) =>
+        EntryOf("parts", string.Create(CultureInfo.InvariantCulture, $"{volume}-{container}-{index}"));
 
-    public string MessageOf(string container, int attempt) => Path.Combine(
-        Root, "containers", string.Create(CultureInfo.InvariantCulture, $"{container}-{attempt}"));
+    public string MessageOf(string container, int attempt) =>
+        EntryOf("containers", string.Create(CultureInfo.InvariantCulture, $"{container}-{attempt}"));
 
     /// <summary>Removes everything, but nothing that is only mounted there.</summary>
     public void Remove() => MountPoints.RemoveTree(Root);
@@ -82,4 +84,6 @@ internal sealed class PodFolder(string data, string uid)
             return [];
         }
     }
+
+    private string EntryOf(string folder, string name) => PathSegment.Of(name).In(Path.Combine(Root, folder));
 }

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Isolation;
 
@@ -92,7 +93,7 @@ internal sealed class PodCgroups(
 
     private string GroupOf(string quality, string? podUid = null)
     {
-        string path = Path.Join(root, quality, podUid is null ? "" : $"pod{podUid}");
+        string path = Path.Join(root, quality, podUid is null ? "" : PathSegment.Of($"pod{podUid}").Text);
         return systemd is null ? path : SliceOf(path);
     }
 

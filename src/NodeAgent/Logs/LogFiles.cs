@@ -1,6 +1,7 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Logs;
 
@@ -47,8 +48,8 @@ internal sealed class LogFiles(NodeSettings settings)
     /// <summary>Removes all logs of a pod, and the links to them.</summary>
     public void Remove(string podUid)
     {
-        string[] folders = Directory.Exists(settings.LogDirectory)
-            ? Directory.GetDirectories(settings.LogDirectory, $"*_{podUid}") : [];
+        string[] all = Directory.Exists(settings.LogDirectory) ? Directory.GetDirectories(settings.LogDirectory) : [];
+        string[] folders = Array.FindAll(all, one => one.EndsWith($"_{podUid}", StringComparison.Ordinal));
         string[] links = Directory.Exists(settings.LogLinkDirectory)
             ? Directory.GetFiles(settings.LogLinkDirectory) : [];
         foreach (string link in links.Where(link =>
@@ -63,7 +64,7 @@ internal sealed class LogFiles(NodeSettings settings)
     private string LinkOf(Pod pod, string container, string id)
     {
         string name = $"{pod.Metadata.Name}_{pod.Metadata.Namespace}_{container}-{id}";
-        return Path.Combine(
-            settings.LogLinkDirectory, name[..Math.Min(name.Length, FileNameLengthMax - Suffix.Length)] + Suffix);
+        return PathSegment.Of(name[..Math.Min(name.Length, FileNameLengthMax - Suffix.Length)] + Suffix)
+            .In(settings.LogLinkDirectory);
     }
 }

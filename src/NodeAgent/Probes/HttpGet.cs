@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Probes;
 
@@ -18,6 +19,7 @@ internal sealed class HttpGet : IDisposable
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
+        RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
         ActivityHeadersPropagator = null,
         // Each probe connects anew: that the server accepts connections is part of the answer.
         PooledConnectionLifetime = TimeSpan.Zero,
@@ -65,7 +67,8 @@ internal sealed class HttpGet : IDisposable
                 return await ResultOfAsync(response, cancellation);
             }
 
-            uri = next;
+            uri = next.Scheme is "http" or "https" ? next
+                : throw new HttpRequestException($"unsupported protocol scheme \"{next.Scheme}\"");
         }
 
         return new ProbeAnswer(false, $"Get \"{uri.PathAndQuery}\": stopped after 10 redirects");
@@ -97,12 +100,13 @@ internal sealed class HttpGet : IDisposable
             .Concat(own).Where(static one => one.Value.Length > 0)
             .OrderBy(static one => !one.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)))
         {
-            if (!request.Headers.TryAddWithoutValidation(header.Name, header.Value)
+            var value = LineText.Of(header.Value);
+            if (!request.Headers.TryAddWithoutValidation(header.Name, value.Text)
                 && !header.Name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase))
             {
                 // .NET takes headers such as Content-Type only with a body. Its length is always zero.
                 request.Content ??= new ByteArrayContent([]);
-                request.Content.Headers.TryAddWithoutValidation(header.Name, header.Value);
+                request.Content.Headers.TryAddWithoutValidation(header.Name, value.Text);
             }
         }
 

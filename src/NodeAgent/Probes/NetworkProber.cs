@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Probes;
 
@@ -58,7 +59,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
         {
             return await RunAsync(target, probe, cancellation);
         }
-        catch (UriFormatException exception)
+        catch (Exception exception) when (exception is UriFormatException or InvalidTextException)
         {
             // A pod has no address while its sandbox ends, and users may name hosts that cannot exist.
             return new ProbeAnswer(false, exception.Message);
@@ -101,7 +102,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
             return ProbeFaults.NoSuchPort(tcp.Port);
         }
 
-        string host = tcp.Host.Length > 0 ? tcp.Host : target.Address;
+        string host = HostName.Of(tcp.Host.Length > 0 ? tcp.Host : target.Address).Text;
         using var client = new TcpClient();
         try
         {

@@ -1,13 +1,14 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Probes;
 
 /// <summary>What went wrong with a probe, in the kubelet's words, which people search for (pkg/probe).</summary>
 internal static class ProbeFaults
 {
-    public static string AddressOf(string host, int? port) => string.Create(
-        CultureInfo.InvariantCulture, $"{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}");
+    public static string AddressOf(string host, int? port) =>
+        string.Create(CultureInfo.InvariantCulture, $"{HostName.Of(host).ToAuthority()}:{port}");
 
     public static ProbeAnswer NoSuchPort(IntOrString port) =>
         new(false, $"strconv.Atoi: parsing \"{port.Text}\": invalid syntax") { IsUnknown = true };

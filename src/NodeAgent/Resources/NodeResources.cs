@@ -3,6 +3,7 @@ using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Resources;
 
@@ -54,7 +55,7 @@ internal sealed class NodeResources(AgentContext agent)
             Volumes = (usage.Pod.Spec.Volumes ?? []).Where(static one => one.EmptyDir is { Medium: "" })
                 .ToDictionary(static one => one.Name, one => DiskUsage.Of(folder.VolumeOf(one.Name))),
             Logs = ContainerRules.AllOf(usage.Pod.Spec)
-                .ToDictionary(static one => one.Name, one => DiskUsage.Of(Path.Combine(logs, one.Name))),
+                .ToDictionary(static one => one.Name, one => DiskUsage.Of(PathSegment.Of(one.Name).In(logs))),
         };
     }
 }

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -20,7 +21,7 @@ internal static class AtomicFolder
 
     /// <summary>Does nothing if the folder has these files already.</summary>
     /// <param name="folder">Exists.</param>
-    /// <param name="files">Their paths stay within the folder. Of two with the same path, the later one counts.</param>
+    /// <param name="files">Of two with the same path, the later one counts.</param>
     /// <param name="group">Owns the files, if not null.</param>
     /// <param name="time">Names the version.</param>
     public static void Write(string folder, IReadOnlyList<VolumeFile> files, uint? group, DateTimeOffset time)
@@ -59,7 +60,11 @@ internal static class AtomicFolder
         MountPoints.Make(point, isFolder);
     }
 
-    private static VolumeFile Clean(VolumeFile file) => file with { Path = Path.GetFullPath(file.Path, "/").Trim('/') };
+    /// <summary>Names that begin with two dots are the folder's own. The API lets "./..data" pass.</summary>
+    private static VolumeFile Clean(VolumeFile file) =>
+        Path.GetFullPath(RelativePath.Of(file.Path).In("/")).Trim('/') is not ("" or ['.', '.', ..]) and var path
+            ? file with { Path = path }
+            : throw new InvalidTextException("a file's path that does not begin with '..'", file.Path);
 
     private static void WriteVersion(string folder, string version, IReadOnlyList<VolumeFile> files, uint? group)
     {

@@ -2,6 +2,7 @@ using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -132,20 +133,21 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
 
     private string SubPathOf(Volume volume, string root, string subPath, int index)
     {
-        if (subPath[0] == '/' || subPath.Split('/').Contains(".."))
+        if (!RelativePath.IsValid(subPath))
         {
             throw new ConfigException($"subPath \"{subPath}\" must be a relative path within the volume");
         }
 
+        var below = RelativePath.Of(subPath);
         if (VolumeFiles.IsWrittenByAgent(volume) && AtomicFolder.CurrentOf(root) is { } current)
         {
-            return Path.Combine(current, subPath);
+            return below.In(current);
         }
 
         try
         {
             string target = folder.SubPathOf(volume.Name, container.Name, index);
-            SubPaths.Bind(root, subPath, target, container.VolumeMounts![index].MountPropagation == "Bidirectional");
+            SubPaths.Bind(root, below, target, container.VolumeMounts![index].MountPropagation == "Bidirectional");
             return target;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -3,6 +3,7 @@ using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -39,8 +40,7 @@ internal sealed class DirectoryRemovals(AgentContext agent)
         .Where(static one => one.Value == NodeDirectories.Requested
             && one.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
         .Select(static one => one.Key[NodeDirectories.RemovalPrefix.Length..])
-        // The API server allows no other names, and a name must never lead out of the folder.
-        .Where(static name => name.Length > 0 && char.IsAsciiLetterOrDigit(name[0]) && !name.Contains('/'));
+        .Where(PathSegment.IsValid);
 
     /// <summary>What fails or has to wait is tried again with the next heartbeat.</summary>
     private async Task RemoveAsync(string name, CancellationToken cancellation)
@@ -71,7 +71,7 @@ internal sealed class DirectoryRemovals(AgentContext agent)
             return false;
         }
 
-        MountPoints.RemoveTree(Path.Combine(DirectoryVolume.FolderOf(agent.Settings), name));
+        MountPoints.RemoveTree(PathSegment.Of(name).In(DirectoryVolume.FolderOf(agent.Settings)));
         return true;
     }
 }

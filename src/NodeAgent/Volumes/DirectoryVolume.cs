@@ -4,6 +4,7 @@ using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 using Keelson.Objects.Selection;
 
 namespace Keelson.NodeAgent.Volumes;
@@ -44,7 +45,7 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
     /// <summary>After a restore into a new data directory, the data is still where the volume says.</summary>
     public VolumeRoot RootOf(PodVolume volume)
     {
-        string own = Path.Combine(FolderOf(agent.Settings), volume.Name);
+        string own = PathSegment.Of(volume.Name).In(FolderOf(agent.Settings));
         string path = !Directory.Exists(own) && Directory.Exists(RecordedPathOf(volume)) ? RecordedPathOf(volume) : own;
         return new VolumeRoot(path)
         {

@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.NodeAgent.Configs;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -25,18 +26,18 @@ internal static class EtcHosts
     {
         var text = new StringBuilder(
             pod.Spec.HostNetwork ? $"# Kubernetes-managed hosts file (host network).\n{node}" : Own);
+        void AddLine(LineText line) => text.Append(line.Text).Append('\n');
         string name = PodHostname.ShortOf(pod);
         string names = PodHostname.FullOf(pod, domain) is { } full ? $"{full}\t{name}" : name;
         foreach (string address in pod.Spec.HostNetwork ? [] : addresses)
         {
-            text.Append(CultureInfo.InvariantCulture, $"{address}\t{names}\n");
+            AddLine(LineText.Of($"{address}\t{names}"));
         }
 
         if (pod.Spec.HostAliases is { Count: > 0 } aliases)
         {
             text.Append("\n# Entries added by HostAliases.\n");
-            aliases.ForEach(one => text.Append(
-                CultureInfo.InvariantCulture, $"{one.Ip}\t{string.Join('\t', one.Hostnames ?? [])}\n"));
+            aliases.ForEach(one => AddLine(LineText.Of($"{one.Ip}\t{string.Join('\t', one.Hostnames ?? [])}")));
         }
 
         return text.ToString();

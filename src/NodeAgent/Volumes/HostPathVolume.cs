@@ -1,6 +1,7 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -30,7 +31,7 @@ internal sealed class HostPathVolume : IVolumeType
     }
 
     public VolumeRoot RootOf(PodVolume volume) =>
-        new(new KubeletPaths(volume.Folder.Data).ToMachine(SourceOf(volume)!.Path));
+        new(new KubeletPaths(volume.Folder.Data).ToMachine(MachinePath.Of(SourceOf(volume)!.Path).Text));
 
     public Task RemoveAsync(PodFolder folder, CancellationToken cancellation) => Task.CompletedTask;
 

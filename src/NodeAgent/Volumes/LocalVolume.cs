@@ -2,6 +2,7 @@ using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -15,7 +16,8 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
     public async Task PrepareAsync(PodVolume volume, CancellationToken cancellation)
     {
         LocalVolumeSource source = volume.Persistent!.Spec.Local!;
-        FileType found = NativeFiles.TypeOf(source.Path)
+        MachinePath path = PathOf(volume);
+        FileType found = NativeFiles.TypeOf(path.Text)
             ?? throw new ConfigException($"path \"{source.Path}\" does not exist");
         if (found != FileType.BlockDevice && (volume.IsBlock || found != FileType.Folder))
         {
@@ -29,12 +31,12 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
         }
 
         string target = volume.MountPathIn(Type);
-        if (!NativeFiles.IsMounted(target) && !NativeFiles.AreSame(source.Path, target))
+        if (!NativeFiles.IsMounted(target) && !NativeFiles.AreSame(path.Text, target))
         {
             Directory.CreateDirectory(target);
             var mounter = new Mounter(agent.Time);
             await (found == FileType.Folder
-                ? mounter.BindAsync(source.Path, target, volume.MountOptions, cancellation)
+                ? mounter.BindAsync(path, target, volume.MountOptions, cancellation)
                 : mounter.MountDiskAsync(source, target, volume, cancellation));
             if (found == FileType.Folder && !volume.IsBidirectional)
             {
@@ -46,7 +48,7 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
     }
 
     public VolumeRoot RootOf(PodVolume volume) =>
-        new(volume.IsBlock ? volume.Persistent!.Spec.Local!.Path : volume.MountPathIn(Type))
+        new(volume.IsBlock ? PathOf(volume).Text : volume.MountPathIn(Type))
         {
             MayBeRelabelled = true,
         };
@@ -56,6 +58,8 @@ internal sealed class LocalVolume(AgentContext agent) : IVolumeType
         Array.ForEach(folder.VolumesOf(Type), MountPoints.RemoveMountPoint);
         return Task.CompletedTask;
     }
+
+    private static MachinePath PathOf(PodVolume volume) => MachinePath.Of(volume.Persistent!.Spec.Local!.Path);
 
     /// <summary>Files that containers have in use keep their group.</summary>
     private void ApplyFsGroup(PodVolume volume, string target, CancellationToken cancellation)

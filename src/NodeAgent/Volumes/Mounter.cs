@@ -1,5 +1,6 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Values;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.NodeAgent.Volumes;
@@ -13,14 +14,16 @@ internal sealed class Mounter(TimeProvider time)
     private static readonly SemaphoreSlim FormatLock = new(1);
 
     /// <summary>Bind-mounts a folder.</summary>
-    public Task BindAsync(string folder, string target, IReadOnlyList<string> options, CancellationToken cancellation)
+    public Task BindAsync(
+        MachinePath folder, string target, IReadOnlyList<string> options, CancellationToken cancellation)
     {
         if (options.Count > 0)
         {
-            return MountAsync("none", folder, target, ["bind", .. options], cancellation);
+            var source = CommandArgument.Of(folder.Text);
+            return MountAsync(FileSystemType.Of("none"), source, target, ["bind", .. options], cancellation);
         }
 
-        NativeFiles.MountBind(folder, target);
+        NativeFiles.MountBind(folder.Text, target);
         return Task.CompletedTask;
     }
 
@@ -28,13 +31,14 @@ internal sealed class Mounter(TimeProvider time)
     public async Task MountDiskAsync(
         LocalVolumeSource disk, string target, PodVolume volume, CancellationToken cancellation)
     {
-        string type = disk.FsType is { Length: > 0 } named ? named : "ext4";
+        var type = FileSystemType.Of(disk.FsType is { Length: > 0 } named ? named : "ext4");
+        var path = MachinePath.Of(disk.Path);
         await FormatLock.WaitAsync(cancellation);
         try
         {
-            if (await IsEmptyAsync(disk.Path, cancellation))
+            if (await IsEmptyAsync(path, cancellation))
             {
-                await FormatAsync(disk.Path, type, volume.IsReadOnly);
+                await FormatAsync(path, type, volume.IsReadOnly);
             }
         }
         finally
@@ -42,30 +46,34 @@ internal sealed class Mounter(TimeProvider time)
             FormatLock.Release();
         }
 
-        await MountAsync(type, disk.Path, target, volume.MountOptions, cancellation);
+        await MountAsync(type, CommandArgument.Of(path.Text), target, volume.MountOptions, cancellation);
     }
 
     public Task MountAsync(
-        string type, string source, string target, IReadOnlyList<string> options, CancellationToken cancellation)
+        FileSystemType type,
+        CommandArgument source,
+        string target,
+        IReadOnlyList<string> options,
+        CancellationToken cancellation)
     {
-        string[] more = options.Count > 0 ? ["-o", string.Join(',', options)] : [];
-        return new Tool("mount", time).RunAsync(["-t", type, .. more, "--", source, target], cancellation);
+        string[] more = options.Count > 0 ? ["-o", CommandArgument.Of(string.Join(',', options)).Text] : [];
+        return new Tool("mount", time).RunAsync(["-t", type.Text, .. more, "--", source.Text, target], cancellation);
     }
 
     /// <summary>
     /// blkid exits with 2 if it recognises nothing on the disk, not even a partition table, but also if it cannot read
     /// the disk. So a read is tried first.
     /// </summary>
-    private async Task<bool> IsEmptyAsync(string disk, CancellationToken cancellation)
+    private async Task<bool> IsEmptyAsync(MachinePath disk, CancellationToken cancellation)
     {
-        using (SafeFileHandle handle = File.OpenHandle(disk, share: FileShare.ReadWrite))
+        using (SafeFileHandle handle = File.OpenHandle(disk.Text, share: FileShare.ReadWrite))
         {
             _ = await RandomAccess.ReadAsync(handle, new byte[4096], fileOffset: 0, cancellation);
         }
 
         try
         {
-            await new Tool("blkid", time).RunAsync(["-p", disk], cancellation);
+            await new Tool("blkid", time).RunAsync(["-p", disk.Text], cancellation);
             return false;
         }
         catch (IOException exception) when (exception.HResult == 2)
@@ -75,9 +83,8 @@ internal sealed class Mounter(TimeProvider time)
     }
 
     /// <summary>Not cancelled with the pod: a half-written file system would be mistaken for data.</summary>
-    private Task<string> FormatAsync(string disk, string type, bool isReadOnly) =>
+    private Task<string> FormatAsync(MachinePath disk, FileSystemType type, bool isReadOnly) =>
         isReadOnly ? throw new ConfigException($"cannot mount unformatted disk {disk} as it is in read-only mode")
-        : !type.All(char.IsAsciiLetterOrDigit) ? throw new ConfigException($"\"{type}\" is no type of file system")
         : new Tool($"mkfs.{type}", time).RunAsync(
-            type is "ext3" or "ext4" ? ["-F", "-m0", disk] : [disk], CancellationToken.None);
+            type.Text is "ext3" or "ext4" ? ["-F", "-m0", disk.Text] : [disk.Text], CancellationToken.None);
 }

@@ -1,6 +1,7 @@
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -24,7 +25,8 @@ internal sealed class NfsVolume(AgentContext agent) : IVolumeType
 
         Directory.CreateDirectory(target);
         string[] options = [.. volume.MountOptions, .. IsReadOnly(volume) ? ["ro"] : Array.Empty<string>()];
-        await new Mounter(agent.Time).MountAsync("nfs", ShareOf(SourceOf(volume)!), target, options, cancellation);
+        var share = CommandArgument.Of(ShareOf(SourceOf(volume)!));
+        await new Mounter(agent.Time).MountAsync(FileSystemType.Of("nfs"), share, target, options, cancellation);
     }
 
     public VolumeRoot RootOf(PodVolume volume) => new(volume.MountPathIn(Type)) { IsReadOnly = IsReadOnly(volume) };
@@ -37,8 +39,7 @@ internal sealed class NfsVolume(AgentContext agent) : IVolumeType
 
     /// <summary>The colons of an IPv6 address must not be taken for the one before the path.</summary>
     internal static string ShareOf(NFSVolumeSource source) =>
-        source.Server.Contains(':') && source.Server[0] != '['
-            ? $"[{source.Server}]:{source.Path}" : $"{source.Server}:{source.Path}";
+        $"{HostName.Of(source.Server.Trim('[', ']')).ToAuthority()}:{source.Path}";
 
     private static NFSVolumeSource? SourceOf(PodVolume volume) => volume.Source.Nfs ?? volume.Persistent?.Spec.Nfs;
 

@@ -1,6 +1,7 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -45,7 +46,7 @@ internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodIn
 
     /// <summary>Where a type mounts it.</summary>
     /// <param name="type">The name of the type's folder, which has a tilde as no name of a volume does.</param>
-    public string MountPathIn(string type) => Path.Combine(Folder.VolumeOf(type), Name);
+    public string MountPathIn(string type) => PathSegment.Of(Name).In(Folder.VolumeOf(type));
 
     private string? ClaimNameOf(Volume source) =>
         source.Ephemeral is null ? source.PersistentVolumeClaim?.ClaimName : $"{Pod.Metadata.Name}-{source.Name}";

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -11,7 +12,7 @@ internal static class SubPaths
 {
     /// <summary>Bind-mounts the subPath, creating missing folders.</summary>
     /// <exception cref="IOException">The subPath is outside of the volume, or cannot be made.</exception>
-    public static void Bind(string volume, string subPath, string target, bool isBidirectional)
+    public static void Bind(string volume, RelativePath subPath, string target, bool isBidirectional)
     {
         string root = NativeFiles.Resolve(volume) ?? throw new IOException($"{volume} does not exist");
         int file = NativeFiles.OpenBelow(root, NamesOf(root, subPath));
@@ -37,9 +38,9 @@ internal static class SubPaths
     }
 
     /// <summary>The components of the subPath, after resolving links that stay within the volume.</summary>
-    private static string[] NamesOf(string root, string subPath)
+    private static string[] NamesOf(string root, RelativePath subPath)
     {
-        string relative = Path.GetRelativePath(root, Resolve(Path.Join(root, subPath).TrimEnd('/')));
+        string relative = Path.GetRelativePath(root, Resolve(subPath.In(root).TrimEnd('/')));
         string[] names = relative.Split('/');
         return names.Contains("..") ? throw new IOException($"{subPath} leads out of its volume") : names;
     }

@@ -94,7 +94,7 @@ internal sealed class VolumeFolders(PodSpec spec, long nodeMemory)
     {
         long[] requested = [.. PodResources.SumRequests(spec).Keys.Select(HugePages.SizeOf).OfType<long>()];
         long[] fitting = medium.Split('-') is [_, var named]
-            ? Array.FindAll(requested, size => size == Quantity.Parse(named).Value) : requested;
+            ? Array.FindAll(requested, size => size == HugePages.SizeOf($"hugepages-{named}")) : requested;
         return fitting is [var only] ? only
             : throw new ConfigException($"medium {medium} needs the pod to request huge pages of one such size");
     }

@@ -9,6 +9,7 @@ using Keelson.NodeAgent.Planning;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.NodeAgent.Workers;
@@ -80,7 +81,7 @@ internal sealed class ContainerStart(
             await RunHookAsync(now, container, id, cancellation);
             return null;
         }
-        catch (Exception exception) when (exception is RuntimeException or ConfigException)
+        catch (Exception exception) when (exception is RuntimeException or ConfigException or InvalidTextException)
         {
             return new StartFault(reason, exception.Message, agent.Clock.Now + StartFault.RetryDelay)
             {

@@ -3,6 +3,7 @@ using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.NodeAgent.Workers;
@@ -131,7 +132,8 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         foreach (PodIdentity left in sandboxes.Select(static one => one.Pod)
             .Concat(folders.Select(static one => new PodIdentity("", "", one.Uid))).DistinctBy(static one => one.Uid))
         {
-            if (!known.Any(pod => pod.Metadata.Uid == left.Uid))
+            // A sandbox that was made by hand may have any UID, or none.
+            if (PathSegment.IsValid(left.Uid) && !known.Any(pod => pod.Metadata.Uid == left.Uid))
             {
                 bool wasStatic = left.Name.Length > 0
                     && known.Any(pod => StaticPodAnnotations.MirrorOf(pod) == left.Uid);

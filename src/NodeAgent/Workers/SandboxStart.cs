@@ -3,6 +3,7 @@ using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Values;
 using Keelson.Objects.NodeV1;
 
 namespace Keelson.NodeAgent.Workers;
@@ -38,7 +39,7 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
             using var late = new LateCancellation(agent.Time, cancellation);
             await agent.Runtime.RunPodSandboxAsync(config, late.Token);
         }
-        catch (Exception exception) when (exception is RuntimeException or ConfigException)
+        catch (Exception exception) when (exception is RuntimeException or ConfigException or InvalidTextException)
         {
             agent.Events.Warning(pod, "", Failed, $"Failed to create pod sandbox: {exception.Message}");
             fault = new StartFault(Failed, exception.Message, agent.Clock.Now + StartFault.RetryDelay);

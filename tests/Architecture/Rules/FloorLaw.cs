@@ -49,7 +49,7 @@ internal static class FloorLaw
             ["Balancers", "Services"], ["Firewalls", "Policies"], [Floors.Top]),
         new("Keelson.NodeAgent",
             ["CloudMembership.cs", "MachineSupport.cs", "NodeCaller.cs", "NodeDescription.cs",
-                "NodeServerOptions.cs", "NodeSettings.cs"],
+                "NodeServerOptions.cs", "NodeSettings.cs", "Values"],
             ["Clocks", "Files", "Logging", "Runtime"], ["Credentials", "Csi", "Isolation", "Network", "Situation"],
             ["Configs", "Status"], ["Admission", "Planning", "Probes"], ["Context"], ["Inputs", "Logs", "Resources"],
             ["Cri", "Images", "Nodes", "Volumes"], ["Workers"], ["Eviction", "Static"], ["Stats"], ["Serving"],

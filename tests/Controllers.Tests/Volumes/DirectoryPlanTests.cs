@@ -60,6 +60,15 @@ public sealed class DirectoryPlanTests
     }
 
     [Test]
+    public void Node_WithABadRoot_GetsNoVolume([Values("", "data", "/a/../etc", "/a\n")] string root)
+    {
+        Node node = Able();
+        node.Metadata.Annotations![NodeDirectories.RootAnnotation] = root;
+        StorageClass its = VolumeSamples.Class($"c early by={Ours}");
+        Assert.That(ProvisionPlan.Of(VolumeSamples.Claim(Asks), null, its, [node]).Writes, Is.Empty);
+    }
+
+    [Test]
     public void Creation_IsRecordedOnTheNodesOwnVolume_BeforeItsReportGoes()
     {
         (Node own, Node other) = (Able(), Able("other"));

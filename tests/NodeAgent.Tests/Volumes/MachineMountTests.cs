@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Values;
 using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.NodeAgent.Tests.Volumes;
@@ -44,7 +45,7 @@ public sealed class MachineMountTests
     [Test]
     public void Mount_RightOnTheSource_Stays([Values] bool isBidirectional)
     {
-        SubPaths.Bind(_root, "srv", Target, isBidirectional);
+        SubPaths.Bind(_root, RelativePath.Of("srv"), Target, isBidirectional);
         NativeFiles.MountMemory("tmpfs", $"{_root}/srv", "");
         Assert.That(Pod.Remove, isBidirectional ? Throws.TypeOf<IOException>() : Throws.Nothing);
         Assert.That(MountPoints.IsListed($"{_root}/srv"));
