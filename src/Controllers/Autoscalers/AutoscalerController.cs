@@ -25,8 +25,21 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
 
         SyncState? last = _syncs.GetValueOrDefault(key);
         last = last?.Autoscaler.Metadata.Uid == autoscaler.Metadata.Uid ? last : null;
+        bool isNew = autoscaler.Status.Conditions is not { Count: > 0 };
+        if (last is null && isNew)
+        {
+            // Pods that were created with it have no metrics yet, so it waits for one interval (kubernetes,
+            // pkg/controller/podautoscaler/horizontal.go: enqueueHPA).
+            _syncs[key] = last = new SyncState(autoscaler, time.GetTimestamp(), null, null)
+            {
+                History = ScaleHistory.Empty,
+                Delay = options.Interval,
+            };
+        }
+
         // Its own status writes requeue it too, so a constantly changing metric would cause a busy loop.
-        if (last is not null && last.Autoscaler.Spec.DeepEquals(autoscaler.Spec) && Wait(last) > TimeSpan.Zero)
+        if (last is not null && (isNew || last.Autoscaler.Spec.DeepEquals(autoscaler.Spec))
+            && Wait(last) > TimeSpan.Zero)
         {
             return;
         }

@@ -9,11 +9,12 @@ namespace Keelson.Controllers.Tests.Autoscalers;
 public sealed class AutoscalerControllerTests
 {
     [Test]
-    public async Task ChangedBounds_ScaleTheTargetAtOnce_AndAMissingMetricIsTold()
+    public async Task MissingMetric_IsToldAfterAnInterval_AndChangedBoundsScaleTheTarget()
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         await cluster.CreateAsync(Samples.Deployment(1), "dock");
         await AddStoppedTwinAsync(cluster);
+        long created = TimeProvider.System.GetTimestamp();
         HorizontalPodAutoscaler autoscaler = await cluster.CreateAsync(Autoscaler("auto", "web"), "dock");
         await TestCluster.UntilAsync("the fault in a condition", async () =>
             (await cluster.Client.GetAsync<HorizontalPodAutoscaler>("dock", "auto")).Status.Conditions is
@@ -21,6 +22,7 @@ public sealed class AutoscalerControllerTests
                 _, var active,
             ]
             && active.Message.EndsWith("no metrics returned from resource metrics API", StringComparison.Ordinal));
+        Assert.That(TimeProvider.System.GetElapsedTime(created), Is.AtLeast(TestCluster.AutoscalerInterval));
 
         await cluster.Client.PatchAsync(autoscaler, """{"spec":{"minReplicas":3}}"""u8.ToArray(), PatchType.Merge);
 

@@ -17,6 +17,8 @@ internal sealed class TestCluster : IAsyncDisposable
     public const string RootCertificates = "root certificates";
     public const string BalancerAddress = "192.0.2.1";
 
+    public static readonly TimeSpan AutoscalerInterval = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private readonly TestServer _server;
@@ -42,6 +44,7 @@ internal sealed class TestCluster : IAsyncDisposable
             Cloud = cloud,
             Signers = new() { ApiServerClients = clients, NodeClients = clients },
             TokenKey = server.Certificates.LoadTokenKey(),
+            Autoscalers = new() { Interval = AutoscalerInterval },
             Time = time,
         });
         _running = _manager.RunAsync(_stop.Token);
