@@ -153,7 +153,8 @@ public sealed partial class CustomKindTests
         public DateTimeOffset? Due { get; set; }
     }
 
-    private sealed record Log(long Miles, List<Objects.MetaV1.Condition>? Conditions = null);
+    private sealed record Log(
+        [CustomField(Maximum = 1e30)] long Miles, List<Objects.MetaV1.Condition>? Conditions = null);
 
     [JsonSourceGenerationOptions(UseStringEnumConverter = true)]
     [JsonSerializable(typeof(Plan)), JsonSerializable(typeof(Log))]

@@ -72,8 +72,8 @@ internal sealed class CustomColumns
     };
 
     private static DocumentScalar Truncate(DocumentScalar number) => Documents.IntegerOf(number) is null
-        ? new(ScalarKind.Number, ((long)double.Parse(number.Text, CultureInfo.InvariantCulture)).ToString(
-            CultureInfo.InvariantCulture))
+        ? new(ScalarKind.Number, long.CreateSaturating(double.Parse(number.Text, CultureInfo.InvariantCulture))
+            .ToString(CultureInfo.InvariantCulture))
         : number;
 
     private static string AgeOf(string text, DateTimeOffset now) =>

@@ -236,13 +236,14 @@ public ref struct JsonObjectReader
             return null;
         }
 
-        if (_json.TokenType != JsonTokenType.String || !IsFullTime(_json.ValueSpan)
-            || !_json.TryGetDateTimeOffset(out DateTimeOffset time))
+        // Some writers escape the plus of a zone.
+        ReadOnlySpan<byte> text = _json.ValueIsEscaped ? Unescape() : _json.ValueSpan;
+        if (!IsText || !IsFullTime(text) || !_json.TryGetDateTimeOffset(out DateTimeOffset time))
         {
             throw Mismatch("a time as RFC 3339 writes it");
         }
 
-        if (needsMicroseconds && !HasMicroseconds(_json.ValueSpan))
+        if (needsMicroseconds && !HasMicroseconds(text))
         {
             throw Mismatch("a time with six digits of a second, such as 2006-01-02T15:04:05.000000Z");
         }

@@ -126,10 +126,11 @@ internal static class ScalarRules
     {
         long? whole = Documents.IntegerOf(value);
         double number = double.Parse(value.Text, CultureInfo.InvariantCulture);
+        static long Cut(double limit) => long.CreateSaturating(limit);
         string Format(double limit) =>
-            whole is null ? GoNumbers.InText(limit) : ((long)limit).ToString(CultureInfo.InvariantCulture);
-        int Compare(double limit) => whole?.CompareTo((long)limit) ?? number.CompareTo(limit);
-        if (limits.MultipleOf is { } factor && (whole is null ? factor : (long)factor) <= 0)
+            whole is null ? GoNumbers.InText(limit) : Cut(limit).ToString(CultureInfo.InvariantCulture);
+        int Compare(double limit) => whole?.CompareTo(Cut(limit)) ?? number.CompareTo(limit);
+        if (limits.MultipleOf is { } factor && (whole is null ? factor : Cut(factor)) <= 0)
         {
             string shown = Format(factor);
             found.Add(path, (faults, field, name) => faults.Invalid(
@@ -137,7 +138,7 @@ internal static class ScalarRules
                 Documents.ToFieldValue(new DocumentScalar(ScalarKind.Number, shown)),
                 $"factor MultipleOf declared for {name} must be positive: {shown}"));
         }
-        else if (limits.MultipleOf is { } step && !(whole is null ? IsMultiple(number, step) : whole % (long)step == 0))
+        else if (limits.MultipleOf is { } step && !(whole is null ? IsMultiple(number, step) : whole % Cut(step) == 0))
         {
             found.Should(path, Documents.ToFieldValue(value), $"be a multiple of {Format(step)}");
         }
