@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
@@ -54,14 +55,26 @@ internal static class NodeRunner
                 await node.StopAsync(StoreNode.RemovedReason);
             }
 
-            await (beside?.DisposeAsync() ?? ValueTask.CompletedTask);
+            Task disposing = beside?.DisposeAsync().AsTask() ?? Task.CompletedTask;
             if (first == signals.Received)
             {
+                await WaitWhileServingAsync(node, disposing);
                 await node.StopAsync(await signals.Received);
             }
 
+            await disposing;
+
             // A removed member exits with success, as etcd's does, so that service managers do not restart it.
             return first == node.Failed ? ExitCode.Failure : ExitCode.Success;
+        }
+    }
+
+    /// <summary>Without a majority, each last call of the other parts would only wait for its timeout.</summary>
+    private static async Task WaitWhileServingAsync(StoreNode node, Task work)
+    {
+        while (!work.IsCompleted && !node.LacksMajority)
+        {
+            await Task.WhenAny(work, Task.Delay(RetryDelays.UntilReady));
         }
     }
 }

@@ -199,14 +199,9 @@ public sealed class ControllerHost : IAsyncDisposable
         await Task.WhenAll(_loops.Select(loop => loop.RunAsync(cancellation)).Append(discovering));
     }
 
-    /// <summary>Writes the last events.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        foreach (ControllerLoop loop in _loops ?? [])
-        {
-            await loop.DisposeAsync();
-        }
-    }
+    /// <summary>Writes the last events, all at once: without a server each loop waits for its timeout.</summary>
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll((_loops ?? []).Select(static loop => loop.DisposeAsync().AsTask()));
 
     /// <summary>
     /// After the timeout each controller waits only for its own caches, so that a kind that cannot be read, such as

@@ -87,6 +87,10 @@ public sealed class StoreNode : IAsyncDisposable
     /// </summary>
     public Task Removed => _cluster?.Removed ?? Task.Delay(Timeout.Infinite);
 
+    /// <summary>Whether this member has known no leader for longer than an election takes.</summary>
+    public bool LacksMajority => _member?.Replica is { Status.Leader.Value: 0 } replica
+        && replica.LeaderMilliseconds > 2 * _options.ElectionMilliseconds;
+
     /// <summary>Makes membership changes.</summary>
     internal MemberService Members => _cluster!.Service;
 
