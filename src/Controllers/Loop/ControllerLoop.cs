@@ -19,6 +19,9 @@ internal sealed class ControllerLoop : IAsyncDisposable
     /// </summary>
     private static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(1);
 
+    /// <summary>No event tells that an outage is over, and the rate limit would grow to the outage's length.</summary>
+    private static readonly TimeSpan OutageDelayMax = TimeSpan.FromSeconds(15);
+
     private readonly string _name;
     private readonly Workqueue<ObjectKey> _queue;
     private readonly Watches _watches;
@@ -117,7 +120,16 @@ internal sealed class ControllerLoop : IAsyncDisposable
         catch (Exception exception)
         {
             _services.Logger.PlanFailed(exception, _name, key.ToString());
-            _queue.AddRateLimited(key);
+            Retry(key, isOutage: exception is ApiException { Code: >= 500 });
+        }
+    }
+
+    private void Retry(ObjectKey key, bool isOutage)
+    {
+        _queue.AddRateLimited(key);
+        if (isOutage)
+        {
+            _queue.AddAfter(key, OutageDelayMax);
         }
     }
 
@@ -144,9 +156,9 @@ internal sealed class ControllerLoop : IAsyncDisposable
             return;
         }
 
-        if (outcome is Outcome.Outdated or Outcome.Refused)
+        if (outcome is Outcome.Outdated or Outcome.Refused or Outcome.Unavailable)
         {
-            _queue.AddRateLimited(key);
+            Retry(key, isOutage: outcome == Outcome.Unavailable);
             // That pause grows to a quarter of an hour, and deadlines and periodic work cannot wait for it.
             if (plan.RequeueAfter is { } due)
             {

@@ -14,6 +14,9 @@ internal enum Outcome
     /// <summary>The server rejected the write.</summary>
     Refused,
 
+    /// <summary>A plan was refused with a server error, as while the store is full or a webhook is down.</summary>
+    Unavailable,
+
     /// <summary>The connection broke, or nobody awaits the answer. The write may have succeeded or not.</summary>
     Lost,
 }

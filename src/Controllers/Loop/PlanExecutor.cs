@@ -43,7 +43,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
             await RunAsync(onRefusal(refusal), written, cancellation);
         }
 
-        return progress.Outcome;
+        return progress is { Outcome: Outcome.Refused, Refusal.Code: >= 500 } ? Outcome.Unavailable : progress.Outcome;
     }
 
     /// <summary>The newest version that the server has.</summary>
