@@ -81,7 +81,7 @@ data:
       authentication: {superuser: {username: postgres}, replication: {username: standby}}
   start: |
     export PATH=$(echo /usr/lib/postgresql/*/bin):/usr/bin
-    install -d -o postgres -m 700 /data/postgres
+    install -d -o postgres -m 700 /data/postgres /run/postgresql
     exec setpriv --reuid postgres --regid postgres --init-groups patroni /config/patroni.yaml
 ---
 apiVersion: apps/v1

@@ -53,6 +53,7 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
             Path.Combine(directory, "store"), Path.Combine(directory, "pki"), MachineFile.PathIn(directory),
             MastersFile.PathIn(directory), Path.Combine(directory, "admin.kubeconfig"),
             .. Directory.GetFiles(directory, "node.kubeconfig*"),
+            HintFile.Command.PathIn(directory), HintFile.Contacts.PathIn(directory),
         ];
         foreach (string path in paths.Where(Path.Exists))
         {

@@ -3,42 +3,50 @@ using Microsoft.Win32.SafeHandles;
 namespace Keelson.Cli.Machines;
 
 /// <summary>
-/// A file that holds disk space for a master's next start, which needs a log segment. If a pod has filled the disk,
-/// only a master that starts can evict it.
+/// A file that holds disk space which other programs cannot take. On a full disk, one part lets the log take deletions
+/// for a while. The rest is for the next start, since only a master that runs can evict the pod that filled the disk.
 /// </summary>
 internal static class SpareSpace
 {
-    private const long Bytes = 32 << 20;
-    private const long FreeBytesMin = 16 * Bytes;
+    private const long Bytes = 48 << 20;
+    private const long StartBytes = 16 << 20;
+    private const long FreeBytesMin = 512 << 20;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     /// <summary>To be called before a start writes anything.</summary>
     public static void ReleaseIfNeeded(string directory)
     {
-        if (File.Exists(PathIn(directory)) && FreeIn(directory) < Bytes)
+        if (File.Exists(PathIn(directory)) && FreeIn(directory) < StartBytes)
         {
             File.Delete(PathIn(directory));
         }
     }
 
-    /// <summary>Creates the file whenever it is missing and there is room, until disposed.</summary>
+    /// <summary>Shrinks the file on a full disk, and restores it when there is room, until disposed.</summary>
     public static ITimer Keep(string directory) =>
-        TimeProvider.System.CreateTimer(_ => Reserve(directory), null, TimeSpan.Zero, Interval);
+        TimeProvider.System.CreateTimer(_ => Adjust(directory), null, TimeSpan.Zero, Interval);
 
     public static string PathIn(string directory) => Path.Combine(directory, "spare");
 
     private static long FreeIn(string directory) => new DriveInfo(directory).AvailableFreeSpace;
 
-    private static void Reserve(string directory)
+    private static void Adjust(string directory)
     {
         try
         {
-            if (!File.Exists(PathIn(directory)) && FreeIn(directory) > FreeBytesMin)
+            var spare = new FileInfo(PathIn(directory));
+            (long held, long free) = (spare.Exists ? spare.Length : 0, FreeIn(directory));
+            if (held < Bytes && free > FreeBytesMin)
             {
-                using SafeFileHandle file = File.OpenHandle(
-                    PathIn(directory), FileMode.CreateNew, FileAccess.Write, preallocationSize: Bytes);
+                using SafeFileHandle file =
+                    File.OpenHandle(spare.FullName, FileMode.Create, FileAccess.Write, preallocationSize: Bytes);
                 RandomAccess.SetLength(file, Bytes);
+            }
+            else if (held > StartBytes && free < StartBytes)
+            {
+                using SafeFileHandle file = File.OpenHandle(spare.FullName, FileMode.Open, FileAccess.Write);
+                RandomAccess.SetLength(file, StartBytes);
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -81,7 +81,7 @@ internal sealed class StoreContact : IDisposable
 
     public void Dispose() => Channel.Dispose();
 
-    private async Task<RpcResult<TResponse>> CallAsync<TRequest, TResponse>(
+    public async Task<RpcResult<TResponse>> CallAsync<TRequest, TResponse>(
         string name, TRequest request, MessageParser<TResponse> parser)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>

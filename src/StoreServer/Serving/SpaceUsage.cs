@@ -18,7 +18,8 @@ internal readonly record struct SpaceUsage(
     /// <summary>Changes may use this much of the disk's reserve. The rest is for deletions and checkpoints.</summary>
     private const long ReserveHeadroomBytes = 192 << 20;
 
-    private static readonly TimeSpan RetentionWhenNear = TimeSpan.FromMinutes(2);
+    /// <summary>Short enough that a burst of writes does not look like a filling store a minute later.</summary>
+    private static readonly TimeSpan RetentionWhenNear = TimeSpan.FromSeconds(30);
 
     /// <summary>Enough for running watches and for the pages of most lists.</summary>
     private static readonly TimeSpan RetentionWhenFull = TimeSpan.FromSeconds(5);

@@ -21,6 +21,7 @@ internal sealed class UnattendedMember(ServedStore store, TimeProvider time, ILo
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private int _turn;
+    private bool _isDiskLow;
 
     public ManagedSpace Space { get; } = new(store, time, logger);
 
@@ -81,19 +82,18 @@ internal sealed class UnattendedMember(ServedStore store, TimeProvider time, ILo
 
     private async Task ReportDiskAsync()
     {
-        bool wasLow = Roster.LowDisks.Contains(Self);
         long available = store.Engine.DiskAvailableBytes;
-        bool isLow = available < (wasLow ? RecoveredBytes : 0);
-        if (isLow == wasLow)
-        {
-            return;
-        }
-
-        var request = new ProtoBuffer();
-        MemberRecord.WriteLowDisk(request, Self, isLow);
-        if (await store.ProposeOwnAsync(RequestKind.Settings, request) && isLow)
+        if (!_isDiskLow && available < 0)
         {
             logger.DiskIsLow(store.Options.EffectiveDataDirectory, available);
+        }
+
+        _isDiskLow = available < (_isDiskLow ? RecoveredBytes : 0);
+        if (_isDiskLow != Roster.LowDisks.Contains(Self))
+        {
+            var request = new ProtoBuffer();
+            MemberRecord.WriteLowDisk(request, Self, _isDiskLow);
+            await store.ProposeOwnAsync(RequestKind.Settings, request);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Keelson.Cli.Machines;
 using Keelson.Cli.Tests.Nodes;
+using Keelson.Etcd;
 using Keelson.NodeAgent.Tests.Containers;
 using Keelson.NodeAgent.Tests.Network;
 using Keelson.Objects.CoreV1;
@@ -53,6 +54,27 @@ internal sealed class RecoveryTests
 
         File.Delete($"{disk.Folder}/ballast");
         await machines.ExpectStatusAsync(2, 0);
+    }
+
+    [Test]
+    public async Task CorruptAlarm_EndsWithTheCommandThatStatusPrints()
+    {
+        using var machines = new LoopbackMachines();
+        await StartThreeAsync(machines);
+        await machines.ExpectStatusAsync(1, 0);
+        using StoreContact third = StoreContact.Open(machines.DirectoryOf(3), [], TimeSpan.FromSeconds(30))[0];
+        var alarm = new AlarmRequest
+        {
+            Action = AlarmRequest.Types.AlarmAction.Activate,
+            Alarm = AlarmType.Corrupt,
+            MemberID = (await third.ReadStatusAsync()).Value!.Header.MemberId,
+        };
+        await third.CallAsync("Maintenance/Alarm", alarm, AlarmResponse.Parser);
+
+        await machines.ExpectStatusAsync(1, 1, $"`keelson leave m3 --data-dir {machines.DirectoryOf(1)}` ends");
+        (int code, string text) = await machines.RunAsync(1, "leave", "m3");
+        Assert.That(code, Is.Zero, text);
+        await CreateAsync(machines, 1);
     }
 
     [Test]
