@@ -7,9 +7,9 @@ using Keelson.Objects.DiscoveryV1;
 namespace Keelson.Network.Balancers;
 
 /// <summary>
-/// Decides which load balancer addresses a node announces on its links. All nodes read the same objects and rank
-/// themselves by the same hash, so each address gets one node without an election, and a node that comes or goes moves
-/// only its own share (rendezvous hashing, as in MetalLB's layer 2 mode).
+/// Ranks a node for each load balancer address on its links; an <see cref="AddressClaim"/> acts on that. All nodes read
+/// the same objects and use the same hash, so a node that comes or goes moves only its own share (rendezvous hashing,
+/// as in MetalLB's layer 2 mode).
 /// </summary>
 internal static class AnnouncementPlan
 {
@@ -38,13 +38,14 @@ internal static class AnnouncementPlan
         select new Announcement(link, address);
 
     /// <summary>All that matters of a node here. A heartbeat changes none of it.</summary>
-    public static IEnumerable<object?> FieldsOf(Node node) => [IsEligible(node), .. Addresses.OfNode(node)];
+    public static IEnumerable<object?> FieldsOf(Node node) =>
+        [IsEligible(node), FitnessOf(node), .. Addresses.OfNode(node)];
 
     /// <param name="own">The node's name.</param>
     /// <param name="machine">Its addresses.</param>
     /// <param name="nodes">All.</param>
     /// <param name="services">Each with its slices, which are read only for the traffic policy Local.</param>
-    public static HashSet<Announcement> Of(
+    public static Dictionary<Announcement, Candidacy> Of(
         string own,
         IReadOnlyList<LinkNetwork> machine,
         IEnumerable<Node> nodes,
@@ -52,34 +53,44 @@ internal static class AnnouncementPlan
     {
         Node[] real = [.. nodes.Where(static one => !RoutedNode.IsSimulated(one))];
         HashSet<IPAddress> ofNodes = [.. real.SelectMany(Addresses.OfNode)];
-        Dictionary<int, string[]> byLink = machine.GroupBy(static one => one.Link, static one => one.Network)
+        Dictionary<int, Node[]> byLink = machine.GroupBy(static one => one.Link, static one => one.Network)
             .ToDictionary(static link => link.Key, link => EligibleAt([.. link], real));
-        return
-        [
-            .. from one in services
-               from wanted in Reachable(one.Service, machine)
-               where !ofNodes.Contains(wanted.Address)
-               let able = one.Service.Spec.ExternalTrafficPolicy == "Local"
-                   ? byLink[wanted.Link].Intersect(NodesOf(one.Slices, wanted.Address.Family))
-                   : byLink[wanted.Link]
-               where able.MaxBy(name => Hash64.Compute(Encoding.UTF8.GetBytes($"{wanted.Address} {name}"))) == own
-               select wanted,
-        ];
+        return (from one in services
+                from wanted in Reachable(one.Service, machine)
+                where !ofNodes.Contains(wanted.Address)
+                let able = one.Service.Spec.ExternalTrafficPolicy != "Local" ? byLink[wanted.Link]
+                    : [.. byLink[wanted.Link].IntersectBy(NodesOf(one.Slices, wanted.Address.Family), NameOf)]
+                from node in able.Where(node => NameOf(node) == own)
+                select (Key: wanted, Value: Rank(node, able, $"{wanted.Address}")))
+            .DistinctBy(static one => one.Key).ToDictionary();
     }
 
+    private static Candidacy Rank(Node own, Node[] able, string address)
+    {
+        (NodeFitness, ulong) KeyOf(Node node) =>
+            (FitnessOf(node), ~Hash64.Compute(Encoding.UTF8.GetBytes($"{address} {NameOf(node)}")));
+        (NodeFitness Fitness, ulong) key = KeyOf(own);
+        return new Candidacy(able.Count(node => KeyOf(node).CompareTo(key) < 0), key.Fitness);
+    }
+
+    private static string NameOf(Node node) => node.Metadata.Name;
+
+    private static NodeFitness FitnessOf(Node node) => !RoutedNode.IsReady(node) ? NodeFitness.NotReady
+        : node.Spec.Unschedulable ? NodeFitness.Cordoned
+        : NodeFitness.Ready;
+
     private static bool IsEligible(Node node) =>
-        node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(ExcludedLabel) != true
-        && node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+        node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(ExcludedLabel) != true;
 
     /// <summary>
     /// A node is on a link if it has an address in one of its networks. If no node reports one, as with a second NIC,
     /// all are assumed to be on it.
     /// </summary>
-    private static string[] EligibleAt(IPNetwork[] link, Node[] nodes)
+    private static Node[] EligibleAt(IPNetwork[] link, Node[] nodes)
     {
         Node[] known = Array.FindAll(
             nodes, node => Addresses.OfNode(node).Any(address => Array.Exists(link, one => one.Contains(address))));
-        return [.. (known.Length > 0 ? known : nodes).Where(IsEligible).Select(static one => one.Metadata.Name)];
+        return [.. (known.Length > 0 ? known : nodes).Where(IsEligible)];
     }
 
     private static IEnumerable<string> NodesOf(IEnumerable<EndpointSlice> slices, IPFamily family) =>

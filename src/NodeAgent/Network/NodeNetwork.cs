@@ -53,7 +53,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             Logger = options.Logger,
         });
         _proxy = new ServiceProxy(options, _inputs, NameServer, () => _pods.IsOurs, _metrics);
-        _balancers = options.HasServices ? new BalancerAnnouncer(options) : null;
+        _balancers = options.HasServices ? new BalancerAnnouncer(options, _proxy.Written) : null;
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }
 

@@ -62,16 +62,14 @@ internal sealed class BalancerPacketTests
         PacketNode heir = _nodes.Single(node => node != owner);
 
         await owner.Proxy.KillAsync();
-        await SetReadyAsync(owner, "Unknown");
 
-        // The client has not asked again.
+        // The client has not asked again, and the API still calls the node ready.
         await _cluster.UntilAsync(() => Task.FromResult(FindNeighbour(address)), () => Is.EqualTo(MacOf(heir)));
         _cluster.Outside.Ip("neigh flush dev br0");
         await UntilAllAnswerAsync(address);
         Assert.That(FindNeighbour(address), Is.EqualTo(MacOf(heir)));
 
         await owner.RestartAsync();
-        await SetReadyAsync(owner, "True");
         await _cluster.UntilAsync(() => Task.FromResult(FindNeighbour(address)), () => Is.EqualTo(MacOf(owner)));
     }
 

@@ -66,6 +66,15 @@ public sealed class AnnouncementPlanTests
         Assert.That(services.Select(static one => WhoAnswers(Nodes(), one)), Is.All.Empty);
     }
 
+    [TestCase(2, "3")]
+    [TestCase(3, "123")]
+    public void CordonedNodes_AreTheLastResort(int cordoned, string expected)
+    {
+        Node[] nodes = Nodes();
+        Array.ForEach(nodes[..cordoned], static one => one.Spec.Unschedulable = true);
+        Assert.That(Pool.SelectMany(one => WhoAnswers(nodes, Balancer(one))).Distinct(), Is.EquivalentTo(expected));
+    }
+
     private static Node[] Nodes() =>
     [
         .. Enumerable.Range(1, 3).Select(static number => new Node
@@ -93,6 +102,6 @@ public sealed class AnnouncementPlanTests
     private static string WhoAnswers(Node[] nodes, Service service, params EndpointSlice[] slices) => string.Concat(
         from name in nodes.Select(static one => one.Metadata.Name)
         let machine = new LinkNetwork(2, IPAddress.Parse($"10.0.0.{name}"), 24)
-        where AnnouncementPlan.Of(name, [machine], nodes, [(service, slices)]).Count > 0
+        where AnnouncementPlan.Of(name, [machine], nodes, [(service, slices)]).Any(static one => one.Value.Rank == 0)
         select name);
 }

@@ -33,4 +33,21 @@ public sealed class NeighbourFrameTests
     public void Announcement_IsNotAnswered() => Assert.That(
         Own.Select(static one => NeighbourFrames.Answer(NeighbourFrames.Announce(one, [2, 0, 0, 0, 0, 2]), Mac, Own)),
         Is.All.Null);
+
+    [Test]
+    public void Claim_IsReadBack_AndAQueryGetsTheReplyOfAPlainResponder([Range(1, 4)] int number)
+    {
+        foreach (IPAddress address in Own)
+        {
+            byte[] frame = NeighbourFrames.Write((ClaimMessage)number, address, [2, 0, 0, 0, 0, 2]);
+            byte[]? reply = NeighbourFrames.Answer(NeighbourFrames.Write(ClaimMessage.Query, address, Mac), Mac, Own);
+
+            Assert.That(NeighbourFrames.ReadClaim(frame), Is.EqualTo(((ClaimMessage)number, address)));
+            Assert.That(
+                NeighbourFrames.ReadClaim(reply)?.Message, Is.AnyOf(ClaimMessage.Heartbeat, ClaimMessage.Announce));
+            Assert.That(
+                () => frame.Select((_, cut) => NeighbourFrames.ReadClaim(frame.AsSpan(0, cut))).ToList(),
+                Throws.Nothing);
+        }
+    }
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 using Keelson.Client;
 using Keelson.Client.Caches;
@@ -12,7 +11,7 @@ using Keelson.Objects.DiscoveryV1;
 namespace Keelson.NodeAgent.Network.Balancers;
 
 /// <summary>
-/// Answers ARP and NDP on the node's links for the addresses that <see cref="AnnouncementPlan"/> assigns to it.
+/// Keeps a responder on each link for the addresses that <see cref="AnnouncementPlan"/> lets this node hold.
 /// </summary>
 internal sealed class BalancerAnnouncer
 {
@@ -21,42 +20,37 @@ internal sealed class BalancerAnnouncer
     /// <summary>How often the machine's links and addresses are checked.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan AnnounceInterval = TimeSpan.FromSeconds(1);
-
     private readonly NodeNetworkOptions _options;
+    private readonly Task _rulesWritten;
     private readonly SteadyClock _clock;
     private readonly WakeSignal _signal;
-    private readonly SharedInformer<EndpointSlice> _slices;
     private readonly ServiceSlices _byService;
     private readonly Dictionary<(Link Link, IPFamily Family), LinkResponder> _responders = [];
     private SharedInformer<Node>? _nodes;
-    private DateTimeOffset? _nextRepetition;
     private string? _failure;
 
-    public BalancerAnnouncer(NodeNetworkOptions options)
+    public BalancerAnnouncer(NodeNetworkOptions options, Task rulesWritten)
     {
-        _options = options;
+        (_options, _rulesWritten) = (options, rulesWritten);
         _clock = new SteadyClock(options.Time);
         _signal = new WakeSignal(options.Time, _clock);
-        _slices = options.Informers.For<EndpointSlice>();
-        _byService = new ServiceSlices(_slices);
-        _slices.AddHandler(new ChangeHandler<EndpointSlice>(WakeIfLocal));
+        SharedInformer<EndpointSlice> slices = options.Informers.For<EndpointSlice>();
+        _byService = new ServiceSlices(slices);
+        slices.AddHandler(new ChangeHandler<EndpointSlice>(WakeIfLocal));
         options.Services.AddHandler(new ChangeHandler<Service>(WakeIfFromPool));
     }
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        await ((IInformer)_options.Services).WaitForSyncAsync(cancellation);
-        await ((IInformer)_slices).WaitForSyncAsync(cancellation);
+        // After a boot, the node would attract connections that it cannot forward yet.
+        await _rulesWritten.WaitAsync(cancellation);
         try
         {
             while (true)
             {
                 Service[] services = [.. _options.Services.Lister.List().Where(IsFromPool)];
                 await TrySyncAsync(services, cancellation);
-                await AnnounceAsync();
-                await _signal.WaitAsync(
-                    _nextRepetition ?? (services.Length > 0 ? _clock.Now + Period : null), cancellation);
+                await _signal.WaitAsync(services.Length > 0 ? _clock.Now + Period : null, cancellation);
             }
         }
         finally
@@ -99,9 +93,7 @@ internal sealed class BalancerAnnouncer
         try
         {
             (Dictionary<int, Link> links, LinkNetwork[] machine) = services.Length > 0 ? ReadMachine() : ([], []);
-            HashSet<Announcement> wanted = await PlanAsync(services, machine, cancellation);
-            await SyncAsync(
-                wanted.ToLookup(one => (links[one.Link], one.Address.Family), static one => one.Address));
+            await SyncAsync(await PlanAsync(services, machine, cancellation), links);
             _failure = null;
         }
         catch (Exception exception) when (exception is IOException or SocketException)
@@ -113,7 +105,7 @@ internal sealed class BalancerAnnouncer
         }
     }
 
-    private async Task<HashSet<Announcement>> PlanAsync(
+    private async Task<Dictionary<Announcement, Candidacy>> PlanAsync(
         Service[] services, LinkNetwork[] machine, CancellationToken cancellation)
     {
         if (!Array.Exists(services, one => AnnouncementPlan.Reachable(one, machine).Any()))
@@ -134,31 +126,21 @@ internal sealed class BalancerAnnouncer
             one => (one, _byService.Of(ObjectKey.Of(one)).AsEnumerable())));
     }
 
-    private async Task SyncAsync(ILookup<(Link Link, IPFamily Family), IPAddress> wanted)
+    private async Task SyncAsync(Dictionary<Announcement, Candidacy> plan, Dictionary<int, Link> links)
     {
+        var wanted = plan.ToLookup(
+            one => (Link: links[one.Key.Link], one.Key.Address.Family), static one => (one.Key.Address, one.Value));
         await CloseAsync(_responders.Keys.Where(key => !wanted.Contains(key) || _responders[key].HasFailed));
-        foreach (IGrouping<(Link Link, IPFamily Family), IPAddress> addresses in wanted)
+        foreach (var addresses in wanted)
         {
             if (!_responders.TryGetValue(addresses.Key, out LinkResponder? responder))
             {
-                responder = new LinkResponder(addresses.Key.Link, addresses.Key.Family, _options.Logger);
+                responder = new LinkResponder(addresses.Key.Link, addresses.Key.Family, _options.Time, _options.Logger);
                 _responders.Add(addresses.Key, responder);
             }
 
-            responder.Set([.. addresses]);
+            responder.Set(addresses.ToDictionary(), [.. links.Values.Select(static one => one.Mac)]);
         }
-    }
-
-    private async Task AnnounceAsync()
-    {
-        bool repeats = !(_clock.Now < _nextRepetition);
-        bool hasMore = false;
-        foreach (LinkResponder responder in _responders.Values)
-        {
-            hasMore |= await responder.AnnounceAsync(repeats);
-        }
-
-        _nextRepetition = !hasMore ? null : repeats ? _clock.Now + AnnounceInterval : _nextRepetition;
     }
 
     private async Task CloseAsync(IEnumerable<(Link, IPFamily)> keys)

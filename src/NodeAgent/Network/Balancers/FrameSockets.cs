@@ -10,7 +10,7 @@ namespace Keelson.NodeAgent.Network.Balancers;
 /// <summary>Opens sockets for whole Ethernet frames (packet(7)).</summary>
 internal static class FrameSockets
 {
-    /// <summary>It receives the link's ARP, or its neighbour solicitations, and nothing else.</summary>
+    /// <summary>It receives the link's ARP, or its neighbour discovery, and nothing else.</summary>
     /// <exception cref="SocketException">The kernel refused.</exception>
     public static Socket Open(int link, IPFamily family)
     {
@@ -20,7 +20,7 @@ internal static class FrameSockets
         {
             if (family == IPFamily.IPv6)
             {
-                AcceptOnlySolicitations(socket);
+                AcceptOnlyDiscovery(socket);
             }
 
             socket.Bind(new LinkEndPoint(link, NeighbourFrames.TypeOf(family)));
@@ -34,17 +34,18 @@ internal static class FrameSockets
     }
 
     /// <summary>Without this filter the kernel would copy all IPv6 traffic to this process (linux/filter.h).</summary>
-    private static void AcceptOnlySolicitations(Socket socket)
+    private static void AcceptOnlyDiscovery(Socket socket)
     {
         const ushort loadByte = 0x30, skipUnlessEqual = 0x15, keepBytes = 0x06;
         const int level = 1, attachFilter = 26;
-        static byte[] Step(ushort code, int value, byte skipped = 0) =>
-            [.. BitConverter.GetBytes(code), 0, skipped, .. BitConverter.GetBytes(value)];
+        static byte[] Step(ushort code, int value, byte skipped = 0, byte skippedIfEqual = 0) =>
+            [.. BitConverter.GetBytes(code), skippedIfEqual, skipped, .. BitConverter.GetBytes(value)];
 
         byte[] steps =
         [
-            .. Step(loadByte, NeighbourFrames.NextHeaderAt), .. Step(skipUnlessEqual, NeighbourFrames.Icmp, 3),
-            .. Step(loadByte, NeighbourFrames.IcmpAt), .. Step(skipUnlessEqual, NeighbourFrames.Solicitation, 1),
+            .. Step(loadByte, NeighbourFrames.NextHeaderAt), .. Step(skipUnlessEqual, NeighbourFrames.Icmp, 4),
+            .. Step(loadByte, NeighbourFrames.IcmpAt), .. Step(skipUnlessEqual, NeighbourFrames.Solicitation, 0, 1),
+            .. Step(skipUnlessEqual, NeighbourFrames.Advertisement, 1),
             .. Step(keepBytes, LinkResponder.FrameBytes),
             .. Step(keepBytes, 0),
         ];

@@ -2,13 +2,14 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Network;
 using Keelson.Network.Balancers;
+using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Network.Netlink;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Balancers;
 
 /// <summary>
-/// Answers ARP or NDP for some addresses of one family on one link. The addresses are not assigned to the machine: the
+/// Answers ARP or NDP on one link for the addresses whose claims it holds. They are not assigned to the machine: the
 /// service rules handle their packets, and none of the node's own ports is open on them. No state outlives the process,
 /// so a node whose agent has died does not contradict its successor.
 /// </summary>
@@ -17,9 +18,9 @@ internal sealed class LinkResponder : IAsyncDisposable
     /// <summary>Enough for the part of any request that is read.</summary>
     public const int FrameBytes = 128;
 
-    /// <summary>A frame may be lost, and the predecessor may answer for a moment longer.</summary>
-    private const int Announcements = 3;
-
+    private readonly Lock _lock = new();
+    private readonly SteadyClock _clock;
+    private readonly ITimer _timer;
     private readonly Link _link;
     private readonly byte[] _mac;
     private readonly ILogger _logger;
@@ -29,71 +30,121 @@ internal sealed class LinkResponder : IAsyncDisposable
     private readonly Socket? _member;
 
     private readonly HashSet<IPAddress> _groups = [];
-    private readonly Dictionary<IPAddress, int> _announcementsLeft = [];
+    private readonly Dictionary<IPAddress, AddressClaim> _claims = [];
+    private readonly HashSet<IPAddress> _held = [];
     private readonly Task _answering;
-    private volatile HashSet<IPAddress> _addresses = [];
+    private HashSet<string> _ownMacs = [];
+    private DateTimeOffset _wakeAt = DateTimeOffset.MaxValue;
 
     /// <exception cref="SocketException">The kernel refused.</exception>
-    public LinkResponder(Link link, IPFamily family, ILogger logger)
+    public LinkResponder(Link link, IPFamily family, TimeProvider time, ILogger logger)
     {
         (_link, _mac, _logger) = (link, Convert.FromHexString(link.Mac), logger);
         _frames = FrameSockets.Open(link.Index, family);
         _member = family == IPFamily.IPv6
             ? new Socket(AddressFamily.InterNetworkV6, SocketType.Dgram, ProtocolType.Udp)
             : null;
+        _frames.Blocking = false;
+        _clock = new SteadyClock(time);
+        _timer = time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _answering = AnswerAsync();
     }
 
     /// <summary>After its link was down, for example.</summary>
     public bool HasFailed => _answering.IsCompleted;
 
+    /// <param name="wanted">The addresses that the node may hold.</param>
+    /// <param name="ownMacs">Of all links: two in one network must not take an address from each other.</param>
     /// <exception cref="SocketException">The kernel refused a group.</exception>
-    public void Set(HashSet<IPAddress> addresses)
+    public void Set(Dictionary<IPAddress, Candidacy> wanted, HashSet<string> ownMacs)
     {
-        foreach (IPAddress gone in _addresses.Except(addresses))
+        lock (_lock)
         {
-            _announcementsLeft.Remove(gone);
-            _logger.AddressReleased($"{gone}", _link.Name);
-        }
-
-        foreach (IPAddress added in addresses.Except(_addresses))
-        {
-            _announcementsLeft[added] = Announcements;
-            _logger.AddressTaken($"{added}", _link.Name);
-        }
-
-        _addresses = addresses;
-        SetGroups(_member is null ? [] : [.. addresses.Select(NeighbourFrames.GroupOf)]);
-    }
-
-    /// <summary>Tells the neighbours of the addresses that are new here.</summary>
-    /// <param name="repeats">Also of those that they have been told of.</param>
-    /// <returns>Whether some are to be repeated.</returns>
-    public async Task<bool> AnnounceAsync(bool repeats)
-    {
-        foreach ((IPAddress address, int left) in _announcementsLeft.ToArray())
-        {
-            if (repeats || left == Announcements)
+            _ownMacs = ownMacs;
+            foreach (IPAddress gone in _claims.Keys.Except(wanted.Keys).ToArray())
             {
-                await SendAsync(NeighbourFrames.Announce(address, _mac));
-                _announcementsLeft.Remove(address);
-                if (left > 1)
-                {
-                    _announcementsLeft[address] = left - 1;
-                }
+                _claims.Remove(gone);
+                Apply(gone, _held.Contains(gone) ? ClaimMessage.Release : ClaimMessage.None);
+            }
+
+            foreach ((IPAddress address, Candidacy candidacy) in wanted)
+            {
+                _claims.TryAdd(address, new AddressClaim());
+                Apply(address, _claims[address].Set(candidacy, _clock.Now));
             }
         }
 
-        return _announcementsLeft.Count > 0;
+        SetGroups(_member is null ? [] : [.. wanted.Keys.Select(NeighbourFrames.GroupOf)]);
     }
 
+    /// <summary>Releases its addresses, so that other nodes take them at once.</summary>
     public async ValueTask DisposeAsync()
     {
+        _groups.Clear();
+        Set([], []);
+        await _timer.DisposeAsync();
         _frames.Dispose();
         _member?.Dispose();
         await _answering;
-        _groups.Clear();
-        Set([]);
+    }
+
+    private void Tick()
+    {
+        lock (_lock)
+        {
+            _wakeAt = DateTimeOffset.MaxValue;
+            // A node that hears nothing must not conclude that the holder is gone.
+            foreach ((IPAddress address, AddressClaim claim) in HasFailed ? [] : _claims)
+            {
+                Apply(address, claim.Tick(_clock.Now));
+            }
+        }
+    }
+
+    private void Receive(ReadOnlySpan<byte> frame)
+    {
+        lock (_lock)
+        {
+            if (NeighbourFrames.ReadClaim(frame) is var (message, address))
+            {
+                if (_claims.TryGetValue(address, out AddressClaim? claim)
+                    && !_ownMacs.Contains(Convert.ToHexString(frame[6..12])))
+                {
+                    bool winsTie = frame[6..12].SequenceCompareTo(_mac) < 0;
+                    Apply(address, claim.Receive(message, winsTie, _clock.Now));
+                }
+            }
+            else if (NeighbourFrames.Answer(frame, _mac, _held) is { } answer)
+            {
+                Send(answer);
+            }
+        }
+    }
+
+    /// <summary>Sends a claim's message, and follows its new state.</summary>
+    private void Apply(IPAddress address, ClaimMessage message)
+    {
+        if (message != ClaimMessage.None)
+        {
+            Send(NeighbourFrames.Write(message, address, _mac));
+        }
+
+        AddressClaim? claim = _claims.GetValueOrDefault(address);
+        if (claim is { IsHeld: true } && _held.Add(address))
+        {
+            _logger.AddressTaken($"{address}", _link.Name);
+        }
+        else if (claim is not { IsHeld: true } && _held.Remove(address))
+        {
+            _logger.AddressReleased($"{address}", _link.Name);
+        }
+
+        if (claim?.DueAt < _wakeAt)
+        {
+            _wakeAt = claim.DueAt;
+            double delay = Math.Max(1, Math.Ceiling((_wakeAt - _clock.Now).TotalMilliseconds));
+            _timer.Change(TimeSpan.FromMilliseconds(delay), Timeout.InfiniteTimeSpan);
+        }
     }
 
     private void SetGroups(HashSet<IPAddress> wanted)
@@ -116,10 +167,7 @@ internal sealed class LinkResponder : IAsyncDisposable
             while (true)
             {
                 int length = await _frames.ReceiveAsync(frame.AsMemory());
-                if (NeighbourFrames.Answer(frame.AsSpan(0, length), _mac, _addresses) is { } answer)
-                {
-                    await SendAsync(answer);
-                }
+                Receive(frame.AsSpan(0, length));
             }
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
@@ -128,15 +176,6 @@ internal sealed class LinkResponder : IAsyncDisposable
         }
     }
 
-    private async Task SendAsync(byte[] frame)
-    {
-        try
-        {
-            await _frames.SendAsync(frame.AsMemory());
-        }
-        catch (SocketException)
-        {
-            // Like any frame, it may be lost. Neighbours ask again.
-        }
-    }
+    /// <summary>Errors are ignored: any frame may be lost, and is repeated or asked for again.</summary>
+    private void Send(byte[] frame) => _frames.Send(frame, SocketFlags.None, out _);
 }

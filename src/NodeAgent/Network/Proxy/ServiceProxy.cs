@@ -28,6 +28,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private readonly OpenPorts<Relay> _relays;
     private readonly OpenPorts<int> _healthChecks;
     private readonly HostFirewall _firewall;
+    private readonly TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TableLock _lock = new();
     private readonly HashSet<IPAddress> _relayAddresses = [];
 
@@ -66,6 +67,9 @@ internal sealed class ServiceProxy : IAsyncDisposable
     }
 
     public ProxyHealth Health { get; }
+
+    /// <summary>Completes when the kernel has the rules of all services for the first time.</summary>
+    public Task Written => _written.Task;
 
     private TimeProvider Time => _options.Time;
 
@@ -161,6 +165,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         }
 
         _inputs.MarkWritten();
+        _written.TrySetResult();
         Health.EndWriting(_tables.SelectMany(static one => one.Rules.Services.HealthChecks));
         _metrics.CountSync(Time.GetElapsedTime(start), Health.LastWritten);
         await _relays.SetAsync(_tables.SelectMany(static one => one.Rules.Services.Relays).ToHashSet());
