@@ -12,6 +12,8 @@ internal sealed class FamilyRules
     private TableItem[] _chains = [];
     private TableItem[] _serviceRanges = [];
     private List<TableItem> _policies = [];
+    private TableItem[] _dnsFailover = [];
+    private DnsPeers? _dnsPeers;
     private bool _masqueradesPods;
 
     public FamilyRules(ProxyNode node)
@@ -54,5 +56,17 @@ internal sealed class FamilyRules
     public void SetHostPorts(string ns, string name, Pod? pod) =>
         Services.Set($"pod {ns}/{name}", HostPortPlan.Of(pod, Node));
 
-    public void SetPolicies(PolicyInputs inputs) => Table.Replace(_policies, _policies = PolicyPlan.Of(inputs, Node));
+    public void SetPolicies(PolicyInputs inputs)
+    {
+        Table.Replace(_policies, _policies = PolicyPlan.Of(inputs, Node));
+        SetDnsPeers(_dnsPeers);
+    }
+
+    /// <param name="peers">Null if nodes do not answer for each other.</param>
+    public void SetDnsPeers(DnsPeers? peers)
+    {
+        _dnsPeers = peers;
+        string? egress = _policies.Count > 0 ? Direction.Egress.Name : null;
+        Table.Replace(_dnsFailover, _dnsFailover = peers is null ? [] : [.. DnsFailover.Of(Node, peers, egress)]);
+    }
 }

@@ -54,6 +54,10 @@ internal sealed class PolicyPlan
     private IEnumerable<(Pod Pod, IPAddress Address)> OwnPods =>
         _peers.Pods.Where(one => one.Pod.Spec.NodeName == _node.Name);
 
+    /// <summary><see cref="DnsFailover"/> has checked these queries before it changed their destination.</summary>
+    private string AcceptDnsFailover => _node.NameServer?.Family != _node.Family ? ""
+        : $"{_ip} daddr @{DnsFailover.Peers} ct original {_ip} daddr {_node.NameServer} accept";
+
     private string[] UnlistedSources => _node.Family == IPFamily.IPv4 ? ["0.0.0.0/8"] : ["::/128", "fe80::/10"];
 
     private IEnumerable<NetworkPolicy> Isolating(Pod pod, Direction direction) =>
@@ -65,10 +69,12 @@ internal sealed class PolicyPlan
     private TableItem[] BaseChains() =>
     [
         new NamedSet(KnownPods, _node.Family.AddressType),
+        new NamedSet(DnsFailover.Peers, _node.Family.AddressType),
         .. OwnPods.Select(static one => new Element(KnownPods, one.Address.ToString())),
         new Chain("forward", $"""
             ct state established,related accept
             {_ip} saddr . {_ip} daddr @{ServiceChains.Hairpins} accept
+            {AcceptDnsFailover}
             jump {Direction.Egress.Name}
             jump {Direction.Ingress.Name}
             """) { Hook = "type filter hook forward priority 0" },

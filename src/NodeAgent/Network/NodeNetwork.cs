@@ -22,15 +22,19 @@ public sealed class NodeNetwork : IAsyncDisposable
 {
     private const int DnsPort = 53;
 
+    /// <summary>After this time without the cluster's names, DNS begins with the names outside it.</summary>
+    private static readonly TimeSpan DnsSyncTimeout = TimeSpan.FromSeconds(30);
+
     private readonly NodeNetworkOptions _options;
     private readonly ProxyMetrics _metrics = new();
     private readonly CancellationTokenSource _stop = new();
-    private readonly NameServer? _names;
+    private readonly NameServerOptions? _dns;
     private readonly ProxyInputs _inputs;
     private readonly PodNetwork _pods;
     private readonly ServiceProxy _proxy;
     private readonly BalancerAnnouncer? _balancers;
     private readonly OpenPorts<IPEndPoint> _pages;
+    private NameServer? _names;
     private Task _loops = Task.CompletedTask;
 
     private NodeNetwork(NodeNetworkOptions options)
@@ -40,7 +44,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         SharedInformer<Node> nodes = mode != PodNetworkMode.None ? options.Informers.For<Node>()
             : options.Informers.For<Node>("", new ListOptions { FieldSelector = $"metadata.name={options.NodeName}" });
         _inputs = new ProxyInputs(options, nodes);
-        _names = options.NameServer is { } address ? StartNames(address) : null;
+        _dns = options.NameServer is { } address ? PrepareDns(address) : null;
         _pods = new PodNetwork(new PodNetworkOptions
         {
             NodeName = options.NodeName,
@@ -58,7 +62,7 @@ public sealed class NodeNetwork : IAsyncDisposable
     }
 
     /// <summary>Where it answers DNS; null if it does not.</summary>
-    public IPAddress? NameServer => _names?.Endpoints[0].Address;
+    public IPAddress? NameServer => _dns?.Listen[0].Address;
 
     /// <summary>Returns at once; the work begins when the caller starts the informers.</summary>
     public static async Task<NodeNetwork> StartAsync(NodeNetworkOptions options)
@@ -68,6 +72,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             ((IPEndPoint?[])[options.HealthAddress, options.MetricsAddress]).OfType<IPEndPoint>().ToHashSet());
         network._loops = Task.WhenAll(
             network.UntilStoppedAsync(network._pods.RunAsync),
+            network.UntilStoppedAsync(network.StartDnsAsync),
             network.UntilStoppedAsync(network._proxy.RunAsync),
             network._balancers is { } balancers ? network.UntilStoppedAsync(balancers.RunAsync) : Task.CompletedTask);
         return network;
@@ -118,7 +123,20 @@ public sealed class NodeNetwork : IAsyncDisposable
          select $"the services' addresses overlap the network of {card.Name}; "
              + "give the cluster another --service-cluster-ip-range").FirstOrDefault();
 
-    private NameServer? StartNames(IPAddress address)
+    /// <summary>Other nodes answer until this one listens, so it must not before it knows the services.</summary>
+    private async Task StartDnsAsync(CancellationToken stop)
+    {
+        if (_dns is not null)
+        {
+            await Task.WhenAny(
+                Task.WhenAll(((IInformer[])[_dns.Services, _dns.Slices]).Select(one => one.WaitForSyncAsync(stop))),
+                Task.Delay(DnsSyncTimeout, _options.Time, stop));
+            stop.ThrowIfCancellationRequested();
+            _names = Names.NameServer.Start(_dns);
+        }
+    }
+
+    private NameServerOptions? PrepareDns(IPAddress address)
     {
         try
         {
@@ -128,7 +146,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             }
 
             LocalAddresses.Add(address);
-            var names = Names.NameServer.Start(new NameServerOptions
+            var names = new NameServerOptions
             {
                 Listen = [new IPEndPoint(address, DnsPort)],
                 ClusterDomain = _options.ClusterDomain,
@@ -137,7 +155,9 @@ public sealed class NodeNetwork : IAsyncDisposable
                 Slices = _options.Informers.For<EndpointSlice>(),
                 Time = _options.Time,
                 Logger = _options.Logger,
-            });
+            };
+            // Pods are given the address only if it can be served.
+            ListenSockets.Open(names.Listen[0]).Dispose();
             _metrics.Add(names.Counters);
             return names;
         }

@@ -14,7 +14,7 @@ internal sealed class NameServer : IAsyncDisposable
 
     private NameServer(NameServerOptions options, NamePlan plan, List<ListenSockets> sockets)
     {
-        _sockets = sockets;
+        (_sockets, Counters) = (sockets, options.Counters);
         Endpoints = [.. sockets.Select(static one => one.Endpoint)];
         _forwarder = new Forwarder(options with { Listen = Endpoints }, Counters, _stop.Token);
         var responder = new Responder(plan, _forwarder, Counters, options.Logger);
@@ -27,7 +27,7 @@ internal sealed class NameServer : IAsyncDisposable
     /// <summary>Where it listens, with the ports that it got.</summary>
     public IReadOnlyList<IPEndPoint> Endpoints { get; }
 
-    public NameCounters Counters { get; } = new();
+    public NameCounters Counters { get; }
 
     /// <summary>Answers from now on; for the cluster's names with a failure until the informers have synced.</summary>
     /// <exception cref="System.Net.Sockets.SocketException">An address cannot be bound; then none is.</exception>
@@ -63,6 +63,8 @@ internal sealed class NameServer : IAsyncDisposable
         }
 
         await _stop.CancelAsync();
+        // Other nodes get the queries from the moment that the socket is closed.
+        _sockets.ForEach(static one => one.Udp.Dispose());
         await Task.WhenAll(_streams);
         _sockets.ForEach(static one => one.Dispose());
         await Task.WhenAll(_datagrams);

@@ -26,5 +26,7 @@ internal sealed record NameServerOptions
 
     public required ILogger Logger { get; init; }
 
+    public NameCounters Counters { get; init; } = new();
+
     public NameLimits Limits { get; init; } = new();
 }

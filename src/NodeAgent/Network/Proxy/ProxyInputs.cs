@@ -3,6 +3,7 @@ using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Network;
 using Keelson.Network.Policies;
+using Keelson.Network.Routes;
 using Keelson.Network.Services;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.NetworkingV1;
@@ -53,6 +54,9 @@ internal sealed class ProxyInputs
             _sandboxes = options.OwnPods is { } own ? new SandboxAddresses(own.Lister) : null;
         }
     }
+
+    /// <summary>The kernel takes the rules of <see cref="DnsFailover"/>. Set before the first plan.</summary>
+    public bool HasDnsFailover { get; set; }
 
     /// <summary>Null if the API server does not have it.</summary>
     public Node? OwnNode => _nodes.Lister.Find("", _options.NodeName);
@@ -126,6 +130,8 @@ internal sealed class ProxyInputs
             {
                 rules.SetPodRanges(ranges);
                 rules.SetServiceRanges(ReadServiceRanges(), nodes);
+                rules.SetDnsPeers(
+                    hasPodNetwork && HasDnsFailover ? DnsPeers.Of(rules.Node, _nodes.Lister.List()) : null);
             }
 
             if (policies is not null)
@@ -161,6 +167,7 @@ internal sealed class ProxyInputs
     [
         node.Metadata.DeletionTimestamp, .. node.Metadata.Labels ?? [], .. node.Spec.PodCIDRs ?? [],
         .. node.Spec.Taints?.Select(static one => one.Key) ?? [], .. Addresses.OfNode(node),
+        RoutedNode.IsReady(node), node.Spec.Unschedulable,
     ];
 
     private static IEnumerable<object?> FieldsOf(Pod pod) =>

@@ -36,4 +36,8 @@ internal static partial class ServiceLogMessages
 
     [LoggerMessage(4310, LogLevel.Error, "the service proxy failed by a fault of this program; starting over")]
     public static partial void ProxyFailed(this ILogger logger, Exception exception);
+
+    [LoggerMessage(4311, LogLevel.Warning, "pods will have no DNS while this process is stopped: other nodes can "
+        + "answer only if this kernel has the module nft_socket and conntrack zones")]
+    public static partial void NoDnsFailover(this ILogger logger, string reason);
 }

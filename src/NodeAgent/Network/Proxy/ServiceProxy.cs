@@ -4,6 +4,7 @@ using Keelson.Client;
 using Keelson.Network;
 using Keelson.Network.Rules;
 using Keelson.Network.Services;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Network.Netlink;
 
 namespace Keelson.NodeAgent.Network.Proxy;
@@ -76,6 +77,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     public async Task RunAsync(CancellationToken cancellation)
     {
         var backoff = new Backoff(Time, "proxy");
+        _inputs.HasDnsFailover = _tables[0].Rules.Node.NameServer is not null && await ProbeAsync(cancellation);
         await _inputs.WaitForSyncAsync(cancellation);
         while (true)
         {
@@ -120,6 +122,20 @@ internal sealed class ServiceProxy : IAsyncDisposable
         await _relays.DisposeAsync();
         await _healthChecks.DisposeAsync();
         _lock.Dispose();
+    }
+
+    private async Task<bool> ProbeAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await new Tool("nft", Time).RunAsync(["--check", DnsFailover.Probe], cancellation);
+            return true;
+        }
+        catch (IOException exception)
+        {
+            _options.Logger.NoDnsFailover(exception.Message);
+            return false;
+        }
     }
 
     private async Task<bool> TrySyncAsync(CancellationToken cancellation)
