@@ -20,7 +20,15 @@ internal static class MirrorPodRules
         : FaultOfOwner(node, pod.Metadata.OwnerReferences ?? [])
             ?? (PodObjects.FirstResourceOf(pod) is { Length: > 0 } resource
                 ? $"node \"{node}\" can not create pods that reference {resource}"
-                : null);
+                : FaultOfProjections(pod));
+
+    /// <summary>A source of a disabled feature, such as a trust bundle, has been emptied by now.</summary>
+    private static string? FaultOfProjections(Pod pod) =>
+        pod.Spec.Volumes?.Find(static one => one.Projected?.Sources?.Exists(IsUnknown) == true) is { } volume
+            ? $"error checking mirror pod for API references: unknown source for projected volume \"{volume.Name}\""
+            : null;
+
+    private static bool IsUnknown(VolumeProjection source) => source.DownwardAPI is null;
 
     private static string? FaultOfOwner(string node, List<OwnerReference> owners)
     {

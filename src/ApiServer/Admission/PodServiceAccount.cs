@@ -62,6 +62,8 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
     private static StatusError? CheckMirror(Pod pod) =>
         pod.Spec.ServiceAccountName.Length > 0 ? Refuse(pod, "a mirror pod may not reference service accounts")
         : PodObjects.SecretsOf(pod.Spec).Any() ? Refuse(pod, "a mirror pod may not reference secrets")
+        : NodeTokenRules.AudiencesOf(pod).Any()
+            ? Refuse(pod, "a mirror pod may not use ServiceAccountToken volume projections")
         : null;
 
     private static string AccountOf(Pod pod) =>

@@ -217,6 +217,9 @@ public sealed class NodeAccessTests
     [TestCase("\"volumes\":[{\"name\":\"a\",\"csi\":{\"driver\":\"d\"}}],", "csidrivers (via CSI volumes)")]
     [TestCase("\"volumes\":[{\"name\":\"a\",\"glusterfs\":{\"endpoints\":\"e\",\"path\":\"p\"}}],",
         "endpoints (via glusterFS volumes)")]
+    [TestCase("\"volumes\":[{\"name\":\"a\",\"projected\":{\"sources\":[{}]}}],", "source for projected volume \"a\"")]
+    [TestCase("\"volumes\":[{\"name\":\"a\",\"projected\":{\"sources\":[{\"serviceAccountToken\":{}}]}}],",
+        "a mirror pod may not use ServiceAccountToken volume projections")]
     public async Task MirrorPod_GivesNoRights(string more, string refusal)
     {
         (int code, JsonNode answer) = await SendAsync("POST", $"{Space}/pods", Mirror(more, _nodeUid));
