@@ -77,6 +77,13 @@ internal sealed class AddressClaim
             return _queriesLeft-- > 0 ? ClaimMessage.Query : Take(now);
         }
 
+        // A rival that never yielded is gone, and clients may have taken its replies.
+        if (_conflicts == ConflictsMax && now - _conflictAt > SilenceMax)
+        {
+            _conflicts = 0;
+            return Take(now);
+        }
+
         _announcementsLeft = Math.Max(0, _announcementsLeft - 1);
         return _announcementsLeft > 0 ? ClaimMessage.Announce : ClaimMessage.Heartbeat;
     }

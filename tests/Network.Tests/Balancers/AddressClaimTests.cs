@@ -56,6 +56,23 @@ public sealed class AddressClaimTests
         }
     }
 
+    [Test]
+    public void Holder_AnnouncesAgain_WhenARivalThatNeverYieldedIsGone()
+    {
+        var claim = new AddressClaim();
+        claim.Set(new Candidacy(0, NodeFitness.Ready), DateTimeOffset.UnixEpoch);
+        List<ClaimMessage> sent = [];
+        for (int second = 1; second <= 25; second++)
+        {
+            DateTimeOffset now = DateTimeOffset.UnixEpoch.AddSeconds(second);
+            sent.Add(claim.Tick(now));
+            claim.Receive(second <= 20 ? ClaimMessage.Heartbeat : ClaimMessage.None, winsTie: false, now);
+        }
+
+        Assert.That(sent[10..20], Is.All.EqualTo(ClaimMessage.Heartbeat));
+        Assert.That(sent[20..], Does.Contain(ClaimMessage.Announce));
+    }
+
     private sealed class ModelLink
     {
         private readonly List<AddressClaim> _claims = [];
