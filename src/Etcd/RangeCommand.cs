@@ -8,6 +8,12 @@ public sealed record RangeCommand(KeyBounds Keys)
     /// <summary>The maximum number of keys to return; 0 for no limit.</summary>
     public long Limit { get; init; }
 
+    /// <summary>
+    /// A reply in key order ends with the key that makes it reach this size, as if by <see cref="Limit"/>; 0 for no
+    /// limit. etcd ignores it.
+    /// </summary>
+    public long BytesMax { get; init; }
+
     /// <summary>The revision to read; 0 for the current one.</summary>
     public Revision Revision { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Google.Protobuf;
+using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd.Messages;
@@ -10,7 +11,24 @@ namespace Keelson.Etcd.Messages;
 /// </summary>
 internal static class MessageMapping
 {
-    public static RangeRequest ToMessage(RangeCommand query) => new()
+    /// <summary>Keelson's own field of a RangeRequest. Other servers skip it as unknown.</summary>
+    private const int BytesMaxField = 10_001;
+
+    public static RangeRequest ToMessage(RangeCommand query)
+    {
+        RangeRequest message = ToEtcdMessage(query);
+        if (query.BytesMax > 0)
+        {
+            Span<byte> field = stackalloc byte[2 * ProtoSize.VarintBytesMax];
+            var writer = new ProtoWriter(field);
+            writer.Int64(BytesMaxField, query.BytesMax);
+            message.MergeFrom(field[..writer.Position]);
+        }
+
+        return message;
+    }
+
+    private static RangeRequest ToEtcdMessage(RangeCommand query) => new()
     {
         Key = Wrap(query.Keys.Key),
         RangeEnd = Wrap(query.Keys.RangeEnd),

@@ -99,11 +99,12 @@ internal sealed class RangeReader(
 
         bool limitsFirst = request.Limit > 0 && !request.NeedsSorting && !request.HasRevisionFilter;
         long bytes = 0;
+        long bytesMax = limitsFirst && request.BytesMax > 0 ? request.BytesMax : long.MaxValue;
         long largest = 0;
         _versions.Begin(view.At(revision), interval, revision);
         for (long left = limitsFirst ? request.Limit : long.MaxValue; left > 0; left--)
         {
-            if (!_versions.MoveNext(interval, out VersionEntry entry))
+            if (bytes >= bytesMax || !_versions.MoveNext(interval, out VersionEntry entry))
             {
                 break;
             }
@@ -222,7 +223,7 @@ internal sealed class RangeReader(
             return;
         }
 
-        long count = written == limit ? CountList(view, request, revision, written) : written;
+        long count = hasSpace ? written : CountList(view, request, revision, written);
         output.Bool(MoreField, count > written);
         output.Int64(CountField, count);
     }

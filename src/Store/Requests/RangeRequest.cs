@@ -27,8 +27,7 @@ internal ref struct RangeRequest
     public bool WithoutCount;
 
     /// <summary>
-    /// Not a field of the message: a response in key order, without count, ends with the key that makes it reach this
-    /// size.
+    /// Keelson's own field: a response in key order ends with the key that makes it reach this size.
     /// </summary>
     public long BytesMax;
 
@@ -102,6 +101,9 @@ internal ref struct RangeRequest
                     break;
                 case 13:
                     request.CreateRevisionMax = reader.ReadInt64();
+                    break;
+                case 10_001:
+                    request.BytesMax = reader.ReadInt64();
                     break;
                 default:
                     reader.Skip();
