@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Keelson.Store.Host.Disk;
 
 namespace Keelson.StoreServer.Logging;
 
@@ -41,7 +42,9 @@ public sealed class LogFile : IDisposable
     public void Write(ReadOnlySpan<byte> line)
     {
         _file ??= Open();
-        if (_rotation is not null && _file.Length > 0 && _file.Length + line.Length > (long)_rotation.Megabytes << 20)
+        // A pipe, such as /dev/stdout, has no length.
+        if (_rotation is not null && _file is { CanSeek: true, Length: > 0 }
+            && _file.Length + line.Length > (long)_rotation.Megabytes << 20)
         {
             Rotate(_file, _rotation);
         }
@@ -51,27 +54,50 @@ public sealed class LogFile : IDisposable
 
     public void Dispose() => _file?.Dispose();
 
-    // Unbuffered: a line lost in a crash would be the one that explains it.
-    private FileStream Open() => new(
-        _path,
-        new FileStreamOptions
-        {
-            Mode = FileMode.Append,
-            Access = FileAccess.Write,
-            Share = FileShare.ReadWrite | FileShare.Delete,
-            BufferSize = 0,
-            UnixCreateMode = _mode,
-        });
+    /// <summary>A log collector may read by the group of a file that was made for it beforehand.</summary>
+    private static void CopyPermissions(FileStream source, FileStream target)
+    {
+        File.SetUnixFileMode(target.SafeFileHandle, File.GetUnixFileMode(source.SafeFileHandle));
+        LinuxCalls.CopyOwner(source.SafeFileHandle, target.SafeFileHandle);
+    }
+
+    private FileStream Open()
+    {
+        var file = new FileStream(
+            _path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.Append,
+                Access = FileAccess.Write,
+                Share = FileShare.ReadWrite | FileShare.Delete,
+                // A line lost in a crash would be the one that explains it.
+                BufferSize = 0,
+                UnixCreateMode = _mode,
+            });
+        // .NET keeps an offset of its own, which would leave a hole after logrotate's copytruncate.
+        _ = LinuxCalls.TryAppendAlways(file.SafeFileHandle);
+        return file;
+    }
 
     private void Rotate(FileStream full, LogRotation rotation)
     {
-        full.Dispose();
-        _file = null;
         DateTimeOffset now = rotation.HasLocalTime ? _time.GetLocalNow() : _time.GetUtcNow();
         string rotated = Stem + now.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
-        File.Move(_path, rotated, overwrite: true);
-        _file = Open();
-        if (rotation.IsCompressed)
+        // Another program may have moved the file away.
+        bool isThere = File.Exists(_path);
+        using (full)
+        {
+            _file = null;
+            if (isThere)
+            {
+                File.Move(_path, rotated, overwrite: true);
+            }
+
+            _file = Open();
+            CopyPermissions(full, _file);
+        }
+
+        if (rotation.IsCompressed && isThere)
         {
             Compress(rotated);
         }
@@ -85,7 +111,7 @@ public sealed class LogFile : IDisposable
         using (FileStream target = File.Create(file + Compressed))
         using (var packed = new GZipStream(target, CompressionLevel.Fastest))
         {
-            File.SetUnixFileMode(target.SafeFileHandle, File.GetUnixFileMode(plain.SafeFileHandle));
+            CopyPermissions(plain, target);
             plain.CopyTo(packed);
         }
 
