@@ -49,6 +49,8 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         if (last is not null && (last.ApiVersion != own.ApiVersion || !last.Fields.Except(own.Fields).IsEmpty))
         {
             next = await PruneAsync(next.Value, last, owners, versions);
+            // Pruning also takes an object or list that the manager now states as empty.
+            next = next.IsOK ? ValueMerge.Of(next.Value, applied.Value, write.Type) : next;
         }
 
         if (!next.IsOK)
@@ -132,8 +134,9 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
             return whole;
         }
 
+        var pruning = new Pruning(keepsEmptied: write.Kind.Custom is not null);
         FieldSet had = ValueFields.Fit(last.Fields, type);
-        (JsonElement pruned, KindDescription at) = (Pruning.RemoveApplied(whole.Value, had, type), used);
+        (JsonElement pruned, KindDescription at) = (pruning.RemoveApplied(whole.Value, had, type), used);
         foreach (KindDescription version in versions.OrderBy(version => version != used))
         {
             ApiResult<JsonElement> all = await write.ConvertAsync(merged, write.Kind, version);
@@ -145,12 +148,12 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
 
             MergeType there = MergeType.Of(version.Schema);
             FieldSet owned = ValueFields.Fit(owners.OwnedIn(version.ApiVersion), there).Union(Name);
-            (pruned, at) = (Pruning.Restore(all.Value, rest.Value, owned, there), version);
+            (pruned, at) = (pruning.Restore(all.Value, rest.Value, owned, there), version);
         }
 
         ApiResult<JsonElement> kept = await write.ConvertAsync(pruned, at, used);
         return kept.IsOK
-            ? await write.ConvertAsync(Pruning.RestoreDangling(whole.Value, kept.Value, had, type), used, write.Kind)
+            ? await write.ConvertAsync(pruning.RestoreDangling(whole.Value, kept.Value, had, type), used, write.Kind)
             : kept;
     }
 }
