@@ -8,6 +8,7 @@ internal sealed class Member
     private readonly DescribedType? _object;
     private readonly string _element;
     private readonly string _codec;
+    private readonly string _orZeroTime;
 
     public Member(TypeCatalog catalog, DescribedType type, DescribedField field)
     {
@@ -16,6 +17,11 @@ internal sealed class Member
         _object = _scalar is null ? catalog.Find(type, field) : null;
         _element = _scalar?.CSharp ?? _object!.FullName;
         _codec = _scalar?.Codec ?? _element;
+        // Go tells a pointer to the zero time from no pointer. A zero deletionTimestamp must not delete anything.
+        _orZeroTime = field is { Type: "time" or "microTime", Presence: Presence.Optional }
+            && type.Name is not ("ObjectMeta" or "ManagedFieldsEntry")
+                ? " ?? DateTimeOffset.MinValue"
+                : "";
         // In C# a member cannot have the name of its class.
         Name = field.Property == type.Name ? $"{field.Property}Value" : field.Property;
     }
@@ -79,7 +85,7 @@ internal sealed class Member
             $"ListCodec.NullIfEmpty(ListCodec.ReadJson(ref json, {_codec}.ReadJson))",
         FieldShape.List => $"ListCodec.ReadJson(ref json, {_codec}.ReadJson)",
         FieldShape.Map => $"MapCodec.ReadJson(ref json, {_codec}.ReadJson)",
-        _ => $"{_codec}.ReadJson(ref json)",
+        _ => $"{_codec}.ReadJson(ref json){_orZeroTime}",
     };
 
     public void WriteJson(CodeText code)
@@ -97,7 +103,7 @@ internal sealed class Member
     {
         FieldShape.List => $"ListCodec.Add({Target}, {_codec}.ReadProto(ref proto))",
         FieldShape.Map => $"MapCodec.Add({Target}, ref proto, {_codec}.ReadProto, {AbsentItem})",
-        _ => $"{_codec}.ReadProto(ref proto)",
+        _ => $"{_codec}.ReadProto(ref proto){_orZeroTime}",
     };
 
     public void WriteProto(CodeText code)

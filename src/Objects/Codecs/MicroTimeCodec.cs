@@ -14,7 +14,7 @@ internal static class MicroTimeCodec
 
     public static void WriteJson(JsonWriter json, DateTimeOffset? value)
     {
-        if (value is { } time)
+        if (value is { UtcTicks: > 0 } time)
         {
             json.Time(time, withMicroseconds: true);
             return;

@@ -12,7 +12,7 @@ internal static class TimeCodec
 
     public static void WriteJson(JsonWriter json, DateTimeOffset? value)
     {
-        if (value is { } time)
+        if (value is { UtcTicks: > 0 } time)
         {
             json.Time(time, withMicroseconds: false);
             return;

@@ -35,7 +35,7 @@ internal static class TimestampCodec
     public static void Write(ProtoBuffer proto, int field, DateTimeOffset? value, int nanoseconds)
     {
         int mark = proto.BeginMessage(field);
-        if (value is { } time)
+        if (value is { UtcTicks: > 0 } time)
         {
             proto.Varint(SecondsField, unchecked((ulong)time.ToUnixTimeSeconds()));
             proto.Varint(NanosecondsField, (ulong)nanoseconds);

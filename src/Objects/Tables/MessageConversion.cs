@@ -28,7 +28,8 @@ internal readonly struct MessageConversion(ProtoBuffer output)
         while (isObject && json.NextProperty())
         {
             int index = layout.Find(json.Name, next);
-            if (index < 0 || json.IsNull)
+            // A time that is stored as null is Go's zero time.
+            if (index < 0 || (json.IsNull && fields[index].Type is not (FieldType.Time or FieldType.MicroTime)))
             {
                 json.Skip();
                 continue;
