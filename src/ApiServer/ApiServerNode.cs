@@ -19,11 +19,6 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <summary>How long requests may take to finish at shutdown.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// The path includes selectors, which can be long (apiserver, pkg/server/secure_serving.go: MaxHeaderBytes).
-    /// </summary>
-    private const int HeaderBytesMax = 1 << 20;
-
     /// <summary>Idle connections are closed after this time (the same file: IdleTimeout).</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(90);
 
@@ -46,7 +41,6 @@ public sealed class ApiServerNode : IAsyncDisposable
         _server = new HttpServer(new HttpServerOptions
         {
             Listen = [ListenAddress.Tcp(options.Listen, () => Tls(serving.Context))],
-            HeaderBytesMax = HeaderBytesMax,
             IdleTimeout = IdleTimeout,
             StreamsPerConnectionMax = StreamsPerConnectionMax,
             ResponseHeaderEncoding = Encoding.UTF8,

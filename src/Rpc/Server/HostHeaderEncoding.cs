@@ -21,8 +21,8 @@ internal sealed class HostHeaderEncoding : Encoding
     {
     }
 
-    /// <summary>For Kestrel's options: null leaves a header to Kestrel.</summary>
-    public static Encoding? Select(string header) => header == "Host" ? Instance : null;
+    /// <summary>For Kestrel, which would refuse a header that is not UTF-8. Go accepts any bytes.</summary>
+    public static Encoding Select(string header) => header == "Host" ? Instance : UTF8;
 
     /// <summary>The host and port in a header's text, or a replacement that Kestrel accepts.</summary>
     public static string Read(string text)

@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.Rpc.Server.Connections;
+using Keelson.Rpc.Server.Headers;
 using Keelson.Rpc.Server.Http2;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -38,6 +39,8 @@ public sealed class HttpServer : IAsyncDisposable
         var kestrelOptions = new KestrelServerOptions
         {
             AddServerHeader = false,
+            // As in Go, the host of an absolute target wins over the Host header.
+            AllowHostHeaderOverride = true,
             RequestHeaderEncodingSelector = HostHeaderEncoding.Select,
         };
         if (options.ResponseHeaderEncoding is { } encoding)
@@ -126,6 +129,7 @@ public sealed class HttpServer : IAsyncDisposable
         limits.RequestHeadersTimeout = _options.HeadersTimeout;
         limits.KeepAliveTimeout = _options.IdleTimeout;
         limits.MaxRequestHeadersTotalSize = _options.HeaderBytesMax;
+        limits.MaxRequestHeaderCount = RequestHead.CountMax;
         limits.MaxRequestLineSize = _options.HeaderBytesMax;
         // A stream may run for days, and an idle one transfers no bytes, so limits of size and rate make no sense.
         limits.MaxRequestBodySize = null;

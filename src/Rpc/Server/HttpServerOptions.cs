@@ -24,8 +24,8 @@ public record HttpServerOptions
     /// </summary>
     public bool MakesRoom { get; init; }
 
-    /// <summary>The maximum size of a request's first line, and of its headers.</summary>
-    public int HeaderBytesMax { get; init; } = 32 * 1024;
+    /// <summary>The maximum size of a request's first line, and of its headers; Go's default.</summary>
+    public int HeaderBytesMax { get; init; } = 1 << 20;
 
     /// <summary>The encoding of response headers with human-readable text; null for ASCII.</summary>
     public Encoding? ResponseHeaderEncoding { get; init; }

@@ -6,9 +6,13 @@ namespace Keelson.Rpc.Server.Headers;
 /// </summary>
 internal sealed class RequestHead
 {
-    private const int CountMax = 100;
+    /// <summary>
+    /// A proxy sends a header for each group of a user. Go has no limit, but adding a header takes linear time here.
+    /// </summary>
+    public const int CountMax = 4096;
 
     private int _bytes;
+    private int _count;
 
     public string Method { get; private set; } = "";
 
@@ -31,7 +35,7 @@ internal sealed class RequestHead
 
     public void Clear()
     {
-        _bytes = 0;
+        _bytes = _count = 0;
         Method = Scheme = Authority = Target = "";
         Headers.Clear();
         IsMalformed = false;
@@ -41,7 +45,7 @@ internal sealed class RequestHead
     public void Add(HeaderField field)
     {
         _bytes += field.Size;
-        if (_bytes > BytesMax || Headers.Count == CountMax)
+        if (_bytes > BytesMax || ++_count > CountMax)
         {
             throw new Http2Exception(Http2Error.Protocol, "the request has too many headers");
         }
