@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Keelson.Client.Connections;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.ApiServer.Outbound;
@@ -52,6 +53,17 @@ internal sealed class BundleTrust
 
     private static AuthenticationException Refuse(string why) => new($"tls: failed to verify certificate: x509: {why}");
 
+    private static string DescribeMismatch(X509Certificate2 presented, string? host, bool isCommonName)
+    {
+        bool isAddress = Uri.CheckHostName(host) is UriHostNameType.IPv4 or UriHostNameType.IPv6;
+        string names = string.Join(", ", presented.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(
+            one => isAddress ? one.EnumerateIPAddresses().Select(static ip => $"{ip}") : one.EnumerateDnsNames()));
+        return names.Length > 0 ? $"certificate is valid for {names}, not {host}"
+            : isAddress ? $"cannot validate certificate for {host} because it doesn't contain any IP SANs"
+            : isCommonName ? "certificate relies on legacy Common Name field, use SANs instead"
+            : $"certificate is not valid for any names, but wanted to match {host}";
+    }
+
     private static X509ChainStatusFlags FaultsOf(X509ChainStatus[] all) =>
         all.Aggregate(X509ChainStatusFlags.NoError, static (sum, one) => sum | one.Status);
 
@@ -86,22 +98,20 @@ internal sealed class BundleTrust
     /// <exception cref="AuthenticationException">Instead of false, which would not say why.</exception>
     private bool Check(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        if (errors == SslPolicyErrors.None)
-        {
-            return true;
-        }
-
         if (certificate is not X509Certificate2 presented || chain is null)
         {
             throw Refuse("the server has shown no certificate");
         }
 
-        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        bool isMismatch = errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);
+        if (isMismatch || !TransportDefaults.NamesHost(presented, sender))
         {
-            IEnumerable<string> names = presented.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-                .SelectMany(static one => one.EnumerateDnsNames()).DefaultIfEmpty("other names");
-            throw Refuse($"certificate is valid for {string.Join(", ", names)}, not "
-                + (sender as SslStream)?.TargetHostName);
+            throw Refuse(DescribeMismatch(presented, (sender as SslStream)?.TargetHostName, !isMismatch));
+        }
+
+        if (errors == SslPolicyErrors.None)
+        {
+            return true;
         }
 
         X509ChainStatusFlags faults = FaultsOf(chain.ChainStatus);

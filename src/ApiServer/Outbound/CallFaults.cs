@@ -30,8 +30,15 @@ internal static class CallFaults
         403 or 415 when body.Length > 0 => body,
         404 => "the server could not find the requested resource",
         405 => "the server does not allow this method on the requested resource",
+        406 => body is "" or "unknown"
+            ? "the server was unable to respond with a content type that the client supports"
+            : body,
+        409 => "the server reported a conflict",
+        422 => "the server rejected our request due to an error in our request",
         429 => "the server has received too many requests and has asked us to try again later",
         503 => "the server is currently unable to handle the request",
+        504 => "the server was unable to return a response in the time allotted, but may still be processing the "
+            + "request",
         >= 500 => $"an error on the server ({GoStrings.Quote(body)}) has prevented the request from succeeding",
         _ => $"the server responded with the status code {code} but did not return more information",
     };

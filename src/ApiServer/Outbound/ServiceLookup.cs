@@ -40,7 +40,7 @@ internal sealed class ServiceLookup(ObjectStorage storage)
             Cancellation = cancellation,
         };
         StatusError? error =
-            await pages.VisitAsync(one => slices.Add((EndpointSlice)Slices.Decode(one.Value.Span, one.ModRevision)));
+            await pages.VisitAsync(one => slices.AddRange(Slices.DecodeReadable<EndpointSlice>([one])));
         return error is null
             ? slices.FindAll(one => one.Metadata.Labels?.GetValueOrDefault(ResolvedService.ServiceLabel) == wanted.Name)
             : null;

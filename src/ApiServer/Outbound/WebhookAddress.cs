@@ -13,15 +13,42 @@ internal sealed record WebhookAddress(string Url, ServiceReference? Service, byt
     public static WebhookAddress Of(Objects.AdmissionregistrationV1.WebhookClientConfig config) =>
         config.Service is { } service
             ? Of(service.Namespace, service.Name, service.Port, service.Path, config.CaBundle)
-            : new(config.Url ?? "", null, config.CaBundle ?? []);
+            : new(Clean(config.Url ?? ""), null, config.CaBundle ?? []);
 
     public static WebhookAddress Of(Objects.ApiextensionsV1.WebhookClientConfig config) =>
         config.Service is { } service
             ? Of(service.Namespace, service.Name, service.Port, service.Path, config.CaBundle)
-            : new(config.Url ?? "", null, config.CaBundle ?? []);
+            : new(Clean(config.Url ?? ""), null, config.CaBundle ?? []);
 
     private static WebhookAddress Of(string ns, string name, int? port, string? path, byte[]? bundle) => new(
-        $"https://{name}.{ns}.svc:{port ?? HttpsPort}{(path is { Length: > 0 } ? path : "/")}",
+        Clean($"https://{name}.{ns}.svc:{port ?? HttpsPort}/{path}"),
         new ServiceReference { Namespace = ns, Name = name, Port = port ?? HttpsPort },
         bundle ?? []);
+
+    /// <summary>
+    /// client-go cleans the path as Go's path.Join does: no empty or dot segments, and no slash at the end.
+    /// </summary>
+    private static string Clean(string url)
+    {
+        if (url.Split('/', 4) is not [var scheme, "", var host, .. var rest])
+        {
+            return url;
+        }
+
+        List<string> kept = [];
+        string path = string.Concat(rest).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
+        foreach (string segment in path.Split('/'))
+        {
+            if (segment == ".." && kept.Count > 0)
+            {
+                kept.RemoveAt(kept.Count - 1);
+            }
+            else if (segment is not ("" or "." or ".."))
+            {
+                kept.Add(segment);
+            }
+        }
+
+        return $"{scheme}//{host}/{string.Join('/', kept)}";
+    }
 }

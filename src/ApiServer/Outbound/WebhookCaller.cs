@@ -1,17 +1,18 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Security;
 using System.Security.Cryptography;
 using System.Text;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Streams;
+using Keelson.Client.Connections;
 
 namespace Keelson.ApiServer.Outbound;
 
 /// <summary>
 /// Posts reviews to webhooks, for admission and conversion (apiserver, pkg/util/webhook/client.go). Connections are
-/// reused, redirects are not followed, and no credentials are sent.
+/// reused, and no credentials are sent.
 /// </summary>
 /// <param name="storage">Has services and their slices.</param>
 /// <param name="random">Chooses among the pods of a service.</param>
@@ -37,6 +38,9 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     /// <summary>Null for TCP.</summary>
     public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
 
+    /// <summary>For webhooks that have a URL; pods are always dialed directly.</summary>
+    public IWebProxy Proxy { get; init; } = new EnvironmentProxy();
+
     /// <summary>Never throws: a cancellation is a fault too.</summary>
     /// <param name="address">Of the webhook.</param>
     /// <param name="review">JSON.</param>
@@ -61,7 +65,8 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
                 : await SendToServiceAsync(call, linked.Token);
         }
         catch (Exception exception) when (
-            exception is HttpRequestException or IOException or OperationCanceledException or UriFormatException)
+            exception is HttpRequestException or IOException or OperationCanceledException or UriFormatException
+                or InvalidDataException)
         {
             _endpoints.Forget(address.Service);
             return limit.IsCancellationRequested ? call.Failed("context deadline exceeded") with { IsTimeout = true }
@@ -87,7 +92,11 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
             byte[] text = new byte[RefusalBytesMax];
             Stream body = await response.Content.ReadAsStreamAsync(cancellation);
             int length = await body.ReadAtLeastAsync(text, text.Length, throwOnEndOfStream: false, cancellation);
-            return new(null, CallFaults.Of(code, Encoding.UTF8.GetString(text, 0, length).Trim())) { Code = code };
+            // client-go shows only a body that is text.
+            bool isText =
+                response.Content.Headers.ContentType?.MediaType?.StartsWith("text/", StringComparison.Ordinal) ?? true;
+            string shown = isText ? Encoding.UTF8.GetString(text, 0, length).Trim() : "unknown";
+            return new(null, CallFaults.Of(code, shown)) { Code = code };
         }
 
         try
@@ -135,7 +144,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     private async Task<WebhookReply> SendAsync(
         OutgoingReview call, Uri target, string? host, CancellationToken cancellation)
     {
-        var backend = new Backend(ClientFor(call.Address.CaBundle), target, host);
+        var backend = new Backend(ClientFor(call.Address), target, host);
         using HttpRequestMessage request = backend.CreateRequest(HttpMethod.Post);
         request.Headers.TryAddWithoutValidation("Accept", "application/json, */*");
         request.Headers.TryAddWithoutValidation("User-Agent", "kube-apiserver-admission");
@@ -146,9 +155,10 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         return await ReadAsync(call, response, cancellation);
     }
 
-    private HttpMessageInvoker ClientFor(byte[] bundle)
+    private HttpMessageInvoker ClientFor(WebhookAddress address)
     {
-        string key = Convert.ToBase64String(SHA256.HashData(bundle));
+        bool usesProxy = Connect is null && address.Service is null;
+        string key = $"{usesProxy} {Convert.ToBase64String(SHA256.HashData(address.CaBundle))}";
         if (_clients.TryGetValue(key, out HttpMessageInvoker? client))
         {
             return client;
@@ -160,8 +170,13 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
             _clients.Clear();
         }
 
-        SslClientAuthenticationOptions tls = BundleTrust.Apply(bundle, new());
-        return _clients.GetOrAdd(key, _ => Dialer.CreateClient(tls, connect: Connect));
+        return _clients.GetOrAdd(key, _ =>
+        {
+            SocketsHttpHandler pool =
+                Dialer.CreateHandler(BundleTrust.Apply(address.CaBundle, new()), connect: Connect);
+            (pool.UseProxy, pool.Proxy, pool.AutomaticDecompression) = (usesProxy, Proxy, DecompressionMethods.GZip);
+            return new(WebhookHandler.WithRetries(new DialingHandler(pool), time, mayLeaveHost: true));
+        });
     }
 
     private sealed record OutgoingReview(WebhookAddress Address, string Url, ReadOnlyMemory<byte> Review, int BytesMax)

@@ -8,6 +8,7 @@ namespace Keelson.ApiServer.Streams;
 internal static class Dialer
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(30);
 
     /// <summary>A connection keeps the certificate that it was made with, which must not expire under it.</summary>
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromDays(1);
@@ -19,7 +20,14 @@ internal static class Dialer
         SslClientAuthenticationOptions tls,
         TimeSpan? connectTimeout = null,
         Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect = null) =>
-        new(new DialingHandler(new SocketsHttpHandler
+        new(new DialingHandler(CreateHandler(tls, connectTimeout, connect)));
+
+    /// <inheritdoc cref="CreateClient"/>
+    public static SocketsHttpHandler CreateHandler(
+        SslClientAuthenticationOptions tls,
+        TimeSpan? connectTimeout = null,
+        Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect = null) =>
+        new()
         {
             SslOptions = tls,
             UseProxy = false,
@@ -29,9 +37,11 @@ internal static class Dialer
             ActivityHeadersPropagator = null,
             ConnectTimeout = connectTimeout ?? ConnectTimeout,
             PooledConnectionLifetime = ConnectionLifetime,
-            ConnectCallback = connect,
+            ConnectCallback = connect
+                ?? (static (context, cancellation) => TransportDefaults.DialAsync(context, KeepAlive, cancellation)),
+            MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
             // Latin-1 keeps every byte, whatever encoding the server meant.
             ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
-        }));
+        };
 }

@@ -8,7 +8,7 @@ internal static class WebhookKubeconfig
     /// <summary>Where the webhook is, and a handler that has the credentials.</summary>
     public static (Uri Url, HttpMessageHandler Handler) Read(string path)
     {
-        ServerAccess access = ConfigurationFiles.ReadKubeconfig(path, context: null);
+        ServerAccess access = ConfigurationFiles.ReadWebhook(path);
         return (access.Server, ServerConnector.PrepareHandlers(access, TimeProvider.System)(access));
     }
 }

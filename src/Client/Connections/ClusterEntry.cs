@@ -13,11 +13,12 @@ internal static class ClusterEntry
     private static readonly string[] PluginSwitches = ["insecure-skip-tls-verify", "disable-compression"];
 
     /// <exception cref="FormatException">Something is missing or wrong; the message says what.</exception>
-    public static ServerAccess Read(ConfigEntry cluster)
+    public static ServerAccess Read(ConfigEntry cluster, bool isWebhook)
     {
         var access = new ServerAccess
         {
-            Server = ReadServer(cluster),
+            Server = ReadServer(cluster, isWebhook),
+            IsWebhook = isWebhook,
             Authorities = cluster.ReadPem("certificate-authority"),
             SkipsVerification = cluster["insecure-skip-tls-verify"].IsTrue,
             ServerName = cluster["tls-server-name"].Text,
@@ -70,7 +71,7 @@ internal static class ClusterEntry
         bool IsTrue(string name) => cluster[name].IsTrue;
     }
 
-    private static Uri ReadServer(ConfigEntry cluster)
+    private static Uri ReadServer(ConfigEntry cluster, bool isWebhook)
     {
         string address = cluster["server"].Text;
         if (address.Length == 0)
@@ -83,7 +84,7 @@ internal static class ClusterEntry
             throw cluster.Fault($"server takes an address such as https://host:6443, not \"{address}\"");
         }
 
-        return server.UserInfo.Length > 0
+        return server.UserInfo.Length > 0 && !isWebhook
             ? throw cluster.Fault("the server's address has a user: move that to username and password of a user")
             : server;
     }

@@ -29,7 +29,16 @@ internal static class ConfigurationFiles
             return ReadInCluster(environment, folder);
         }
 
-        var config = new Kubeconfig();
+        return Load(new Kubeconfig(), files).Resolve(context ?? "");
+    }
+
+    /// <inheritdoc cref="Kubeconfig.IsForWebhook"/>
+    public static ServerAccess ReadWebhook(string path) => path.Length > 0
+        ? Load(new Kubeconfig { IsForWebhook = true }, [path]).Resolve("")
+        : throw new FormatException("the path of the webhook's kubeconfig is empty");
+
+    private static Kubeconfig Load(Kubeconfig config, List<string> files)
+    {
         foreach (string file in files)
         {
             try
@@ -42,7 +51,7 @@ internal static class ConfigurationFiles
             }
         }
 
-        return config.Resolve(context ?? "");
+        return config;
     }
 
     /// <param name="environment">The value of a variable.</param>

@@ -8,6 +8,12 @@ internal sealed class Kubeconfig
 {
     private readonly List<(string Folder, ConfigNode Root)> _files = [];
 
+    /// <summary>
+    /// Accepts what kube-apiserver accepts for a webhook: no context if the entries have no names, a password in the
+    /// address, a user who is not defined, and credentials for plain HTTP, which are not sent.
+    /// </summary>
+    public bool IsForWebhook { get; init; }
+
     /// <summary>Adds a file with lower precedence than the earlier ones.</summary>
     /// <param name="text">The file's content.</param>
     /// <param name="folder">Relative paths in the file begin here.</param>
@@ -19,15 +25,23 @@ internal sealed class Kubeconfig
     public ServerAccess Resolve(string context)
     {
         IEnumerable<string> names = _files.Select(static file => file.Root["current-context"].Text).Prepend(context);
-        string chosen = names.FirstOrDefault(static name => name.Length > 0)
+        string chosen = names.FirstOrDefault(static name => name.Length > 0) ?? (IsForWebhook ? "" : null)
             ?? throw new FormatException("invalid configuration: no configuration has been provided");
         ConfigNode entry = Find("contexts", "context", chosen)?.Node
+            ?? (chosen.Length == 0 ? ConfigNode.Parse("{}") : null)
             ?? throw new FormatException($"context \"{chosen}\" does not exist");
         string cluster = entry["cluster"].Text;
         string user = entry["user"].Text;
         ConfigEntry server = Find("clusters", "cluster", cluster)
             ?? throw new FormatException($"cluster \"{cluster}\" does not exist");
-        ServerAccess access = ClusterEntry.Read(server) with { Namespace = entry["namespace"].Text };
+        ServerAccess access = ClusterEntry.Read(server, IsForWebhook) with { Namespace = entry["namespace"].Text };
+        if (IsForWebhook)
+        {
+            bool isSafe = access is { Server.Scheme: "https" } or { Server.IsLoopback: true };
+            return MoveUserInfo(
+                isSafe && Find("users", "user", user) is { } known ? UserEntry.AddTo(access, known, server) : access);
+        }
+
         if (user.Length == 0)
         {
             return access;
@@ -37,6 +51,17 @@ internal sealed class Kubeconfig
             ?? throw new FormatException($"auth info \"{user}\" does not exist");
         return UserEntry.AddTo(access, login, server);
     }
+
+    /// <summary>Go sends the user of a URL as basic authentication, in place of a token.</summary>
+    private static ServerAccess MoveUserInfo(ServerAccess access) =>
+        ProxyChoice.CredentialsOf(access.Server) is not { } user ? access : access with
+        {
+            Server = new UriBuilder(access.Server) { UserName = "", Password = "" }.Uri,
+            UserName = user.UserName,
+            Password = user.Password,
+            Token = "",
+            TokenFile = "",
+        };
 
     private ConfigEntry? Find(string list, string field, string name)
     {

@@ -17,6 +17,9 @@ internal sealed record ServerAccess
     /// <summary>The name in the server's certificate, if it is not that in its address.</summary>
     public string ServerName { get; init; } = "";
 
+    /// <summary>The server is a webhook, which is called as kube-apiserver would call it.</summary>
+    public bool IsWebhook { get; init; }
+
     public Uri? Proxy { get; init; }
 
     /// <summary>The address was resolved from a host name that the environment's proxy does not apply to.</summary>

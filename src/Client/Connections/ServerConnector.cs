@@ -1,5 +1,7 @@
+using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
+using System.Net.Security;
+using System.Security.Authentication;
 using System.Text;
 
 namespace Keelson.Client.Connections;
@@ -56,7 +58,7 @@ internal static class ServerConnector
             SslOptions = tls.CreateOptions(),
             // Each watch takes a stream, and servers allow about a hundred on a connection.
             EnableMultipleHttp2Connections = true,
-            ConnectCallback = (context, cancellation) => DialAsync(context, keepAlive, cancellation),
+            ConnectCallback = (context, cancellation) => TransportDefaults.DialAsync(context, keepAlive, cancellation),
             ConnectTimeout = keepAlive,
             KeepAlivePingDelay = keepAlive,
             KeepAlivePingTimeout = keepAlive / 2,
@@ -65,37 +67,23 @@ internal static class ServerConnector
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
             AllowAutoRedirect = false,
             UseCookies = false,
+            MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
+            AutomaticDecompression = access.IsWebhook ? DecompressionMethods.GZip : default,
         };
         if (access.SkipsVerification)
         {
             handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
         }
+        else if (access.IsWebhook)
+        {
+            handler.SslOptions.RemoteCertificateValidationCallback = static (connection, certificate, _, errors) =>
+                errors == SslPolicyErrors.None && TransportDefaults.NamesHost(certificate, connection)
+                    ? true
+                    : throw new AuthenticationException("tls: failed to verify certificate: "
+                        + (errors == SslPolicyErrors.None ? "it relies on the common name, use SANs" : errors));
+        }
 
         ProxyChoice.Apply(access, handler);
         return handler;
-    }
-
-    /// <summary>HTTP/1.1 has no pings, so TCP keepalive detects a dead server.</summary>
-    private static async ValueTask<Stream> DialAsync(
-        SocketsHttpConnectionContext context, TimeSpan keepAlive, CancellationToken cancellation)
-    {
-        const int Probes = 3;
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            int seconds = (int)keepAlive.TotalSeconds;
-            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, Math.Max(1, seconds));
-            socket.SetSocketOption(
-                SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / 2 / Probes));
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, Probes);
-            await socket.ConnectAsync(context.DnsEndPoint, cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
     }
 }

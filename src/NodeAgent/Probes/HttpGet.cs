@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Keelson.Client.Connections;
 using Keelson.NodeAgent.Values;
 
 namespace Keelson.NodeAgent.Probes;
@@ -21,6 +22,7 @@ internal sealed class HttpGet : IDisposable
         UseCookies = false,
         RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
         ActivityHeadersPropagator = null,
+        MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
         // Each probe connects anew: that the server accepts connections is part of the answer.
         PooledConnectionLifetime = TimeSpan.Zero,
         SslOptions = { RemoteCertificateValidationCallback = static (_, _, _, _) => true },
@@ -50,6 +52,19 @@ internal sealed class HttpGet : IDisposable
 
     public void Dispose() => _client.Dispose();
 
+    /// <summary>Hooks have a User-Agent of their own: applications filter out the requests of probes.</summary>
+    public static HTTPGetAction ForHook(HTTPGetAction get)
+    {
+        HTTPGetAction own = get.Clone();
+        own.HttpHeaders ??= [];
+        if (!own.HttpHeaders.Exists(static one => one.Name.Equals("User-Agent", StringComparison.OrdinalIgnoreCase)))
+        {
+            own.HttpHeaders.Add(new() { Name = "User-Agent", Value = "kube-lifecycle/1.34" });
+        }
+
+        return own;
+    }
+
     public static string UrlOf(ProbeTarget target, HTTPGetAction get) =>
         $"{(get.Scheme == "HTTPS" ? "https" : "http")}://{ProbeFaults.AddressOf(target, get.Host, get.Port)}"
         + $"/{get.Path.TrimStart('/')}";
@@ -62,7 +77,7 @@ internal sealed class HttpGet : IDisposable
             using HttpRequestMessage request = RequestOf(uri, get);
             using HttpResponseMessage response = await _client.SendAsync(request, cancellation);
             Uri? next = response.Headers.Location is { } location ? new Uri(uri, location) : null;
-            if ((int)response.StatusCode is < 300 or >= 400 || next?.Host != uri.Host)
+            if ((int)response.StatusCode is not (301 or 302 or 303 or 307 or 308) || next?.Host != uri.Host)
             {
                 return await ResultOfAsync(response, cancellation);
             }

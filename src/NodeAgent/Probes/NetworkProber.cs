@@ -29,11 +29,20 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
         var probe = new Probe
         {
             Exec = hook.Exec,
-            HttpGet = hook.HttpGet,
+            HttpGet = hook.HttpGet is { } get ? HttpGet.ForHook(get) : null,
             TcpSocket = hook.TcpSocket,
             TimeoutSeconds = 0,
         };
         ProbeAnswer answer = await TryRunAsync(target, probe, cancellation);
+        if (probe.HttpGet is { } plain && answer.Output.EndsWith(ProbeFaults.NoTls, StringComparison.Ordinal))
+        {
+            // Kubelets once ignored the scheme of a hook, so they try again without TLS and credentials.
+            plain.Scheme = "HTTP";
+            plain.HttpHeaders!.RemoveAll(
+                static one => one.Name.Equals("Authorization", StringComparison.OrdinalIgnoreCase));
+            answer = await TryRunAsync(target, probe, cancellation);
+        }
+
         // Any HTTP response counts as delivered (kubernetes, pkg/kubelet/lifecycle/handlers.go).
         return answer.IsSuccess || answer.WasReached ? "" : answer.Output.Length > 0 ? answer.Output : "command failed";
     }

@@ -7,6 +7,8 @@ namespace Keelson.NodeAgent.Probes;
 /// <summary>What went wrong with a probe, in the kubelet's words, which people search for (pkg/probe).</summary>
 internal static class ProbeFaults
 {
+    public const string NoTls = "http: server gave HTTP response to HTTPS client";
+
     public static string AddressOf(string host, int? port) =>
         string.Create(CultureInfo.InvariantCulture, $"{HostName.Of(host).ToAuthority()}:{port}");
 
@@ -28,7 +30,7 @@ internal static class ProbeFaults
         { HttpRequestError: HttpRequestError.ResponseEnded } => "EOF",
         // .NET has no code for an answer that is not TLS at all, and reads its first bytes as a length.
         { InnerException: AuthenticationException { InnerException: null } } =>
-            "http: server gave HTTP response to HTTPS client",
+            NoTls,
         _ => error.GetBaseException().Message,
     };
 

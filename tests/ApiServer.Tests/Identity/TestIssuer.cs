@@ -80,7 +80,8 @@ internal sealed class TestIssuer
         RSAParameters rsa = Rsa.ExportParameters(false);
         ECPoint point = Curve.Key.ExportParameters(false).Q;
         return JsonNode.Parse($$"""
-            [{"kty":"RSA","kid":"rsa","n":"{{Base64Url.EncodeToString(rsa.Modulus)}}","e":"AQAB"},
+            [{"kty":"RSA","kid":"rsa","n":"{{Base64Url.EncodeToString(rsa.Modulus)}}","e":"AQAB","key_ops":null},
+             {"kty":"RSA","kid":"malformed","n":7,"x5c":{} },
              {"kty":"OKP","kid":"unusable","crv":"Ed25519","x":"AA"},
              {"kty":"EC","kid":"{{Curve.Id}}","crv":"P-256","x":"{{Base64Url.EncodeToString(point.X)}}",
               "y":"{{Base64Url.EncodeToString(point.Y)}}"}]
@@ -89,7 +90,7 @@ internal sealed class TestIssuer
 
     private Task AnswerAsync(HttpContext http, JsonObject document)
     {
-        http.Response.StatusCode = IsDown ? 503 : 200;
+        http.Response.StatusCode = IsDown ? 503 : http.Request.Headers.UserAgent.Count == 0 ? 403 : 200;
         return http.Response.WriteAsync(document.ToJsonString());
     }
 }

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -28,6 +30,17 @@ public sealed class WebhookCallerTests
             call.Response.WriteAsync($"{call.Request.Host} {call.Request.QueryString} {call.Request.ContentType}"));
         _hook.Serve("/huge", static (_, call) => call.Response.WriteAsync(new string('x', 5000)));
         _hook.Serve("/moved", static (_, call) => Task.Run(() => call.Response.Redirect("/echo")));
+        Redirect("/kept", "https://hook.default.svc/echo?b");
+        Redirect("/circle", "circle");
+        Redirect("/plain", "http://127.0.0.1:1/");
+        _hook.Serve("/invalid", static (_, call) => Task.FromResult(call.Response.StatusCode = 422));
+        int calls = 0;
+        _hook.Serve("/busy", (_, call) =>
+        {
+            call.Response.Headers.RetryAfter = "0";
+            call.Response.StatusCode = ++calls switch { 1 => 429, 2 => 503, _ => 200 };
+            return call.Response.WriteAsync($"call {calls}");
+        });
         _hook.Serve("/late", static async (_, call) =>
         {
             await call.Response.WriteAsync("{");
@@ -53,7 +66,13 @@ public sealed class WebhookCallerTests
     [TestCase("closed", "/echo", "dial tcp 192.0.2.7:1: connect: connection refused")]
     [TestCase("impostor", "/echo", "x509: certificate is valid for hook.default.svc, not impostor.default.svc")]
     [TestCase("hook", "/huge", "the answer is longer than 4096 bytes")]
-    [TestCase("hook", "/moved", "the status code 302 but did not return more information")]
+    [TestCase("hook", "//a/../echo/", "?timeout=20s application/json")]
+    [TestCase("hook", "/moved", "hook.default.svc:443  ")]
+    [TestCase("hook", "/kept", "hook.default.svc:443 ?b application/json")]
+    [TestCase("hook", "/circle", "stopped after 10 redirects")]
+    [TestCase("hook", "/plain", "expected a redirect to an https URL, found \"http://127.0.0.1:1/\"")]
+    [TestCase("hook", "/busy", "call 3")]
+    [TestCase("hook", "/invalid", "the server rejected our request due to an error in our request")]
     [TestCase("hook", "/broken", "an error on the server (\"oops\") has prevented the request from succeeding")]
     public async Task Service_Answers_OrTheFaultIsNamed(string name, string path, string expected) =>
         Assert.That(await CallAsync(_hook, name, path, TimeSpan.FromSeconds(20)), Does.EndWith(expected));
@@ -82,6 +101,47 @@ public sealed class WebhookCallerTests
         hook.Serve("/a", static (_, call) => call.Response.WriteAsync("welcome"));
         Assert.That(await CallAsync(hook, "hook", "/a", TimeSpan.FromSeconds(20)), Does.EndWith(expected));
     }
+
+    [Test]
+    public async Task Certificate_WithOnlyACommonName_IsRefused()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using X509Certificate2 own = new CertificateRequest("CN=hook.default.svc", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        await using TestWebhook hook = await TestWebhook.StartAsync(own, own);
+        Assert.That(await CallAsync(hook, "hook", "/a", TimeSpan.FromSeconds(20)), Does.EndWith("use SANs instead"));
+    }
+
+    /// <summary>This server has the default limits, as that of a node has for the command of an exec.</summary>
+    [Test]
+    public async Task RequestLine_MayBeLong()
+    {
+        string path = $"/{new string('a', 200_000)}";
+        _hook.Serve(path, static (_, call) => call.Response.WriteAsync("welcome"));
+        Assert.That(await CallAsync(_hook, "hook", path, TimeSpan.FromSeconds(20)), Is.EqualTo("welcome"));
+    }
+
+    [Test]
+    public async Task Url_IsCalledThroughTheProxy()
+    {
+        using var proxy = new TcpListener(IPAddress.Loopback, 0);
+        proxy.Start();
+        using var caller = new WebhookCaller(new(_api.Store, TimeProvider.System), new(null), TimeProvider.System)
+        {
+            Proxy = new WebProxy($"http://{proxy.LocalEndpoint}"),
+        };
+        string url = _hook.Serve("/far", static (_, _) => Task.CompletedTask);
+        using var done = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        Task call = caller.PostAsync(new(url, null, []), default, TimeSpan.FromSeconds(30), 1, done.Token);
+        using TcpClient client = await proxy.AcceptTcpClientAsync(done.Token);
+        using var request = new StreamReader(client.GetStream());
+        Assert.That(await request.ReadLineAsync(done.Token), Does.StartWith($"CONNECT {new Uri(url).Authority} "));
+        await done.CancelAsync();
+        await call;
+    }
+
+    private void Redirect(string path, string location) => _hook.Serve(
+        path, (_, call) => Task.Run(() => call.Response.Redirect(location, permanent: false, preserveMethod: true)));
 
     private static X509Certificate2 Issue(string subject, X509Certificate2? signer, bool isAuthority, int days = 1)
     {

@@ -218,4 +218,23 @@ public sealed class KubeconfigTests
         config.Add(text, _folder);
         return config.Resolve(context);
     }
+
+    [TestCase("https://ann:s%40@localhost", "ann", "ann:s@:")]
+    [TestCase("https://localhost", "nobody", "::")]
+    [TestCase("https://localhost", "ann", "::t")]
+    [TestCase("http://far.invalid", "ann", "::")]
+    public void Webhook_IsReadAsKubernetesReadsIt(string server, string user, string credentials)
+    {
+        var config = new Kubeconfig { IsForWebhook = true };
+        config.Add(
+            $$"""
+            clusters: [{name: a, cluster: {server: '{{server}}'} }]
+            users: [{name: ann, user: {token: t} }]
+            contexts: [{name: a, context: {cluster: a, user: {{user}} } }]
+            """,
+            "/");
+        ServerAccess access = config.Resolve("a");
+        Assert.That($"{access.UserName}:{access.Password}:{access.Token}", Is.EqualTo(credentials));
+        Assert.That(access.Server.UserInfo, Is.Empty);
+    }
 }

@@ -91,7 +91,7 @@ public sealed class TransportTests
     [TestCase("https://a.test:6443", "a.test:443", false)]
     [TestCase("https://a.test", "*", true)]
     public void ProxyOfTheEnvironment_HasKubectlsExceptions(string server, string exceptions, bool isDirect) =>
-        Assert.That(ProxyChoice.IsDirect(new Uri(server), exceptions), Is.EqualTo(isDirect));
+        Assert.That(EnvironmentProxy.IsDirect(new Uri(server), exceptions), Is.EqualTo(isDirect));
 
     [Test]
     public async Task RenewedCertificate_IsUsed_OnceItsKeyIsThere()

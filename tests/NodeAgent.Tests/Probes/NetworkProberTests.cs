@@ -64,4 +64,26 @@ public sealed class NetworkProberTests
         Assert.That((await probing).IsSuccess);
         Assert.That(await request.ReadToEndAsync(), Does.Contain("\r\nContent-Type: application/json\r\n"));
     }
+
+    [Test]
+    public async Task Hook_ForAServerWithoutTls_IsSentAgainWithoutCredentials()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        var get = new HTTPGetAction { Scheme = "HTTPS", Port = ((IPEndPoint)listener.LocalEndpoint).Port };
+        get.HttpHeaders = [new() { Name = "Authorization", Value = "secret" }, new() { Name = "A", Value = "café" }];
+        using var prober =
+            new NetworkProber(ScriptedRuntime.Of(static (_, _) => Task.CompletedTask), TimeProvider.System);
+        Task<string> hook = prober.RunHookAsync(new(new(), "1", "127.0.0.1"), new() { HttpGet = get }, limit.Token);
+        using TcpClient first = await listener.AcceptTcpClientAsync(limit.Token);
+        await first.GetStream().WriteAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray());
+        using TcpClient second = await listener.AcceptTcpClientAsync(limit.Token);
+        await second.GetStream().WriteAsync("HTTP/1.1 204 OK\r\n\r\n"u8.ToArray());
+        using var request = new StreamReader(second.GetStream());
+        Assert.That(await hook, Is.Empty);
+        Assert.That(
+            await request.ReadToEndAsync(),
+            Does.Contain("kube-lifecycle/").And.Contain("café").And.Not.Contain("secret"));
+    }
 }

@@ -31,6 +31,8 @@ internal sealed class ReviewClient(
     private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(10);
 
+    private readonly HttpMessageHandler _handler = WebhookHandler.WithRetries(webhook.Handler, time);
+
     private readonly string _displayUrl =
         webhook.Url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
 
@@ -110,7 +112,7 @@ internal sealed class ReviewClient(
 
     private async Task<(WebhookReply Reply, bool MayPass)> SendAsync(byte[] review, CancellationToken deadline)
     {
-        using var http = new HttpMessageInvoker(webhook.Handler, disposeHandler: false);
+        using var http = new HttpMessageInvoker(_handler, disposeHandler: false);
         using var request = new HttpRequestMessage(HttpMethod.Post, webhook.Url);
         request.Headers.TryAddWithoutValidation("Accept", "application/json, */*");
         request.Content = new ByteArrayContent(review);
@@ -128,7 +130,8 @@ internal sealed class ReviewClient(
             return (new(await response.Content.ReadAsByteArrayAsync(deadline)), false);
         }
         catch (Exception exception) when (
-            exception is HttpRequestException or IOException or OperationCanceledException or FormatException)
+            exception is HttpRequestException or IOException or OperationCanceledException or FormatException
+                or InvalidDataException)
         {
             string why = deadline.IsCancellationRequested ? "context deadline exceeded" : CallFaults.Of(exception);
             // A pooled connection may have just been closed.

@@ -1,6 +1,11 @@
+using System.Net;
 using System.Net.Security;
 using System.Text;
 using Keelson.ApiServer.Outbound;
+using Keelson.Client.Connections;
+using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
 using Microsoft.IdentityModel.Tokens;
 
 namespace Keelson.ApiServer.Access.Oidc;
@@ -22,11 +27,15 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Aut
         using var http = new HttpClient(new SocketsHttpHandler
         {
             SslOptions = BundleTrust.Apply(Encoding.ASCII.GetBytes(Authorities), new SslClientAuthenticationOptions()),
-            UseProxy = !location.IsLoopback,
+            Proxy = new EnvironmentProxy(),
+            AutomaticDecompression = DecompressionMethods.GZip,
+            MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
             UseCookies = false,
         })
         {
             MaxResponseContentBufferSize = DocumentBytesMax,
+            // Web application firewalls refuse requests without it.
+            DefaultRequestHeaders = { { "User-Agent", WebhookHandler.UserAgent } },
         };
         Uri keys = FindKeys(ClaimSet.Parse(await GetAsync(http, location, cancellation)), location);
         return ReadKeys(await GetAsync(http, keys, cancellation), keys);
@@ -38,27 +47,48 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Aut
         {
             return await http.GetByteArrayAsync(url, cancellation);
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        catch (Exception exception) when (
+            exception is HttpRequestException or OperationCanceledException or InvalidDataException)
         {
             string why = cancellation.IsCancellationRequested ? "no answer in time" : CallFaults.Of(exception);
             throw new IOException($"Get \"{url}\": {why}", exception);
         }
     }
 
-    /// <summary>Symmetric keys are left out: a published secret proves nothing.</summary>
     private static SecurityKey[] ReadKeys(byte[] document, Uri url)
     {
         try
         {
-            return
-            [
-                .. new JsonWebKeySet(Encoding.UTF8.GetString(document)).GetSigningKeys()
-                    .Where(static key => key is AsymmetricSecurityKey),
-            ];
+            return (DocumentNode.Parse(document) as DocumentObject)?.Find("keys") is DocumentList keys
+                ? [.. keys.Elements.OfType<DocumentObject>().SelectMany(ReadKey)]
+                : [];
         }
-        catch (ArgumentException exception)
+        catch (ObjectFormatException exception)
         {
             throw new IOException($"{url} has no JSON Web Key Set", exception);
+        }
+    }
+
+    /// <summary>
+    /// Empty for an unusable key, which must not spoil the set (RFC 7517, section 5), and for a symmetric one: a
+    /// published secret proves nothing.
+    /// </summary>
+    private static IEnumerable<SecurityKey> ReadKey(DocumentObject key)
+    {
+        // Go ignores key_ops, and takes null for a missing field.
+        foreach (string name in key.Members.Keys.Where(name => name == "key_ops" || key.Members[name].IsNull).ToList())
+        {
+            key.Members.Remove(name);
+        }
+
+        try
+        {
+            return new JsonWebKeySet($"{{\"keys\":[{Documents.TextOf(key)}]}}").GetSigningKeys()
+                .OfType<AsymmetricSecurityKey>();
+        }
+        catch (ArgumentException)
+        {
+            return [];
         }
     }
 
