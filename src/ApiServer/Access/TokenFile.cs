@@ -35,7 +35,7 @@ internal sealed class TokenFile : IAuthenticator
 
     private void Add(List<string> columns, int number)
     {
-        if (columns.Count < ColumnsMin || columns[0].Length == 0 || columns[1].Length == 0)
+        if (columns.Count < ColumnsMin || columns[1].Length == 0)
         {
             throw new FormatException(
                 $"line {number} of the token file: expected token,user,uid and perhaps \"group1,group2\"");
@@ -45,9 +45,10 @@ internal sealed class TokenFile : IAuthenticator
             ? []
             : columns[ColumnsMin].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var user = new UserInfo(columns[1], [.. groups.Append(UserInfo.Authenticated).Distinct()]) { Uid = columns[2] };
-        if (!_users.TryAdd(Hash(columns[0]), user))
+        // As in kube-apiserver, a line without a token is skipped, and the last line of a token wins.
+        if (columns[0].Length > 0)
         {
-            throw new FormatException($"line {number} of the token file: another line has the same token");
+            _users[Hash(columns[0])] = user;
         }
     }
 

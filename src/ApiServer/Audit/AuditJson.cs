@@ -5,7 +5,6 @@ namespace Keelson.ApiServer.Audit;
 /// <summary>Reads policies; generated, as the native program has no reflection.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     UseStringEnumConverter = true)]
 [JsonSerializable(typeof(AuditPolicy))]
 internal sealed partial class AuditJson : JsonSerializerContext;

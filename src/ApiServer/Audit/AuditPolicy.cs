@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
@@ -24,7 +25,12 @@ internal sealed class AuditPolicy
 
     public bool OmitManagedFields { get; set; }
 
-    /// <summary>An unknown field is an error: a rule with a misspelled condition would match every request.</summary>
+    /// <summary>
+    /// The path of the first unknown field, or null. kube-apiserver ignores those too, but a rule with a misspelled
+    /// condition matches every request, which is worth a warning.
+    /// </summary>
+    internal string? UnknownField { get; private set; }
+
     /// <param name="text">YAML or JSON.</param>
     /// <exception cref="FormatException">It is no such policy.</exception>
     public static AuditPolicy Parse(ReadOnlySpan<byte> text)
@@ -34,12 +40,12 @@ internal sealed class AuditPolicy
         {
             YamlReader.CopyTo(new JsonWriter(json), text);
             AuditPolicy policy = JsonSerializer.Deserialize(json.Written, AuditJson.Default.AuditPolicy) ?? new();
+            policy.UnknownField = FindUnknownField(json.Written);
             return policy.FindFault() is { } fault ? throw Invalid(fault) : policy;
         }
         catch (JsonException exception)
         {
-            throw Invalid(
-                $"{exception.Path?.TrimStart('$', '.')} is no known field, or has a value that it cannot have");
+            throw Invalid($"{exception.Path?.TrimStart('$', '.')} has a value that it cannot have");
         }
         catch (ObjectFormatException exception)
         {
@@ -58,6 +64,21 @@ internal sealed class AuditPolicy
 
     public bool Omits(AuditRule rule, AuditStage stage) =>
         OmitStages?.Contains(stage) == true || rule.OmitStages?.Contains(stage) == true;
+
+    private static string? FindUnknownField(ReadOnlySpan<byte> json)
+    {
+        var strict = new AuditJson(
+            new(AuditJson.Default.Options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow });
+        try
+        {
+            JsonSerializer.Deserialize(json, strict.AuditPolicy);
+            return null;
+        }
+        catch (JsonException exception)
+        {
+            return exception.Path?.TrimStart('$', '.');
+        }
+    }
 
     private static FormatException Invalid(string fault) => new($"the audit policy is invalid: {fault}");
 

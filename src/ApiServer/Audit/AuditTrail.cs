@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Outbound;
 using Keelson.ApiServer.Requests;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -30,6 +31,11 @@ internal sealed class AuditTrail : IDisposable
     {
         (_log, _time, _logger) = (options.Log, time, logger);
         _policy = AuditPolicy.Parse(File.ReadAllBytes(options.PolicyFile));
+        if (_policy.UnknownField is { } unknown)
+        {
+            logger.AuditFieldUnknown(unknown);
+        }
+
         _events = meter.CreateCounter<long>("apiserver_audit_event_total", null, "Audit events that were made.");
         _errors = ((string[])["log", "webhook"]).ToDictionary(
             static name => name,
@@ -37,7 +43,7 @@ internal sealed class AuditTrail : IDisposable
                 "apiserver_audit_error_total", null, "Audit events that were lost.", [new("plugin", name)]));
         if (options.Collector is var (url, handler))
         {
-            _http = new HttpMessageInvoker(handler);
+            _http = new HttpMessageInvoker(WebhookHandler.WithRetries(handler, time));
             _webhook = new AuditWebhook(_http, url, time)
             {
                 WaitMax = options.BatchWaitMax,

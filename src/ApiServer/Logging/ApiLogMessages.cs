@@ -32,6 +32,9 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1041, LogLevel.Error, "a stored object cannot be read, and has no effect")]
     public static partial void ObjectUnreadable(this ILogger logger, Exception exception, string key);
 
+    [LoggerMessage(1045, LogLevel.Error, "a stored object cannot be decoded and is left out of lists; delete it")]
+    public static partial void ObjectLeftOut(this ILogger logger, string key, string reason);
+
     [LoggerMessage(1042, LogLevel.Warning, "an aggregated API is not available")]
     public static partial void ApiUnavailable(this ILogger logger, string name, string reason);
 
@@ -88,6 +91,9 @@ internal static partial class ApiLogMessages
 
     [LoggerMessage(1081, LogLevel.Error, "certificates could not be renewed; trying again")]
     public static partial void CertificatesNotRenewed(this ILogger logger, string reason);
+
+    [LoggerMessage(1091, LogLevel.Warning, "the audit policy has an unknown field, which is ignored")]
+    public static partial void AuditFieldUnknown(this ILogger logger, string field);
 
     [LoggerMessage(1090, LogLevel.Error, "audit events are lost; apiserver_audit_error_total counts them")]
     public static partial void AuditEventsLost(this ILogger logger, string output, string reason);

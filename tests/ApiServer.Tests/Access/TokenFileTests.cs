@@ -19,12 +19,18 @@ public sealed class TokenFileTests
     }
 
     [TestCase("secret,ann")]
-    [TestCase(",ann,7")]
     [TestCase("secret,,7")]
-    [TestCase("first,joe,8")]
     public void WrongLine_IsNamed_ButNotItsToken(string line)
     {
         FormatException fault = Assert.Throws<FormatException>(() => _ = new TokenFile(["first,ann,7", line]));
         Assert.That(fault.Message, Does.StartWith("line 2 of the token file").And.Not.Contain("secret"));
+    }
+
+    [Test]
+    public async Task EmptyToken_IsSkipped_AndTheLastOfTwoWins()
+    {
+        var file = new TokenFile([",bob,6", "t,ann,7", "t,joe,8"]);
+        Assert.That(await file.FindAsync("", [], CancellationToken.None), Is.Null);
+        Assert.That((await file.FindAsync("t", [], CancellationToken.None))?.User?.Name, Is.EqualTo("joe"));
     }
 }

@@ -38,7 +38,6 @@ internal sealed class AuditPolicyTests
 
     [TestCase("verbs: [get]", "rules[0]: level is missing")]
     [TestCase("level: All", "rules[0].level")]
-    [TestCase("{level: None, user: [ann]}", "rules[0].user is no known field")]
     [TestCase("{level: None, namespaces: [a], nonResourceURLs: [/a]}", "both resources and nonResourceURLs")]
     [TestCase("{level: None, nonResourceURLs: ['/*/a']}", "* only at their end")]
     [TestCase("{level: None, resources: [{group: apps/v1}]}", "without a version")]
@@ -48,4 +47,9 @@ internal sealed class AuditPolicyTests
     public void Mistake_IsNamed(string rule, string fault) => Assert.That(
         () => AuditPolicy.Parse(Encoding.UTF8.GetBytes(Head + rule)),
         Throws.TypeOf<FormatException>().With.Message.Contains(fault));
+
+    [TestCase("{level: None, comment: noisy}", "rules[0].comment")]
+    [TestCase("{level: None, omitStages: [Panic]}", null)]
+    public void UnknownField_IsIgnored_AndNamed(string rule, string? field) =>
+        Assert.That(AuditPolicy.Parse(Encoding.UTF8.GetBytes(Head + rule)).UnknownField, Is.EqualTo(field));
 }
