@@ -17,7 +17,7 @@ namespace Keelson.Controllers.Kinds;
 /// </summary>
 internal sealed class DeletableKinds : IKindFollower
 {
-    private static readonly string[] Needed = ["delete", "list", "watch"];
+    private static readonly string[] Needed = ["delete", "list"];
 
     /// <summary>
     /// Kinds whose whole objects controllers and the scheduler read anyway. Of all others only the metadata is cached.
@@ -61,12 +61,16 @@ internal sealed class DeletableKinds : IKindFollower
         watches.Kinds.Follow(new DeletableKinds(watches, visitor));
 
     public static bool Contains(KindDescription kind) =>
-        kind.Plural != Event.Definition.Plural && (kind.Verbs.Count == 0 || Needed.All(kind.Verbs.Contains));
+        kind is not { Plural: "events", Group: "" or "events.k8s.io" }
+        && (kind.Verbs.Count == 0 || Needed.All(kind.Verbs.Contains));
+
+    /// <summary>An aggregated API may have no watch. Its kinds have no cache, and are not visited.</summary>
+    public static bool IsWatchable(KindDescription kind) => kind.Verbs.Count == 0 || kind.Verbs.Contains("watch");
 
     public void Add(KindDescription kind)
     {
         string resource = KindKeys.ResourceOf(kind);
-        if (!Contains(kind))
+        if (!Contains(kind) || !IsWatchable(kind))
         {
             return;
         }

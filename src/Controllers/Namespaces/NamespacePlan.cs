@@ -100,6 +100,8 @@ internal static class NamespacePlan
         [
             new Write.ConfirmKinds(ns, kind =>
                 !kind.IsNamespaced || !DeletableKinds.Contains(kind) || known.Contains(KindKeys.ResourceOf(kind))),
+            .. kinds.Where(static kind => !DeletableKinds.IsWatchable(kind))
+                .Select(kind => new Write.DeleteCollection(KindKeys.Identity(kind, scope, ""))),
             .. kinds.Select(kind => new Write.ConfirmNone(KindKeys.Identity(kind, scope, ""))),
             new Write.DeleteCollection(KindKeys.Identity(Event.Definition, scope, "")),
             new Write.UpdateFinalizers(copy),

@@ -1,4 +1,5 @@
 using Keelson.Controllers.Tests.World;
+using Keelson.Objects.ApidiscoveryV2;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 
@@ -41,6 +42,23 @@ public sealed class NamespaceControllerTests
         await TestCluster.UntilAsync("the namespace is gone", async () =>
             await cluster.Client.FindAsync<Namespace>("", Space) is null);
         Assert.That((await cluster.Client.ListAsync<Secret>(Space)).Items, Is.Empty);
+    }
+
+    [Test]
+    public async Task KindWithoutWatch_IsEmptiedToo()
+    {
+        static void DropWatch(ListRequest request, IReadOnlyList<KubernetesObject> items) => items
+            .OfType<APIGroupDiscovery>().SelectMany(static group => group.Versions![0].Resources!)
+            .FirstOrDefault(static resource => resource.Resource == "podtemplates")?.Verbs!.Remove("watch");
+
+        await using TestCluster cluster = await TestCluster.StartAsync(interference: new() { Listed = DropWatch });
+        var template = new PodTemplate { Metadata = { Name = "a" } };
+        template.Template.Spec.Containers = [new() { Name = "a", Image = "a" }];
+        await cluster.CreateAsync(template, Space);
+        await cluster.Client.DeleteAsync<Namespace>("", Space);
+        await TestCluster.UntilAsync("the namespace is gone", async () =>
+            await cluster.Client.FindAsync<Namespace>("", Space) is null);
+        Assert.That((await cluster.Client.ListAsync<PodTemplate>(Space)).Items, Is.Empty);
     }
 
     private static async Task<TestCluster> StartDeletingAsync(Func<ApiRequest, Status?> refuse)
