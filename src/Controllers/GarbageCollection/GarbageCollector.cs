@@ -110,6 +110,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
     /// <summary>The owner is in another namespace, where it does not count. People should learn why.</summary>
     private bool IsElsewhere(KubernetesObject item, OwnerState owner) =>
         (owner.Presence == OwnerPresence.Missing || item.Metadata.Namespace.Length == 0)
+        && !_deleted.Contains(owner.Reference.Uid, item.Metadata.Namespace)
         && CacheOf(owner.Reference) is { Kind.IsNamespaced: true } cache
         && cache.List("").Any(other =>
             other.Metadata.Uid == owner.Reference.Uid && other.Metadata.Namespace != item.Metadata.Namespace);
@@ -119,10 +120,10 @@ internal sealed class GarbageCollector : IController, IKindVisitor
 
     private OwnerState StateOf(KubernetesObject item, OwnerReference reference)
     {
-        bool isGone = _deleted.Contains(reference.Uid, item.Metadata.Namespace);
         if (CacheOf(reference) is not { } cache)
         {
             // A deleted definition takes its kind along, perhaps before the dependents of its objects have their turn.
+            bool isGone = _deleted.Contains(reference.Uid, item.Metadata.Namespace);
             return new OwnerState(reference, isGone ? OwnerPresence.Gone : OwnerPresence.Unknown, null);
         }
 
@@ -139,11 +140,23 @@ internal sealed class GarbageCollector : IController, IKindVisitor
                 owner);
         }
 
+        // The server is asked even if the owner has left the cache, because lists omit what cannot be decoded. It is
+        // asked in the reference's version: an owner that cannot be looked up is no reason to delete.
+        string version = reference.ApiVersion.Split('/')[^1];
+        if (version.Length == 0 || !version.All(static one => char.IsAsciiLetterOrDigit(one) || one == '-'))
+        {
+            return new OwnerState(reference, OwnerPresence.Unknown, null);
+        }
+
+        var key = new ObjectKey(NamespaceOf(cache, item), reference.Name);
         return new OwnerState(
-            reference,
-            isGone ? OwnerPresence.Gone : OwnerPresence.Missing,
-            KindKeys.Identity(cache.Kind, new ObjectKey(NamespaceOf(cache, item), reference.Name), reference.Uid));
+            reference, OwnerPresence.Missing, KindKeys.Identity(InVersion(cache.Kind, version), key, reference.Uid));
     }
+
+    private static KindDescription InVersion(KindDescription kind, string version) => kind.Version == version
+        ? kind
+        : PartialObjectMetadata.Describe(
+            new() { Group = kind.Group, Version = version, Kind = kind.Name }, kind.Plural, kind.IsNamespaced, []);
 
     private KubernetesObject? Find(KubernetesObject item, OwnerReference reference) =>
         CacheOf(reference) is { } cache && cache.Find(NamespaceOf(cache, item), reference.Name) is { } owner

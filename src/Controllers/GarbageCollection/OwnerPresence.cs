@@ -15,6 +15,6 @@ internal enum OwnerPresence
     /// <summary>The caches do not have it. It may be too new for them.</summary>
     Missing,
 
-    /// <summary>It was there and was deleted. Its uid will never return.</summary>
+    /// <summary>It was deleted, and its kind too. Its uid will never return.</summary>
     Gone,
 }

@@ -171,7 +171,10 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     {
         try
         {
-            await client.Connection.SendAsync(At(ApiVerb.DeleteCollection, target) with { Name = "" }, cancellation);
+            // The response lists all that was deleted, so only the metadata is asked for.
+            KindDescription answer = PartialObjectMetadata.Describe(target.Kind);
+            await client.Connection.SendAsync(
+                At(ApiVerb.DeleteCollection, target) with { Name = "", Answer = answer }, cancellation);
         }
         catch (ApiException refusal) when (refusal.IsNotFound || refusal.Reason == "MethodNotAllowed")
         {
@@ -251,6 +254,8 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
 
     private static Outcome OutcomeOf(Write write, ApiException refusal) => refusal.Reason switch
     {
+        // Without a name it is the path that was not found: the version is not served, and the object may exist.
+        "NotFound" when write is Write.ConfirmAbsence && refusal.Status.Details is { Name: "" } => Outcome.Refused,
         "NotFound" when write is Write.Delete or Write.ConfirmAbsence => Outcome.Done,
         // Here it is the kind that is gone, and its objects with it.
         "NotFound" when write is Write.DeleteCollection or Write.ConfirmNone => Outcome.Done,
