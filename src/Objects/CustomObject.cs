@@ -34,7 +34,9 @@ internal sealed class CustomObject(KindDescription kind) : KubernetesObject
             }
             else if (json.Accept(field, ref seen) && field == 0)
             {
-                value.Metadata = ObjectMeta.ReadJson(ref json);
+                value.Metadata = json.DropsBadMetadata
+                    ? SchemaReader.ReadMetadata(ref json) ?? new()
+                    : ObjectMeta.ReadJson(ref json);
             }
             else
             {

@@ -24,7 +24,7 @@ internal static class Difference
     {
         var output = new PooledBuffer();
         write(new JsonWriter(output), value);
-        return JsonDocument.Parse(output.Written.ToArray());
+        return JsonDocument.Parse(output.Written.ToArray(), new() { MaxDepth = JsonObjectReader.DepthMax });
     }
 
     private static void Compare(string path, JsonElement? before, JsonElement? after, StringBuilder lines)

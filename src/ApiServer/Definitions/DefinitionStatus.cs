@@ -12,15 +12,28 @@ internal static class DefinitionStatus
 {
     /// <param name="definition">Is not changed.</param>
     /// <param name="approval">Null for a group that needs none.</param>
+    /// <param name="violations">Why its schemas are not structural; empty if they are.</param>
     /// <param name="taken">The accepted names of all definitions in its group; read only if its own are not.</param>
     /// <param name="now">For conditions that change.</param>
     public static CustomResourceDefinitionStatus Plan(
         CustomResourceDefinition definition,
         ApiApproval? approval,
+        string violations,
         IEnumerable<CustomResourceDefinitionNames> taken,
         DateTimeOffset now)
     {
         CustomResourceDefinitionStatus status = definition.Status.Clone();
+        const string NonStructural = DefinitionConditions.NonStructuralSchema;
+        if (violations.Length > 0)
+        {
+            DefinitionConditions.Set(
+                status, DefinitionConditions.Of(NonStructural, true, "Violations", violations), now);
+        }
+        else
+        {
+            status.Conditions?.RemoveAll(static one => one.Type == NonStructural);
+        }
+
         if (approval is not null)
         {
             DefinitionConditions.Set(status, approval.Condition, now);

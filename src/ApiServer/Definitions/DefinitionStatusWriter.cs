@@ -27,7 +27,7 @@ internal sealed class DefinitionStatusWriter(DefinitionCatalog catalog, Definiti
         {
             CustomResourceDefinition outline = one.Outline;
             if (_settled.GetValueOrDefault(one.Name) != one.Revision
-                && !Plan(outline, one.Approval).DeepEquals(outline.Status))
+                && !Plan(outline, one.Approval, one.Violations).DeepEquals(outline.Status))
             {
                 isDone &= await WriteAsync(one.Name, stop);
             }
@@ -41,10 +41,12 @@ internal sealed class DefinitionStatusWriter(DefinitionCatalog catalog, Definiti
         return isDone;
     }
 
-    private CustomResourceDefinitionStatus Plan(CustomResourceDefinition definition, ApiApproval? approval) =>
+    private CustomResourceDefinitionStatus Plan(
+        CustomResourceDefinition definition, ApiApproval? approval, string violations) =>
         DefinitionStatus.Plan(
             definition,
             approval,
+            violations,
             from other in catalog.All
             where other.Outline.Spec.Group == definition.Spec.Group && other.Name != definition.Metadata.Name
             select other.Outline.Status.AcceptedNames,
@@ -56,7 +58,8 @@ internal sealed class DefinitionStatusWriter(DefinitionCatalog catalog, Definiti
             stored =>
             {
                 var definition = (CustomResourceDefinition)stored.Clone();
-                definition.Status = Plan(definition, ApiApproval.Of(definition));
+                definition.Status =
+                    Plan(definition, ApiApproval.Of(definition), StructuralRules.ViolationsOf(definition.Spec));
                 return definition;
             },
             services.Write(CustomResourceDefinition.Definition, name, stop) with { Subresource = "status" });

@@ -23,6 +23,9 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
     /// <summary>Null for a group that needs none.</summary>
     public ApiApproval? Approval { get; private init; }
 
+    /// <inheritdoc cref="StructuralRules.ViolationsOf"/>
+    public string Violations { get; private init; } = "";
+
     /// <summary>
     /// Null while the kind is not established, and for one that would take the place of a built-in kind.
     /// </summary>
@@ -43,7 +46,11 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
         SchemaCompiler compiler,
         DefinitionServices services)
     {
-        var served = new ServedDefinition(definition, revision) { Approval = ApiApproval.Of(definition) };
+        var served = new ServedDefinition(definition, revision)
+        {
+            Approval = ApiApproval.Of(definition),
+            Violations = StructuralRules.ViolationsOf(definition.Spec),
+        };
         if (before is { Versions: not null } && IsUnchanged(before.Outline, definition))
         {
             served = served with { Versions = before.Versions, Kinds = before.Kinds };

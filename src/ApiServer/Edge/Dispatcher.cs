@@ -96,6 +96,12 @@ internal sealed class Dispatcher
             return UnservedPaths.Explain(info);
         }
 
+        if (kind.Description is { Custom: not null, IsNamespaced: true }
+            && info is { Namespace: "", Verb: not ("list" or "watch") })
+        {
+            return UnservedPaths.NoPage;
+        }
+
         if (!kind.Has(info.Subresource))
         {
             return kind.Description.Custom is null

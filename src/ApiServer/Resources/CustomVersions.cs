@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Requests;
+using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Resources;
@@ -18,7 +19,7 @@ internal sealed record CustomVersions(IReadOnlyDictionary<string, KindDescriptio
         try
         {
             ObjectJson.Write(new JsonWriter(json), value);
-            return (CustomObject)ObjectJson.Read(target, json.Written);
+            return (CustomObject)JsonDocumentReader.ReadStored(json.Written, target.ReadJson);
         }
         finally
         {
@@ -36,7 +37,7 @@ internal sealed record CustomVersions(IReadOnlyDictionary<string, KindDescriptio
         KindDescription kind = All.GetValueOrDefault(apiVersion) ?? (Converter is null
             ? Storage
             : throw new ObjectFormatException($"request to convert CR from an invalid group/version: {apiVersion}"));
-        var value = (CustomObject)ObjectJson.Read(kind, stored);
+        var value = (CustomObject)JsonDocumentReader.ReadStored(stored, kind.ReadJson);
         ObjectDefaults.Apply(value);
         return value;
     }

@@ -9,6 +9,7 @@ internal static class JsonDocumentReader
     private enum Source
     {
         Foreign,
+        Stored,
         Own,
         OwnForTable,
     }
@@ -17,6 +18,10 @@ internal static class JsonDocumentReader
     public static T Read<T>(
         ReadOnlySpan<byte> json, JsonValueReader<T> readValue, ICollection<FieldProblem>? problems) =>
         Read(json, readValue, JsonObjectReader.Options, problems, Source.Foreign);
+
+    /// <summary>Reads a document that was accepted under another schema.</summary>
+    public static T ReadStored<T>(ReadOnlySpan<byte> json, JsonValueReader<T> readValue) =>
+        Read(json, readValue, JsonObjectReader.Options, null, Source.Stored);
 
     /// <summary>Reads a document that this program wrote.</summary>
     public static T ReadOwn<T>(ReadOnlySpan<byte> json, JsonValueReader<T> readValue, bool skipsDetails) =>
@@ -37,7 +42,8 @@ internal static class JsonDocumentReader
         {
             var reader = new JsonObjectReader(json, problems, options)
             {
-                IsOwn = source != Source.Foreign,
+                IsOwn = source is Source.Own or Source.OwnForTable,
+                DropsBadMetadata = source == Source.Stored,
                 SkipsDetails = source == Source.OwnForTable,
             };
             T value = readValue(ref reader);

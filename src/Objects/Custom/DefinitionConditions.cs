@@ -10,6 +10,8 @@ internal static class DefinitionConditions
     /// <summary>The kind is served.</summary>
     public const string Established = "Established";
 
+    public const string NonStructuralSchema = "NonStructuralSchema";
+
     public const string Terminating = "Terminating";
 
     public static CustomResourceDefinitionCondition? Find(CustomResourceDefinition definition, string type) =>

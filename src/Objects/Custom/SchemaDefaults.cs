@@ -31,6 +31,7 @@ internal static class SchemaDefaults
         if (value is DocumentObject members)
         {
             ApplyToObject(members, schema, ref added);
+            EmbeddedMetadata.Prune(members, schema);
         }
         else if (value is DocumentList { Elements: var elements } && schema.Items is { } items)
         {
@@ -60,6 +61,7 @@ internal static class SchemaDefaults
         if (isMissing && schema.Default is { } defaultValue && added < BytesMax)
         {
             value = defaultValue.Clone(depth: 1, ref added);
+            EmbeddedMetadata.PruneAll(value, schema);
         }
 
         if (value is not null)

@@ -57,6 +57,9 @@ public ref struct JsonObjectReader
     /// <summary>A <see cref="JsonWriter"/> wrote the document, so what is skipped or copied is not checked.</summary>
     internal bool IsOwn { get; init; }
 
+    /// <summary>Malformed metadata in a custom object is dropped: an earlier schema may have admitted it.</summary>
+    internal bool DropsBadMetadata { get; init; }
+
     public readonly bool IsNull => _json.TokenType == JsonTokenType.Null;
 
     public readonly bool IsObject => _json.TokenType == JsonTokenType.StartObject;

@@ -47,7 +47,28 @@ internal static class SchemaReader
             return;
         }
 
-        owner.Members.Add(name, isImplicit ? ReadImplicit(ref json, name) : Read(ref json, own, keeps && !isDeclared));
+        if ((isImplicit ? ReadImplicit(ref json, name) : Read(ref json, own, keeps && !isDeclared)) is { } member)
+        {
+            owner.Members.Add(name, member);
+        }
+    }
+
+    /// <summary>Null if it is dropped.</summary>
+    public static ObjectMeta? ReadMetadata(ref JsonObjectReader json)
+    {
+        JsonObjectReader start = json;
+        try
+        {
+            return ObjectMeta.ReadJson(ref json);
+        }
+        catch (ObjectFormatException exception)
+        {
+            json = start;
+            DocumentNode value = Read(ref json, schema: null, keeps: true);
+            return json.DropsBadMetadata
+                ? EmbeddedMetadata.Coerce(value)
+                : throw Invalid(value, EmbeddedMetadata.DescribeMismatch(value) ?? exception.Message, start.Offset);
+        }
     }
 
     /// <param name="json">At the value.</param>
@@ -100,8 +121,21 @@ internal static class SchemaReader
             : throw new ObjectFormatException("the number is too large", json.Offset);
     }
 
-    private static DocumentNode ReadImplicit(ref JsonObjectReader json, string name) =>
-        name == "metadata" ? Documents.Of(ObjectMeta.ReadJson(ref json))
-        : json.IsText ? new DocumentScalar(ScalarKind.Text, json.Text())
-        : throw new ObjectFormatException("must be a string", json.Offset);
+    /// <summary>Null if it is dropped.</summary>
+    private static DocumentNode? ReadImplicit(ref JsonObjectReader json, string name)
+    {
+        if (name == "metadata")
+        {
+            return ReadMetadata(ref json) is { } metadata ? Documents.Of(metadata) : null;
+        }
+
+        long offset = json.Offset;
+        DocumentNode value = Read(ref json, schema: null, keeps: true);
+        return value is DocumentScalar { Kind: ScalarKind.Text } ? value
+            : json.DropsBadMetadata ? null
+            : throw Invalid(value, "must be a string", offset);
+    }
+
+    private static ObjectFormatException Invalid(DocumentNode value, string why, long offset) =>
+        new($"Invalid value: {Documents.TextOf(value)}: {why}", offset);
 }

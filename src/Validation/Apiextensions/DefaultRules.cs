@@ -41,10 +41,13 @@ internal static class DefaultRules
     private static void CheckValue(
         DocumentNode value, Schema schema, FieldPath field, bool isInMetadata, FieldFaults faults)
     {
+        // Unknown fields in embedded metadata are allowed, and dropped when the default is used.
+        DocumentNode used = Documents.Copy(value);
+        EmbeddedMetadata.PruneAll(used, schema);
         List<FieldProblem> unknown = [];
         try
         {
-            SchemaReader.Read(Encoding.UTF8.GetBytes(Documents.TextOf(value)), schema, unknown);
+            SchemaReader.Read(Encoding.UTF8.GetBytes(Documents.TextOf(used)), schema, unknown);
         }
         catch (ObjectFormatException exception)
         {

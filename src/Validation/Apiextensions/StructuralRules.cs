@@ -15,6 +15,28 @@ internal sealed class StructuralRules
 
     private readonly FieldFaults _faults = new();
 
+    /// <summary>Why a stored definition is not structural, which v1beta1 allowed; empty if it is.</summary>
+    public static string ViolationsOf(CustomResourceDefinitionSpec spec)
+    {
+        var faults = new FieldFaults();
+        FieldPath field = FieldPath.Of("spec");
+        if (spec.PreserveUnknownFields)
+        {
+            faults.Invalid(field.Child("preserveUnknownFields"), true, "must be false");
+        }
+
+        foreach ((int index, CustomResourceDefinitionVersion version) in (spec.Versions ?? []).Index())
+        {
+            if (version.Schema?.OpenAPIV3Schema is { } schema)
+            {
+                Check(schema, field.Child("versions").At(index).Child("schema").Child("openAPIV3Schema"), faults);
+            }
+        }
+
+        string text = string.Join(", ", faults.All.Select(static fault => $"{fault.Field}: {fault.Message}"));
+        return faults.Count > 1 ? $"[{text}]" : text;
+    }
+
     /// <summary>True if the schema is structural. Errors are sorted, as upstream's are.</summary>
     public static bool Check(JSONSchemaProps root, FieldPath field, FieldFaults faults)
     {

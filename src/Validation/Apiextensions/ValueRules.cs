@@ -1,5 +1,6 @@
 using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
+using Keelson.Validation.Apiextensions.Expressions;
 
 namespace Keelson.Validation.Apiextensions;
 
@@ -72,11 +73,15 @@ internal sealed class ValueRules
 
         ScalarRules.CheckEnum(value, limits.Enum, path, found);
         CheckObject(subject, schema, found);
-        if (found.Count > start && before is not null && value.DeepEquals(before))
+        if (found.Count > start && before is not null && IsUnchanged(value, before, schema))
         {
             found.DropAfter(start);
         }
     }
+
+    /// <summary>The order of a keyed list does not count.</summary>
+    private static bool IsUnchanged(DocumentNode value, DocumentNode before, Schema schema) =>
+        value.DeepEquals(before) || new Correlation(value, before, schema).IsUnchanged;
 
     private void CheckList(CheckedValue subject, Schema schema, ValueFaults found)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Keelson.Objects.Codecs;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Json;
 
 namespace Keelson.Validation.Core;
 
@@ -110,7 +111,7 @@ internal sealed class SecretRules : RulesOf<Secret>
 
         try
         {
-            using JsonDocument document = JsonDocument.Parse(content);
+            using JsonDocument document = JsonDocument.Parse(content, new() { MaxDepth = JsonObjectReader.DepthMax });
             return document.RootElement.ValueKind is JsonValueKind.Object or JsonValueKind.Null
                 ? null
                 : $"json: cannot unmarshal {Describe(document.RootElement.ValueKind)} into Go value of type "

@@ -1,0 +1,105 @@
+using System.Text;
+using Keelson.Objects.Codecs;
+using Keelson.Objects.Json;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Patches;
+
+namespace Keelson.Objects.Schemas;
+
+/// <summary>
+/// Metadata that no client's request has vouched for: in a default, or stored under an earlier schema
+/// (apiextensions-apiserver, pkg/apiserver/schema/objectmeta).
+/// </summary>
+internal static class EmbeddedMetadata
+{
+    /// <summary>Without unknown and malformed fields; null if the value is no object.</summary>
+    public static ObjectMeta? Coerce(DocumentNode value) => TryRead(value)
+        ?? (value is DocumentObject fields ? TryRead(ObjectOf(fields.Members.Where(IsValid))) : null);
+
+    /// <summary>Coerces the metadata of the value, if it is an embedded resource.</summary>
+    public static void Prune(DocumentObject value, Schema schema)
+    {
+        if (schema.IsEmbedded && value.Find("metadata") is { } found && Coerce(found) is { } metadata)
+        {
+            value.Members["metadata"] = Documents.Of(metadata);
+        }
+    }
+
+    /// <summary>The same at every depth.</summary>
+    public static void PruneAll(DocumentNode value, Schema? schema)
+    {
+        if (schema is not null && value is DocumentObject fields)
+        {
+            Prune(fields, schema);
+            foreach ((string name, DocumentNode member) in fields.Members)
+            {
+                PruneAll(member, schema.Member(name));
+            }
+        }
+        else if (value is DocumentList list)
+        {
+            list.Elements.ForEach(item => PruneAll(item, schema?.Items));
+        }
+    }
+
+    /// <summary>The error of Go's decoder for malformed metadata; null for the fields that are structures.</summary>
+    public static string? DescribeMismatch(DocumentNode value)
+    {
+        if (value is not DocumentObject fields)
+        {
+            return $"json: cannot unmarshal {TypeOf(value)} into Go value of type v1.ObjectMeta";
+        }
+
+        (string name, DocumentNode member) = fields.Members.FirstOrDefault(static field => !IsValid(field));
+        (DocumentNode? found, string expected) = (name, member) switch
+        {
+            ("labels" or "annotations", DocumentObject map) => (map.Members.Values.FirstOrDefault(IsNoText), "string"),
+            ("labels" or "annotations", _) => (member, "map[string]string"),
+            ("finalizers", DocumentList list) => (list.Elements.Find(IsNoText), "string"),
+            ("finalizers", _) => (member, "[]string"),
+            ("generation" or "deletionGracePeriodSeconds", _) => (member, "int64"),
+            ("uid", _) => (member, "types.UID"),
+            ("name" or "generateName" or "namespace" or "resourceVersion" or "selfLink", _) => (member, "string"),
+            _ => (null, ""),
+        };
+        return found is null
+            ? null
+            : $"json: cannot unmarshal {TypeOf(found)} into Go struct field ObjectMeta.{name} of type {expected}";
+    }
+
+    private static bool IsNoText(DocumentNode value) => !value.IsNull && TypeOf(value) != "string";
+
+    private static string TypeOf(DocumentNode value) => value switch
+    {
+        DocumentObject => "object",
+        DocumentList => "array",
+        DocumentScalar { Kind: ScalarKind.Text } => "string",
+        DocumentScalar { Kind: ScalarKind.Number } => "number",
+        _ => "bool",
+    };
+
+    private static bool IsValid(KeyValuePair<string, DocumentNode> field) => TryRead(ObjectOf([field])) is not null;
+
+    private static DocumentObject ObjectOf(IEnumerable<KeyValuePair<string, DocumentNode>> fields)
+    {
+        var value = new DocumentObject();
+        foreach ((string name, DocumentNode member) in fields)
+        {
+            value.Members[name] = member;
+        }
+
+        return value;
+    }
+
+    private static ObjectMeta? TryRead(DocumentNode value)
+    {
+        try
+        {
+            return JsonDocumentReader.Read(Encoding.UTF8.GetBytes(Documents.TextOf(value)), ObjectMeta.ReadJson, null);
+        }
+        catch (ObjectFormatException)
+        {
+            return null;
+        }
+    }
+}
