@@ -34,13 +34,16 @@ internal sealed class CustomForm(KindDescription kind, CustomVersions versions) 
             return stored.Error;
         }
 
-        if (stored.Value != value)
+        if (stored.Value == value)
         {
-            // Readers assume that an object with the current shape has all its defaults.
-            ObjectDefaults.Apply(stored.Value);
+            return Encode(value);
         }
 
-        return Encode(stored.Value);
+        // The storage version's defaults are added on reading, so that a changed default applies. Readers assume that
+        // an object with the current shape has them already.
+        KubernetesObject complete = stored.Value.Clone();
+        ObjectDefaults.Apply(complete);
+        return complete.DeepEquals(stored.Value) ? Encode(stored.Value) : Encode(stored.Value, shape: "");
     }
 
     /// <summary>The writer gets what the next reader will get, and a warning if the conversion lost a field.</summary>
@@ -80,15 +83,16 @@ internal sealed class CustomForm(KindDescription kind, CustomVersions versions) 
         IReadOnlyList<StoredValue> values, CancellationToken cancellation)
     {
         StoredValue[] all = [.. values];
-        int[] others = [.. Enumerable.Range(0, all.Length).Where(index => Converts && IsOther(all[index].Value.Span))];
+        (int Index, CustomObject? Item)[] others =
+            [.. all.Select(ReadIfOther).Index().Where(static one => one.Item is not null)];
         if (others.Length == 0)
         {
             return all;
         }
 
         ApiResult<CustomObject[]> converted =
-            await versions.Converter!.ConvertAsync([.. others.Select(index => Read(all[index]))], Kind, cancellation);
-        foreach ((int index, CustomObject value) in others.Zip(converted.Value ?? []))
+            await versions.Converter!.ConvertAsync([.. others.Select(static one => one.Item!)], Kind, cancellation);
+        foreach (((int index, _), CustomObject value) in others.Zip(converted.Value ?? []))
         {
             all[index] = all[index] with { Value = Encode(value) };
         }
@@ -107,8 +111,19 @@ internal sealed class CustomForm(KindDescription kind, CustomVersions versions) 
     /// <summary>
     /// Metadata is the same in all versions, so owners and namespaces are cleaned up without the webhook.
     /// </summary>
-    protected override KubernetesObject ReadForeignMetadata(ReadOnlySpan<byte> stored) =>
-        new CustomObject(Kind) { Metadata = ((KubernetesObject)ObjectJson.Read(_metadata, stored)).Metadata };
+    protected override KubernetesObject ReadForeignMetadata(ReadOnlySpan<byte> stored)
+    {
+        try
+        {
+            var partial = (KubernetesObject)ObjectJson.Read(_metadata, stored);
+            return new CustomObject(Kind) { Metadata = partial.Metadata };
+        }
+        catch (ObjectFormatException)
+        {
+            // The slower way drops malformed fields.
+            return new CustomObject(Kind) { Metadata = versions.Read(stored).Metadata };
+        }
+    }
 
     /// <summary>The path of a field that has disappeared. Empty values do not count: Go's types drop them.</summary>
     private static string? FindLost(DocumentObject sent, DocumentObject? kept) => sent.Members
@@ -121,13 +136,23 @@ internal sealed class CustomForm(KindDescription kind, CustomVersions versions) 
         })
         .FirstOrDefault(static path => path is not null);
 
-    private bool IsOther(ReadOnlySpan<byte> stored) =>
-        !IsOwn(stored) && TypeMeta.Read(stored).ApiVersion != Kind.ApiVersion;
-
-    private CustomObject Read(StoredValue stored)
+    /// <summary>Null if the value needs no webhook, or cannot be decoded: whoever uses it gets that error.</summary>
+    private CustomObject? ReadIfOther(StoredValue stored)
     {
-        CustomObject value = versions.Read(stored.Value.Span);
-        value.Metadata.ResourceVersion = Text(stored.ModRevision);
-        return value;
+        try
+        {
+            if (!Converts || IsOwn(stored.Value.Span) || TypeMeta.Read(stored.Value.Span).ApiVersion == Kind.ApiVersion)
+            {
+                return null;
+            }
+
+            CustomObject value = versions.Read(stored.Value.Span);
+            value.Metadata.ResourceVersion = Text(stored.ModRevision);
+            return value;
+        }
+        catch (ObjectFormatException)
+        {
+            return null;
+        }
     }
 }

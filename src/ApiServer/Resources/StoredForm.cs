@@ -14,6 +14,12 @@ namespace Keelson.ApiServer.Resources;
 /// </summary>
 internal class StoredForm
 {
+    /// <summary>
+    /// A larger object is stored as protobuf, as kube-apiserver stores it. Escapes and base64 would otherwise take a
+    /// valid object over the 1.5 MiB of a request to the store.
+    /// </summary>
+    private const int JsonBytesMax = 1_500_000;
+
     private static ReadOnlySpan<byte> VersionName => "\"resourceVersion\":\""u8;
 
     private readonly KindDescription _kind;
@@ -51,7 +57,10 @@ internal class StoredForm
     public ObjectView? OlderView { get; set; }
 
     /// <summary>Encodes an object for the store, without its resourceVersion.</summary>
-    public static ReadOnlyMemory<byte> Encode(KubernetesObject value)
+    public static ReadOnlyMemory<byte> Encode(KubernetesObject value) => Encode(value, value.Kind.Shape);
+
+    /// <summary>The same with another shape, for an object that readers must complete.</summary>
+    protected static ReadOnlyMemory<byte> Encode(KubernetesObject value, string shape)
     {
         string version = value.Metadata.ResourceVersion;
         value.Metadata.ResourceVersion = "";
@@ -61,12 +70,12 @@ internal class StoredForm
         if (value is not CustomObject)
         {
             json.Property("\"shape\":"u8);
-            json.Text(value.Kind.Shape);
+            json.Text(shape);
         }
 
         ObjectJson.WriteProperties(json, value);
         json.EndObject();
-        byte[] stored = value is CustomObject ? WithShape(output.Written, value.Kind.Shape) : output.Written.ToArray();
+        byte[] stored = value is CustomObject ? WithShape(output.Written, shape) : output.Written.ToArray();
         output.Release();
         value.Metadata.ResourceVersion = version;
         return stored;
@@ -74,7 +83,8 @@ internal class StoredForm
 
     /// <summary>The bytes that a write stores. A kind that is stored in another version may wait, or refuse.</summary>
     public virtual ValueTask<ApiResult<ReadOnlyMemory<byte>>> EncodeAsync(
-        KubernetesObject value, CancellationToken cancellation) => new(Encode(value));
+        KubernetesObject value, CancellationToken cancellation) =>
+        new(Encode(value) is { Length: <= JsonBytesMax } json ? json : EncodeProtobuf(value));
 
     /// <summary>The bytes for the answer to a write, from those that it stores.</summary>
     /// <param name="stored">From <see cref="EncodeAsync"/>.</param>
@@ -94,7 +104,7 @@ internal class StoredForm
         IReadOnlyList<StoredValue> values, CancellationToken cancellation) => new(values.ToArray());
 
     /// <summary>Whether a stored value is already what clients receive, except for its resourceVersion.</summary>
-    public bool IsOwn(ReadOnlySpan<byte> stored) => stored.StartsWith(_storedHead);
+    public bool IsOwn(ReadOnlySpan<byte> stored) => stored.StartsWith(_storedHead) && stored[^1] == '}';
 
     /// <summary>A version of this kind; null if it has none of that name.</summary>
     public virtual KindDescription? FindVersion(string apiVersion) =>
@@ -118,17 +128,60 @@ internal class StoredForm
             return _view.FromStored(source.Form.Decode(stored, revision));
         }
 
-        KubernetesObject value = stored.StartsWith(_storedHead)
+        KubernetesObject value = IsOwn(stored)
             ? (KubernetesObject)ObjectJson.ReadOwn(_kind, stored)
-            : ReadForeign(stored);
+            : RequireName(ReadForeign(stored));
         value.Metadata.ResourceVersion = Text(revision);
+        return value;
+    }
+
+    /// <summary>Decodes the values that can be decoded: as in lists, the others count as missing.</summary>
+    public List<T> DecodeReadable<T>(IEnumerable<StoredValue> values)
+        where T : KubernetesObject
+    {
+        List<T> all = [];
+        foreach (StoredValue stored in values)
+        {
+            try
+            {
+                all.Add((T)Decode(stored.Value.Span, stored.ModRevision));
+            }
+            catch (ObjectFormatException)
+            {
+                // Lists of the kind report it.
+            }
+        }
+
+        return all;
+    }
+
+    /// <summary>
+    /// An empty object in place of a value that cannot be decoded, with its metadata, or at least with its name.
+    /// </summary>
+    public KubernetesObject Salvage(StoredValue stored)
+    {
+        var value = (KubernetesObject)ObjectJson.Read(_kind, "{}"u8);
+        try
+        {
+            ApiDocument partial = ObjectJson.Read(PartialObjectMetadata.Describe(_kind), stored.Value.Span);
+            value.Metadata = ((KubernetesObject)partial).Metadata;
+        }
+        catch (ObjectFormatException)
+        {
+            // The key has the name.
+        }
+
+        string[] key = Encoding.UTF8.GetString(stored.Key.Span).Split('/');
+        (value.Metadata.Namespace, value.Metadata.Name) = (_kind.IsNamespaced ? key[^2] : "", key[^1]);
+        value.Metadata.ResourceVersion = Text(stored.ModRevision);
+        ObjectDefaults.Apply(value);
         return value;
     }
 
     /// <summary>Decodes what table columns show of a stored object; the rest may be missing.</summary>
     /// <inheritdoc cref="Decode" path="/exception"/>
     public KubernetesObject DecodeForTable(ReadOnlySpan<byte> stored, Revision revision) =>
-        _view?.Stored is null && _kind.Custom is null && stored.StartsWith(_storedHead)
+        _view?.Stored is null && _kind.Custom is null && IsOwn(stored)
             ? (KubernetesObject)ObjectJson.ReadForTable(_kind, stored)
             : Decode(stored, revision);
 
@@ -140,7 +193,7 @@ internal class StoredForm
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
     public void Serve(JsonWriter json, ReadOnlySpan<byte> stored, Revision revision, bool isItem = false)
     {
-        if (!stored.StartsWith(_storedHead))
+        if (!IsOwn(stored))
         {
             ReadOnlyMemory<byte> own = Encode(Decode(stored, revision));
             Invariant.Require(own.Span.StartsWith(_storedHead));
@@ -157,9 +210,9 @@ internal class StoredForm
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
     public void ServeMetadata(JsonWriter json, ReadOnlySpan<byte> stored, Revision revision)
     {
-        if (!stored.StartsWith(_storedHead))
+        if (!IsOwn(stored))
         {
-            ReadOnlyMemory<byte> own = Encode(ReadForeignMetadata(stored));
+            ReadOnlyMemory<byte> own = Encode(RequireName(ReadForeignMetadata(stored)));
             Invariant.Require(own.Span.StartsWith(_storedHead));
             ServeMetadata(json, own.Span, revision);
             return;
@@ -180,7 +233,9 @@ internal class StoredForm
     {
         bool isProtobuf = ObjectProtobuf.IsProtobuf(stored);
         TypeMeta type = isProtobuf ? default : TypeMeta.Read(stored);
-        ReadOnlySpan<byte> content = isProtobuf ? ObjectProtobuf.Open(stored, out type) : stored;
+        ReadOnlySpan<byte> content = isProtobuf ? ObjectProtobuf.Open(stored, out type)
+            : type.ApiVersion == BetaDefinition.ApiVersion ? BetaDefinition.ToV1(stored)
+            : stored;
         ObjectView? other = OlderView?.Served.Description.ApiVersion == type.ApiVersion ? OlderView : null;
         KindDescription kind = other?.Served.Description ?? _kind;
         var value = (KubernetesObject)(isProtobuf
@@ -196,9 +251,22 @@ internal class StoredForm
         return value;
     }
 
+    /// <summary>Any JSON object decodes as any kind, but one without a name is none of its objects.</summary>
+    private static KubernetesObject RequireName(KubernetesObject value) =>
+        value.Metadata.Name.Length > 0 ? value : throw new ObjectFormatException("it has no metadata.name");
+
     /// <summary>The result of a dry run has no version.</summary>
     protected static string Text(Revision revision) =>
         revision.Value == 0 ? "" : revision.Value.ToString(CultureInfo.InvariantCulture);
+
+    private static ReadOnlyMemory<byte> EncodeProtobuf(KubernetesObject value)
+    {
+        KubernetesObject stored = value.Clone();
+        stored.Metadata.ResourceVersion = "";
+        var output = new ProtoBuffer();
+        ObjectProtobuf.Write(output, stored);
+        return output.WrittenMemory;
+    }
 
     private static byte[] WithShape(ReadOnlySpan<byte> custom, string shape)
     {
